@@ -72,7 +72,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     // Only lists features; see its manifest.
     ("unify", &["application"]),
     // The load generator, and probes of single parts of the write path.
-    ("bench", &["adapter-raft", "adapter-telemetry", "domain"]),
+    ("bench", &["adapter-telemetry"]),
     // The fuzzer knows nothing of what it fuzzes; its targets are tests.
     ("fuzz", &[]),
 ];
@@ -231,8 +231,8 @@ fn the_program_has_no_planted_faults() {
 fn only_one_crate_names_each_technology() {
     let graph = manifests();
     for (technology, owners) in [
-        ("openraft", &["adapter-raft", "bench", "sim"][..]),
-        ("redb", &["adapter-raft", "bench", "sim"]),
+        ("openraft", &["adapter-raft", "sim"][..]),
+        ("redb", &["adapter-raft", "sim"]),
         ("raft-log", &["adapter-raft"]),
         ("tonic", &["adapter-raft", "bench", "unify"]),
         ("utoipa", &["adapter-http", "guardian-api"]),
