@@ -19,6 +19,8 @@ const VERSIONS: usize = 30;
 const KEPT: usize = 2;
 /// The log is pruned in files of 16 MiB, once a snapshot covers a file.
 const LOG_BYTES_MAX: u64 = 4 * 16 * 1024 * 1024;
+/// The size of the audit chain, and of pruned versions that are too few for a compaction.
+const OTHER_BYTES_MAX: u64 = 3 * 1024 * 1024;
 const DOCUMENT_BYTES: usize = 32 * 1024;
 /// Pruned versions leave the disk with a checkpoint after housekeeping, which runs every 5 s.
 const PRUNED_WITHIN: Duration = Duration::from_mins(1);
@@ -87,6 +89,13 @@ async fn pruned_versions_leave_the_disk() {
     let written = rounds() * CONFIGS * VERSIONS * DOCUMENT_BYTES;
     print(format!("{written} bytes were written to each node"));
     assert!(largest <= first * 3 / 2, "{largest} bytes after {} rounds, {first} after two", rounds());
+    let retained = (CONFIGS * KEPT * DOCUMENT_BYTES) as u64;
+    for at in 0..cluster.size() {
+        let history = cluster.node(at).data_dir().join("history");
+        let is_small =
+            async || (retained / 2..2 * retained + OTHER_BYTES_MAX).contains(&bytes(&history)).then_some(());
+        until("the segments to shrink", PRUNED_WITHIN, is_small).await;
+    }
     assert!(log <= LOG_BYTES_MAX, "{log} bytes of log");
     for config in 1..CONFIGS {
         let text = project.read(&format!("k{config}")).await["content"].to_string();

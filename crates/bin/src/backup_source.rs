@@ -38,8 +38,8 @@ pub(crate) async fn prepare(
         return Ok(file);
     }
     terminal::print(format_args!("Applying the changes after {base}."));
-    let state_file = work.join("state.redb");
-    let mut replay = Replay::begin(&file, &state_file, target)?;
+    let data_dir = work.join("state");
+    let mut replay = Replay::begin(&file, &data_dir, target)?;
     let mut is_reached = false;
     for some in increments.chunks(COPIED_AT_ONCE) {
         for increment in files.fetch(some, work).await? {
@@ -62,7 +62,7 @@ pub(crate) async fn prepare(
     }
     let restored = work.join("restored.backup");
     replay.finish(&restored)?;
-    std::fs::remove_file(state_file)?;
+    std::fs::remove_dir_all(data_dir)?;
     Ok(restored)
 }
 

@@ -10,8 +10,8 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 
 /// The newest format version that this release supports.
 ///
-/// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents, and
-/// members that remain learners.
+/// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents,
+/// members that remain learners, history segments, and delta snapshots.
 pub const FORMAT_VERSION_MAX: u32 = 2;
 
 /// The version of commands and rows that do not contain one.

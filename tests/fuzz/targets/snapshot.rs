@@ -5,7 +5,7 @@ use crate::commands::settled_commands;
 use crate::scratch;
 use adapter_raft::codec::command::encode_command;
 use adapter_raft::codec::row;
-use adapter_raft::store::{ApplyItem, LogContent, RedbEngine, Store, snapshot};
+use adapter_raft::store::{ApplyItem, DiskEngine, LogContent, Store, snapshot};
 use adapter_raft::type_config::{LeaderId, LogId};
 use domain::{Digest, Row};
 use fuzz::{Source, Target};
@@ -24,7 +24,7 @@ struct StoreFixture {
 impl StoreFixture {
     fn new() -> Self {
         let dir = scratch::folder();
-        let store = open(&dir.path().join("state.redb"));
+        let store = open(dir.path());
         let place = Self { dir, store };
         let items = (1..).zip(settled_commands()).map(|(index, command)| {
             let bytes = encode_command(&command).expect("a command can be encoded");
@@ -64,7 +64,7 @@ impl StoreFixture {
 }
 
 fn open(path: &Path) -> Store {
-    let engine = RedbEngine::open(path).expect("a state file");
+    let engine = DiskEngine::open(path).expect("a state file");
     Store::open(Arc::new(engine)).expect("a store")
 }
 

@@ -52,6 +52,8 @@ faults! {
     AckBeforeFsync = "ack-before-fsync",
     /// A vote is granted before it is on disk.
     VoteWithoutFsync = "vote-without-fsync",
+    /// A checkpoint is committed before its segments are on disk.
+    SegmentWithoutFsync = "segment-without-fsync",
     /// A linearizable read does not ask the leader for confirmation.
     ReadWithoutBarrier = "read-without-barrier",
     /// A read barrier also serves readers that arrived after it began.

@@ -3,6 +3,7 @@
 
 mod client;
 mod disk;
+mod history;
 mod invariants;
 mod layers;
 mod log;

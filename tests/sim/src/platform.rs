@@ -1,12 +1,13 @@
 //! The platform of a simulated node: disks, network, clock.
 
 use crate::disk::{Crash, Disk};
+use crate::history::{HistoryDisk, SEGMENT_BYTES};
 use crate::log::{LogDisk, SimLog};
 use crate::network::SimNetwork;
 use adapter_raft::Platform;
 use adapter_raft::log_store::{LogOpenError, LogStoreConfig};
 use adapter_raft::network::Sockets;
-use adapter_raft::store::{Engine, RedbEngine};
+use adapter_raft::store::{DiskEngine, Engine};
 use application::ports::Clock;
 use domain::Timestamp;
 use rand::rngs::StdRng;
@@ -23,6 +24,7 @@ pub const BEGIN_MS: i64 = 1_767_225_600_000;
 pub struct Disks {
     pub log: LogDisk,
     pub state: Disk,
+    history: HistoryDisk,
     /// Counts the processes of the node.
     lives: Arc<AtomicU64>,
 }
@@ -35,19 +37,21 @@ impl Disks {
 
     /// Ends the process. Returns the number of lost writes.
     pub fn crash(&self, crash: Crash, random: &mut StdRng) -> usize {
-        self.log.crash(crash, random) + self.state.crash(crash, random)
+        self.log.crash(crash, random) + self.state.crash(crash, random) + self.history.crash(crash, random)
     }
 
     /// Erases all disks.
     pub fn wipe(&self) {
         self.log.wipe();
         self.state.wipe();
+        self.history.wipe();
     }
 
     /// Sets whether flushes fail.
     pub fn set_broken(&self, broken: bool) {
         self.log.set_broken(broken);
         self.state.set_broken(broken);
+        self.history.set_broken(broken);
     }
 }
 
@@ -60,7 +64,7 @@ impl Platform for Disks {
     }
 
     fn open_engine(&self, _: &Path, _: usize) -> io::Result<Arc<dyn Engine>> {
-        Ok(Arc::new(RedbEngine::open_on(self.state.open())?))
+        Ok(Arc::new(DiskEngine::open_on(self.state.open(), Arc::new(self.history.clone()), SEGMENT_BYTES)?))
     }
 
     fn sockets(&self) -> Arc<dyn Sockets> {

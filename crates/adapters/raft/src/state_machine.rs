@@ -1,7 +1,9 @@
 //! openraft's state machine: applies committed entries, makes and installs snapshots.
 //!
-//! The state file contains everything that a snapshot does. So a checkpoint is enough to make one, after which openraft
+//! The state on disk has everything that a snapshot does. So a checkpoint is enough to make one, after which openraft
 //! purges the log. A file is only written for members that need entries from before: when the first of them gets it.
+
+mod file;
 
 use crate::apply_batch::next_batch;
 use crate::codec::command::encode_outcome;
@@ -38,8 +40,6 @@ pub(crate) const BUILDING: &str = "building.tmp";
 const AWAITED_ENTRIES_MAX: u64 = 1_000_000;
 /// Maximum size of these entries, in bytes.
 const AWAITED_BYTES_MAX: u64 = 2 * 1024 * 1024 * 1024;
-/// Time after which a snapshot file is written again, although the last one did not fit on the disk.
-const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 /// The state machine of one node.
 #[derive(Clone)]
@@ -152,10 +152,10 @@ impl StateMachine {
     }
 
     /// A snapshot of the state on disk.
-    fn snapshot_of(&self, marker: Marker, view: Box<dyn EngineView>) -> RaftSnapshot {
+    fn snapshot_of(&self, marker: Marker, view: Arc<dyn EngineView>) -> RaftSnapshot {
         let machine = self.clone();
-        let write = move |cancelled: &CancellationToken| {
-            machine.write_file(&*view, cancelled).map_err(|error| machine.fatal_unless_harmless(error))
+        let write = move |start, cancelled: &CancellationToken| {
+            machine.write_file(&*view, start, cancelled).map_err(|error| machine.fatal_unless_harmless(error))
         };
         let snapshot = SnapshotFile::deferred(write).counted(&self.transfers);
         RaftSnapshot { meta: described(marker), snapshot }
@@ -169,39 +169,6 @@ impl StateMachine {
         !self.transfers.is_empty()
             && self.space.level() == Level::Ample
             && self.newer.iter().zip([AWAITED_ENTRIES_MAX, AWAITED_BYTES_MAX]).all(within)
-    }
-
-    /// Writes a snapshot file. Blocks for the disk. The file must not cause refusals of commands, so a part of the disk
-    /// stays free.
-    fn write_file(&self, view: &dyn EngineView, cancelled: &CancellationToken) -> io::Result<SnapshotFile> {
-        let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let (began, building, current) = (Instant::now(), self.dir.join(BUILDING), self.dir.join(CURRENT));
-        let no_room = || io::Error::from(io::ErrorKind::StorageFull);
-        let known = full.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
-        if !self.space.has_room_above_limit(known) {
-            return Err(no_room());
-        }
-        let mut needed = 0;
-        let mut proceed = |written: u64, next: u64| {
-            if cancelled.is_cancelled() {
-                return Err(io::Error::from(io::ErrorKind::Interrupted));
-            }
-            needed = written + next;
-            if self.space.has_room_above_limit(next) { Ok(()) } else { Err(no_room()) }
-        };
-        let written = snapshot::write_while(view, &building, &mut proceed).inspect_err(|_| {
-            // The incomplete file only uses space.
-            let _ = std::fs::remove_file(&building);
-        });
-        let is_full = written.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::StorageFull);
-        *full = is_full.then(|| (needed, Instant::now()));
-        let written = written?;
-        let _covered = self.covered();
-        replace(&building, &current, &self.dir)?;
-        let seconds = began.elapsed().as_secs_f64();
-        tracing::info!(bytes = written.bytes, seconds, "snapshot written for a member that is far behind");
-        let file = std::fs::File::open(&current)?;
-        Ok(SnapshotFile::kept(current, written.bytes, file))
     }
 
     /// Deletes the last snapshot file if the disk is nearly full and no member receives one. Blocks for the disk.

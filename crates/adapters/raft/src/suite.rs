@@ -5,7 +5,7 @@ use crate::log_store::{LogStore, LogStoreConfig};
 use crate::observe::Unobserved;
 use crate::space::{Disk, DiskSpace, Space, SpaceLimits};
 use crate::state_machine::{BUILDING, CURRENT, StateMachine};
-use crate::store::{RedbEngine, Store, snapshot};
+use crate::store::{DiskEngine, Store, snapshot};
 use crate::type_config::{LeaderId, LogEntry, LogId, Payload, RaftSnapshot, TypeConfig};
 use bytes::Bytes;
 use domain::{Actor, Command, DisplayName, ProjectName, Provenance, RequestId, Stamped, Timestamp};
@@ -35,7 +35,7 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, TempDir> for Builder {
             observer: Arc::new(crate::observe::Unobserved),
         })
         .expect("a log");
-        let engine = RedbEngine::open(&dir.path().join("state.redb")).expect("a file");
+        let engine = DiskEngine::open(dir.path()).expect("a file");
         let store = Arc::new(Store::open(Arc::new(engine)).expect("a store"));
         let machine = StateMachine::new(store, dir.path().join("snapshots"), Arc::new(Unobserved), on_fatal);
         Ok((dir, log, machine.expect("a folder")))
@@ -148,7 +148,7 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     disk.0.store(64 * MIB, Ordering::Relaxed);
     let cancelled = CancellationToken::new();
     cancelled.cancel();
-    let ended = current(&mut machine).await.snapshot.written_unless(&cancelled).expect_err("no transfer");
+    let ended = current(&mut machine).await.snapshot.written_for(None, &cancelled).expect_err("no transfer");
     assert_eq!(ended.kind(), io::ErrorKind::Interrupted);
     let kept = current(&mut machine).await.snapshot.written().expect("written");
     machine.free_disk().expect("checked");

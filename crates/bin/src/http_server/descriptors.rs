@@ -11,6 +11,8 @@ const CONNECTIONS_MAX: usize = 10_000;
 const PROBES_MAX: usize = 32;
 /// File descriptors reserved for the log, the state, snapshots, peers and their handshakes, SQL.
 const DESCRIPTORS_RESERVED: usize = 384;
+/// One in this many file descriptors is reserved for the segments of the history, which are always open.
+const SEGMENTS_FRACTION: usize = 16;
 
 /// The limit of open files of this process; `None` for no limit.
 pub(crate) fn descriptor_limit() -> Option<u64> {
@@ -37,7 +39,7 @@ pub(super) fn slots(rules: &ConnectionRules) -> ConnectionLimits {
 
 /// The connections within a limit of open files: the limit without the reserve, at least half of it.
 fn granted(limit: usize) -> usize {
-    let reserved = (DESCRIPTORS_RESERVED + PROBES_MAX).min(limit / 2);
+    let reserved = (DESCRIPTORS_RESERVED + PROBES_MAX + limit / SEGMENTS_FRACTION).min(limit / 2);
     (limit - reserved).max(1)
 }
 
@@ -47,7 +49,7 @@ mod tests {
 
     #[test]
     fn file_descriptors_are_reserved_for_the_store() {
-        assert_eq!(granted(1024), 608);
+        assert_eq!(granted(1024), 544);
         assert_eq!(granted(256), 128);
         assert_eq!(granted(1), 1);
         assert!(granted(usize::MAX) > CONNECTIONS_MAX);

@@ -197,8 +197,8 @@ fn flip(stage: &mut Stage, path: &Path, bytes: &[u8], at: usize) -> anyhow::Resu
     Ok(file.write_all_at(&[byte], at as u64)?)
 }
 
-/// F14-state, not part of the matrix: one bit of a document in `state.redb` of a stopped node is flipped. No
-/// checksum is verified when a document is read.
+/// F14: one bit of a document in a segment of a stopped node is flipped. The node must refuse the read, and name
+/// file and offset in its log. The bit is restored afterwards.
 pub async fn rotten(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.follower().await?;
     stage.write_beside(at, "rotten", DOCUMENT_BYTES).await?;
@@ -206,18 +206,24 @@ pub async fn rotten(stage: &mut Stage) -> anyhow::Result<()> {
     // A checkpoint is made every 5 seconds.
     tokio::time::sleep(Duration::from_secs(7)).await;
     stage.cluster.node(at).kill()?;
-    let path = stage.cluster.node(at).data_dir().join("state.redb");
-    let bytes = fs::read(&path)?;
     let text = [b'x'; DOCUMENT_BYTES / 2];
-    let found = bytes.windows(text.len()).position(|window| window == text);
-    flip(stage, &path, &bytes, found.context("the document is not in the file")? + 100)?;
+    let found = fs::read_dir(stage.cluster.node(at).data_dir().join("history"))?.flatten().find_map(|file| {
+        let bytes = fs::read(file.path()).ok()?;
+        let offset = bytes.windows(text.len()).position(|window| window == text)?;
+        Some((file.path(), bytes, offset))
+    });
+    let (path, bytes, offset) = found.context("the document is in no segment")?;
+    flip(stage, &path, &bytes, offset)?;
     stage.cluster.restart(at).await?;
     let key = "/api/v1/projects/beside/environments/default/configs/rotten";
     let (status, answer) = stage.cluster.ask(at, Method::GET, key, None, None).await?;
-    let read = answer["content"]["text"].as_str().unwrap_or_default();
-    let changed = status == 200 && read != "x".repeat(DOCUMENT_BYTES);
-    stage.demand(!changed, || "the node served a document with a flipped bit".to_owned());
-    stage.note(format!("reading the damaged document: {status} {}", answer["code"]));
+    stage.demand(status == 500, || format!("a document with a flipped bit: {status} {answer}"));
+    let named = format!("{} is damaged: a block's checksum does not match (at byte ", path.display());
+    let node = stage.cluster.node(at);
+    let logged =
+        testkit::within(REFUSED_WITHIN, async || node.log_text().contains(&named).then_some(())).await;
+    stage.demand(logged.is_some(), || "the log does not name the damaged segment".to_owned());
+    OpenOptions::new().write(true).open(&path)?.write_all_at(&bytes[offset..=offset], offset as u64)?;
     stage.load.hold(false);
     Ok(())
 }

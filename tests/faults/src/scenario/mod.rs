@@ -245,9 +245,8 @@ pub const SCENARIOS: &[Scenario] = &[
         ..PLAIN
     },
     Scenario {
-        id: "F14-state",
-        what: "a flipped bit in a document in state.redb",
-        by_name: true,
+        id: "F14-segment",
+        what: "a flipped bit in a document in a segment",
         act: |stage| Box::pin(damage::rotten(stage)),
         ..PLAIN
     },

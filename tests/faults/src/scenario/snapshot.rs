@@ -22,6 +22,8 @@ const WRITERS: usize = 4;
 const BEGUN_WITHIN: Duration = Duration::from_secs(8);
 const KILLS_MIN: usize = 4;
 const ROUNDS_MIN: usize = 2;
+/// The documents of more rounds would exceed the quota of the project.
+const ROUNDS_MAX: usize = 5;
 /// The log text of a node that installed a snapshot.
 const INSTALLED: &str = "state replaced by a snapshot";
 
@@ -30,7 +32,7 @@ const INSTALLED: &str = "state replaced by a snapshot";
 pub async fn broken_off(stage: &mut Stage) -> anyhow::Result<()> {
     let away = stage.follower().await?;
     stage.cluster.node(away).kill()?;
-    fill(stage, others(away)[0]).await?;
+    fill(stage, others(away)[0], 0).await?;
     let (began, mut caught) = (Instant::now(), 0);
     for round in 0.. {
         if round >= KILLS_MIN && began.elapsed() >= stage.time {
@@ -69,10 +71,10 @@ pub async fn broken_off(stage: &mut Stage) -> anyhow::Result<()> {
 }
 
 /// Writes many large documents, in addition to those of the clients.
-async fn fill(stage: &Stage, at: usize) -> anyhow::Result<()> {
+async fn fill(stage: &Stage, at: usize, round: usize) -> anyhow::Result<()> {
     let write = async |writer: usize| {
         for n in (writer..DOCUMENTS).step_by(WRITERS) {
-            let key = format!("large.{n}");
+            let key = format!("large.{round}.{n}");
             try_until("a large document is written", WRITTEN_WITHIN, async || {
                 stage.write_beside(at, &key, DOCUMENT_BYTES).await.is_ok().then_some(())
             })
@@ -102,16 +104,15 @@ fn installs(node: &Node) -> usize {
 /// other members. No node installs the damaged snapshot, and the node catches up with a sound one. A node deletes its
 /// own file when it starts.
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
-    let leader = stage.cluster.leader().await?;
-    fill(stage, leader).await?;
     let (began, mut received) = (Instant::now(), 0);
     for round in 0.. {
-        if round >= ROUNDS_MIN && began.elapsed() >= stage.time {
+        if round == ROUNDS_MAX || round >= ROUNDS_MIN && began.elapsed() >= stage.time {
             break;
         }
         let away = stage.follower().await?;
         stage.cluster.node(away).kill()?;
-        stage.writes_go_on(4 * EVERY, WRITTEN_WITHIN).await?;
+        // The snapshot has only what the node misses.
+        fill(stage, others(away)[0], round).await?;
         let incoming = stage.cluster.node(away).data_dir().join("incoming");
         stage.cluster.node(away).spawn()?;
         let file = within(BEGUN_WITHIN, async || partial(&incoming)).await;

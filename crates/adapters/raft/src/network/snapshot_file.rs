@@ -1,6 +1,7 @@
 //! A snapshot file: written by the state machine, sent over the network, installed by the receiver. Only the
 //! state machine knows the content.
 
+use crate::store::DeltaStart;
 use std::fmt;
 use std::fs::File;
 use std::io::{self, Seek as _, SeekFrom};
@@ -25,7 +26,7 @@ pub struct SnapshotFile {
 }
 
 /// Writes a snapshot file, unless the token is cancelled.
-type Write = dyn FnOnce(&CancellationToken) -> io::Result<SnapshotFile> + Send + Sync;
+type Write = dyn FnOnce(Option<DeltaStart>, &CancellationToken) -> io::Result<SnapshotFile> + Send + Sync;
 
 struct WriteFile(Box<Write>);
 
@@ -48,7 +49,7 @@ impl SnapshotFile {
 
     /// A snapshot without a file: `write` writes it once it is needed, and may fail when the token is cancelled.
     pub fn deferred(
-        write: impl FnOnce(&CancellationToken) -> io::Result<Self> + Send + Sync + 'static,
+        write: impl FnOnce(Option<DeltaStart>, &CancellationToken) -> io::Result<Self> + Send + Sync + 'static,
     ) -> Self {
         let write = Some(WriteFile(Box::new(write)));
         let (path, transfers) = Default::default();
@@ -69,13 +70,18 @@ impl SnapshotFile {
 
     /// The complete file; writes it if there is none. Blocks for the disk.
     pub fn written(self) -> io::Result<Self> {
-        self.written_unless(&CancellationToken::new())
+        self.written_for(None, &CancellationToken::new())
     }
 
-    /// As [`Self::written`], but fails with `Interrupted` when `cancelled` is cancelled.
-    pub fn written_unless(mut self, cancelled: &CancellationToken) -> io::Result<Self> {
+    /// As [`Self::written`], but the file may omit the history up to `start`. Fails with `Interrupted` when `cancelled`
+    /// is cancelled.
+    pub fn written_for(
+        mut self,
+        start: Option<DeltaStart>,
+        cancelled: &CancellationToken,
+    ) -> io::Result<Self> {
         match self.write.take() {
-            Some(WriteFile(write)) => write(cancelled),
+            Some(WriteFile(write)) => write(start, cancelled),
             None => Ok(self),
         }
     }

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
+use domain::{Digest, Revision};
 use openraft::errors::{NetworkError, StreamingError, Unreachable};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -18,11 +19,14 @@ use tonic::{Code, Status};
 use super::SNAPSHOT_CHUNK_BYTES;
 use super::channel::PeerConnection;
 use crate::codec::proto::snapshot_frame::{Chunk, Frame, Head, Tail};
-use crate::codec::proto::{SnapshotFrame, StatusRequest};
+use crate::codec::proto::{SnapshotFrame, StatusReply, StatusRequest};
 use crate::codec::required;
 use crate::disk;
+use crate::store::DeltaStart;
 use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 
+/// The format version that introduced delta snapshots.
+const DELTAS_VERSION: u32 = 2;
 /// Chunks read in advance.
 const READ_AHEAD_CHUNKS: usize = 2;
 /// Pause after a snapshot did not fit on a disk. openraft alone would try again after 0.2 s.
@@ -37,14 +41,15 @@ pub(super) async fn send(
 ) -> Result<Option<Vote>, StreamingError<TypeConfig>> {
     // No file is written for a member that does not respond.
     let status = client.status(StatusRequest {}).await;
-    status.map_err(|cause| StreamingError::Unreachable(Unreachable::new(&cause)))?;
+    let status = status.map_err(|cause| StreamingError::Unreachable(Unreachable::new(&cause)))?;
+    let start = delta_start(status.get_ref());
     let head = Head { vote: Some((&vote).into()), meta: Some((&snapshot.meta).into()) };
     let (began, transfer) = (Instant::now(), snapshot.snapshot.transfer());
     // If openraft drops this transfer, the file is not completed.
     let cancelled = CancellationToken::new();
     let _cancels = cancelled.clone().drop_guard();
     let written = disk::blocking(move || {
-        let written = snapshot.snapshot.written_unless(&cancelled)?;
+        let written = snapshot.snapshot.written_for(start, &cancelled)?;
         Ok((written.reader()?, written.path().to_owned()))
     });
     let (file, path) = match written.await {
@@ -84,6 +89,13 @@ pub(super) async fn send(
         drop(transfer);
     });
     Ok(Some(vote.into()))
+}
+
+/// The last change that a member has; `None` if it cannot install a delta.
+fn delta_start(status: &StatusReply) -> Option<DeltaStart> {
+    let audit_head = Digest(status.audit_head[..].try_into().ok()?);
+    (status.format_version_max >= DELTAS_VERSION)
+        .then_some(DeltaStart { revision: Revision(status.revision), audit_head })
 }
 
 /// Prepares another attempt after a refusal by the receiver.

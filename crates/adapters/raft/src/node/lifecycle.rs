@@ -18,6 +18,7 @@ use crate::space::MEASURE_INTERVAL;
 use crate::type_config::{NodeId, Payload};
 use bytes::Bytes;
 use domain::{Actor, Command, NewApiKey, RequestId, Stamped, Timestamp};
+use futures::TryFutureExt as _;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 use std::io;
@@ -233,7 +234,7 @@ async fn checkpoints(shared: Arc<NodeState>, stop: CancellationToken, on_fatal: 
             () = tokio::time::sleep(CHECKPOINT_INTERVAL) => {}
             () = shared.store.checkpoint_due() => {}
         }
-        if let Err(error) = checkpoint(&shared).await {
+        if let Err(error) = checkpoint(&shared).and_then(|()| compact(&shared)).await {
             on_fatal(error);
             return;
         }
@@ -263,6 +264,11 @@ async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
         Ok(())
     })
     .await
+}
+
+async fn compact(shared: &NodeState) -> io::Result<()> {
+    let (store, space) = (shared.store.clone(), shared.space.clone());
+    disk::blocking(move || store.compact(&|bytes| space.has_room(bytes))).await
 }
 
 /// Measures the disk at regular intervals.

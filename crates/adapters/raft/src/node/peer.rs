@@ -51,12 +51,14 @@ impl PeerHandler for Handler {
     async fn check_snapshot(&self, snapshot: &RaftSnapshot) -> io::Result<()> {
         let (path, expected) = (snapshot.snapshot.path().to_owned(), snapshot.meta.last_log_id);
         let (space, bytes) = (self.0.space.clone(), snapshot.snapshot.bytes);
+        let store = self.0.store.clone();
         disk::blocking(move || {
             // Installing a snapshot writes its content in addition to the existing data.
-            if !space.has_room_above_limit(bytes) {
+            if !space.has_room_above_limit(bytes + store.checkpoint_bytes()) {
                 return Err(io::ErrorKind::StorageFull.into());
             }
-            snapshot::verify_covers(&path, expected)
+            snapshot::verify_covers(&path, expected)?;
+            store.prepare_install(&path)
         })
         .await
     }

@@ -3,7 +3,7 @@
 use crate::log_store::{LogOpenError, LogStore, LogStoreConfig};
 use crate::network::{Sockets, Tcp};
 use crate::space::{Disk, FileSystems};
-use crate::store::{Engine, RedbEngine};
+use crate::store::{DiskEngine, Engine};
 use crate::type_config::TypeConfig;
 use openraft::storage::RaftLogStorage;
 use std::io;
@@ -19,8 +19,8 @@ pub trait Platform: Send + Sync {
     /// Opens or creates a log.
     fn open_log(&self, config: LogStoreConfig) -> Result<Self::Log, LogOpenError>;
 
-    /// Opens or creates a state file with a cache of at most this size, in bytes.
-    fn open_engine(&self, path: &Path, cache_bytes: usize) -> io::Result<Arc<dyn Engine>>;
+    /// Opens or creates the state in a data folder, with a cache of at most this size, in bytes.
+    fn open_engine(&self, data_dir: &Path, cache_bytes: usize) -> io::Result<Arc<dyn Engine>>;
 
     /// The network between nodes.
     fn sockets(&self) -> Arc<dyn Sockets>;
@@ -42,8 +42,8 @@ impl Platform for Machine {
         LogStore::open(config)
     }
 
-    fn open_engine(&self, path: &Path, cache_bytes: usize) -> io::Result<Arc<dyn Engine>> {
-        Ok(Arc::new(RedbEngine::open_cached(path, cache_bytes)?))
+    fn open_engine(&self, data_dir: &Path, cache_bytes: usize) -> io::Result<Arc<dyn Engine>> {
+        Ok(Arc::new(DiskEngine::open_cached(data_dir, cache_bytes)?))
     }
 
     fn sockets(&self) -> Arc<dyn Sockets> {

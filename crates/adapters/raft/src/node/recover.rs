@@ -11,7 +11,7 @@ use crate::log_store::{LogStore, LogStoreConfig, OnFatal};
 use crate::network::{PeerTls, Peers, Tcp};
 use crate::observe::Unobserved;
 use crate::state_machine::{StateMachine, item};
-use crate::store::{RedbEngine, Store};
+use crate::store::{DiskEngine, Store};
 use crate::type_config::{LogEntry, LogId, NodeId, Payload, PeerInfo, RaftMembership};
 use domain::{
     Actor, ClusterId, Command, MemberId, Provenance, RequestId, Revision, Stamped, State, Timestamp,
@@ -87,7 +87,7 @@ impl Survivor {
     }
 
     async fn read(config: SurvivorConfig, lock: DataFolder, mut log: LogStore) -> io::Result<Self> {
-        let engine = RedbEngine::open(&config.data_dir.join("state.redb"))?;
+        let engine = DiskEngine::open(&config.data_dir)?;
         let store = Arc::new(Store::open(Arc::new(engine))?);
         install_newer_snapshot(&config, &store).await?;
         let applied = store.published().marker.applied;

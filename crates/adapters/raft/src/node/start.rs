@@ -31,7 +31,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 /// Number of log entries that are kept for followers, if snapshots are not made more often. A follower that is further
-/// behind needs a snapshot file, with the whole history.
+/// behind needs a snapshot file.
 const LOG_KEPT_ENTRIES: u64 = 100_000;
 /// Time limit for sending and installing a snapshot, in milliseconds.
 const SNAPSHOT_TIMEOUT_MS: u64 = 600_000;
@@ -239,10 +239,9 @@ async fn open_space(platform: &impl Platform, config: &NodeConfig) -> io::Result
 }
 
 fn open_store(platform: &impl Platform, config: &NodeConfig) -> Result<Arc<Store>, NodeError> {
-    let path = config.data_dir.join("state.redb");
-    let engine = platform.open_engine(&path, config.cache_bytes);
-    let engine = engine.map_err(NodeError::io("the state file cannot be opened"))?;
-    let store = Store::open(engine).map_err(NodeError::io("the state file cannot be read"))?;
+    let engine = platform.open_engine(&config.data_dir, config.cache_bytes);
+    let engine = engine.map_err(NodeError::io("the state cannot be opened"))?;
+    let store = Store::open(engine).map_err(NodeError::io("the state cannot be read"))?;
     Ok(Arc::new(store))
 }
 

@@ -1,8 +1,8 @@
 //! Reads the archive: first the rows that wait for a checkpoint, then the disk.
 
 use super::Table;
+use super::backlog::Backlog;
 use super::published::Published;
-use super::segment::Segment;
 use super::tables::{ChangeRow, audit_key, change_key, change_place, changes_from, config_key, schema_key};
 use crate::codec::row;
 use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, Changes, Selection};
@@ -19,13 +19,13 @@ use std::sync::Arc;
 pub struct LiveArchive(pub Arc<Published>);
 
 impl LiveArchive {
-    fn segments(&self) -> [&Segment; 2] {
+    fn backlogs(&self) -> [&Backlog; 2] {
         [&self.0.active, &self.0.sealed]
     }
 
     fn read_config(&self, id: &ConfigId, version: Version) -> io::Result<Option<ConfigRevision>> {
-        for segment in self.segments() {
-            if let Some(found) = segment.read().config(id, version) {
+        for backlog in self.backlogs() {
+            if let Some(found) = backlog.read().config(id, version) {
                 return Ok(Some(ConfigRevision::clone(found)));
             }
         }
@@ -41,8 +41,8 @@ impl LiveArchive {
     ) -> io::Result<Vec<ConfigRevision>> {
         let before = before.unwrap_or(Version(u64::MAX));
         let mut found = BTreeMap::new();
-        for segment in self.segments() {
-            for revision in segment.read().config_history(id, before).iter().rev().take(limit) {
+        for backlog in self.backlogs() {
+            for revision in backlog.read().config_history(id, before).iter().rev().take(limit) {
                 found.insert(revision.version, ConfigRevision::clone(revision));
             }
         }
@@ -77,11 +77,11 @@ impl LiveArchive {
             Ok(go_on)
         })?;
         // A later checkpoint may have written some of these to disk.
-        for segment in self.segments().into_iter().rev() {
+        for backlog in self.backlogs().into_iter().rev() {
             if !go_on {
                 break;
             }
-            for (place, shown) in segment.read().changes_after(selection.at()) {
+            for (place, shown) in backlog.read().changes_after(selection.at()) {
                 go_on = selection.offer(*place, &shown.id, || Ok::<_, io::Error>(Some(shown.clone())))?;
                 if !go_on {
                     break;
@@ -93,8 +93,8 @@ impl LiveArchive {
 
     fn read_schema(&self, id: &SchemaId, version: SchemaVersion) -> io::Result<Option<SchemaRevision>> {
         let key = (id.clone(), version);
-        for segment in self.segments() {
-            if let Some(found) = segment.read().schemas.get(&key) {
+        for backlog in self.backlogs() {
+            if let Some(found) = backlog.read().schemas.get(&key) {
                 return Ok(Some(SchemaRevision::clone(found)));
             }
         }
@@ -116,11 +116,11 @@ impl LiveArchive {
                 Ok(found.len() < limit)
             })?;
         }
-        for segment in self.segments().into_iter().rev() {
+        for backlog in self.backlogs().into_iter().rev() {
             if found.len() >= limit {
                 break;
             }
-            let rows = segment.read();
+            let rows = backlog.read();
             let from = rows.audit.partition_point(|entry| entry.revision <= after);
             found.extend(rows.audit[from..].iter().take(limit).map(|entry| (entry.revision, entry.clone())));
         }

@@ -1,7 +1,7 @@
 //! Archive rows that were applied but are not on disk yet.
 //!
 //! Rows are only added, except that pruned versions are removed. A reader finds a row by an id and a version
-//! from its own state. So one segment serves all published states: it may contain rows newer than a reader's
+//! from its own state. So one backlog serves all published states: it may contain rows newer than a reader's
 //! state, which the reader does not request.
 
 use application::ports::ChangePosition;
@@ -13,9 +13,9 @@ use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 /// The archive rows that wait for a checkpoint. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct Segment(Arc<RwLock<Rows>>);
+pub struct Backlog(Arc<RwLock<Rows>>);
 
-/// The rows of a segment.
+/// The rows of a backlog.
 #[derive(Debug, Default)]
 pub(super) struct Rows {
     /// The versions of each config, in order.
@@ -90,7 +90,7 @@ impl NewRows {
     }
 }
 
-impl Segment {
+impl Backlog {
     pub(super) fn add(&self, added: NewRows) {
         let mut rows = self.0.write().unwrap_or_else(PoisonError::into_inner);
         for (place, row) in added.configs {

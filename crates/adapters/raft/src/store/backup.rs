@@ -13,7 +13,7 @@ use crate::codec::row;
 use application::BackupSchemas;
 use application::ports::ChangePosition;
 use domain::{
-    ClusterId, ConfigRevision, Content, Restore, Revision, Row, RowKey, SchemaRevision, State, Timestamp,
+    ClusterId, ConfigRevision, Content, Restore, Revision, RowKey, SchemaRevision, State, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -44,8 +44,7 @@ pub struct BackupOrigin {
 impl BackupOrigin {
     /// The origin of a backup of this view. Fails before the cluster is initialised.
     pub fn of(view: &dyn EngineView, at: Timestamp) -> io::Result<Self> {
-        let header = view.get(Table::State, &RowKey::Header.to_bytes())?;
-        if let Some(Row::Header(header)) = header.map(|bytes| row::decode(&bytes)).transpose()?
+        if let Some(header) = tables::header(view)?
             && let Some(cluster_id) = header.cluster_id.clone()
         {
             let position = Some(LogPosition::new(&tables::marker(view)?, &header));
@@ -65,7 +64,7 @@ impl BackupOrigin {
 /// the digest of the backup; [`BackupReader`] verifies the rest.
 pub(super) fn load(path: &Path, position: &LogPosition, engine: &dyn Engine) -> io::Result<()> {
     let (frames, _) = FrameReader::open(path, &FORMAT)?;
-    snapshot::load(frames, &position.marker(), engine)
+    snapshot::load(frames, &position.marker(), engine, None)
 }
 
 /// Writes a backup of `view`.
@@ -235,16 +234,17 @@ impl Backup {
             commit.touched_rows().into_iter().map(|key| (key.to_bytes(), key)).collect();
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         let mut out = snapshot::begin(to, marker)?;
+        // The header comes first, because it says in which format the other rows are stored.
+        for (key, changed) in &changed {
+            if let Some(changed) = state.row(changed) {
+                out.record(Table::State, key, &row::encode(&changed)?)?;
+            }
+        }
         while let Some(records) = frames.next_records()? {
             for (table, key, value) in records {
                 if table != Table::State || !changed.contains_key(&key) {
                     out.record(table, &key, &value)?;
                 }
-            }
-        }
-        for (key, changed) in &changed {
-            if let Some(changed) = state.row(changed) {
-                out.record(Table::State, key, &row::encode(&changed)?)?;
             }
         }
         for (revision, index) in commit.config_revisions().zip(0..) {

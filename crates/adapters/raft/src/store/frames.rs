@@ -4,7 +4,7 @@
 //! Layout: eight bytes that name the format, then frames of `u32 length, u32 CRC-32, body`. The first body is the head
 //! of the file, the last is the digest. Numbers are little-endian.
 
-use super::{EngineView, Table};
+use super::engine::{EngineView, Table};
 use domain::Digest;
 use sha2::{Digest as _, Sha256};
 use std::fs::File;
@@ -33,7 +33,7 @@ pub(super) struct Format {
 /// A row of a table: the table, the key and the value.
 pub(super) type Record = (Table, Vec<u8>, Vec<u8>);
 
-type VisitRecord<'a> = &'a mut dyn FnMut(Table, &[u8], &[u8]) -> io::Result<()>;
+pub(super) type VisitRecord<'a> = &'a mut dyn FnMut(Table, &[u8], &[u8]) -> io::Result<()>;
 
 /// Visits the records of these tables, in order.
 pub(super) fn each_record(view: &dyn EngineView, tables: &[Table], visit: VisitRecord<'_>) -> io::Result<()> {
@@ -82,12 +82,7 @@ impl<W: Write> FrameWriter<W> {
     /// Adds a record.
     pub(super) fn record(&mut self, table: Table, key: &[u8], value: &[u8]) -> io::Result<()> {
         self.hasher.add(table, key, value);
-        self.frame.push(table as u8);
-        for part in [key, value] {
-            let length = u32::try_from(part.len()).map_err(io::Error::other)?;
-            self.frame.extend_from_slice(&length.to_le_bytes());
-            self.frame.extend_from_slice(part);
-        }
+        push_record(&mut self.frame, table, key, value)?;
         if self.frame.len() >= FRAME_BYTES {
             write_frame(&mut self.out, KIND_RECORDS, &self.frame)?;
             self.frame.clear();
@@ -103,6 +98,30 @@ impl<W: Write> FrameWriter<W> {
         write_frame(&mut self.out, KIND_END, &self.hasher.finish().0)?;
         Ok(self.out)
     }
+}
+
+/// Appends a record to the body of a frame.
+pub(super) fn push_record(body: &mut Vec<u8>, table: Table, key: &[u8], value: &[u8]) -> io::Result<()> {
+    body.push(table as u8);
+    for part in [key, value] {
+        let length = u32::try_from(part.len()).map_err(io::Error::other)?;
+        body.extend_from_slice(&length.to_le_bytes());
+        body.extend_from_slice(part);
+    }
+    Ok(())
+}
+
+/// Takes the first record from the body of a frame; `None` if it does not begin with a valid one.
+pub(super) fn split_record<'a>(body: &mut &'a [u8]) -> Option<(Table, &'a [u8], &'a [u8])> {
+    let part = |bytes: &'a [u8]| {
+        let (length, rest) = bytes.split_first_chunk()?;
+        rest.split_at_checked(u32::from_le_bytes(*length) as usize)
+    };
+    let (number, rest) = body.split_first()?;
+    let (key, rest) = part(rest)?;
+    let (value, rest) = part(rest)?;
+    *body = rest;
+    Some((Table::from_number(*number)?, key, value))
 }
 
 /// Writes a frame.
@@ -218,21 +237,12 @@ impl<R: Read> FrameReader<R> {
 
     fn records(&self, mut body: &[u8]) -> io::Result<Vec<Record>> {
         let mut records = Vec::new();
-        while let Some((&number, rest)) = body.split_first() {
-            let table =
-                Table::from_number(number).ok_or_else(|| self.damaged("a record of an unknown table"))?;
-            let (key, rest) = self.part(rest)?;
-            let (value, rest) = self.part(rest)?;
+        while !body.is_empty() {
+            let record = split_record(&mut body);
+            let (table, key, value) = record.ok_or_else(|| self.damaged("a record is malformed"))?;
             records.push((table, key.to_vec(), value.to_vec()));
-            body = rest;
         }
         Ok(records)
-    }
-
-    fn part<'b>(&self, bytes: &'b [u8]) -> io::Result<(&'b [u8], &'b [u8])> {
-        let cut = || self.damaged("a record is cut short");
-        let (length, rest) = bytes.split_first_chunk::<4>().ok_or_else(cut)?;
-        rest.split_at_checked(u32::from_le_bytes(*length) as usize).ok_or_else(cut)
     }
 }
 

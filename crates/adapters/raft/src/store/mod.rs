@@ -1,23 +1,26 @@
 //! The replicated state on this node: in memory for deciding and reading, and on disk.
 //!
 //! The log makes changes durable, so the state on disk may lag. Applied entries change the state in memory at
-//! once. They wait in a segment until a checkpoint writes them, with the log id that they reach, in one
+//! once. They wait in a backlog until a checkpoint writes them, with the log id that they reach, in one
 //! durable transaction. After a crash the log is replayed from the last checkpoint. One disk write therefore contains
 //! the changes of several seconds.
 
 mod archive;
 mod audit_chain;
+mod backlog;
 pub mod backup;
 mod change_ring;
+mod delta;
+pub mod disk_engine;
 pub mod engine;
 mod frames;
 pub(crate) mod increment;
+mod install;
 mod log_item;
 mod log_position;
 pub(crate) mod marker;
 mod published;
 pub mod replay;
-mod segment;
 mod signals;
 pub mod snapshot;
 pub(crate) mod tables;
@@ -26,7 +29,9 @@ mod tests;
 
 pub use archive::LiveArchive;
 pub use change_ring::{RECENT_BYTES_MAX, RECENT_CHANGES_MAX};
-pub use engine::{Batch, Engine, EngineView, RedbEngine, Table};
+pub use delta::DeltaStart;
+pub use disk_engine::DiskEngine;
+pub use engine::{Batch, Engine, EngineView, Table};
 pub use increment::IncrementOrigin;
 pub use log_item::{ApplyItem, LogContent};
 pub use log_position::LogPosition;
@@ -39,13 +44,13 @@ use crate::planted_faults::{Fault, is};
 use crate::type_config::{LogId, StoredMembership};
 use application::ports::ChangeSignal;
 use arc_swap::ArcSwap;
+use backlog::NewRows;
 use change_ring::ChangeRing;
 use domain::{EnvironmentId, Outcome, Revision, RowKey, State, Timestamp};
-use segment::NewRows;
 use signals::{AffectedEnvironments, Signals};
 use std::collections::HashSet;
 use std::io;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -77,7 +82,7 @@ pub struct Store {
     engine: Arc<dyn Engine>,
     published: ArcSwap<Published>,
     inner: Mutex<Inner>,
-    /// Held during a checkpoint or an install, so that only one runs at a time.
+    /// Held during a checkpoint, a compaction or an install, so that only one runs at a time.
     writing: Mutex<()>,
     /// Wakes the task that writes checkpoints before its time.
     checkpoint_due: Notify,
@@ -217,7 +222,7 @@ impl Store {
         if !was_due && inner.is_checkpoint_due() {
             self.checkpoint_due.notify_one();
         }
-        // A checkpoint may have sealed or dropped a segment meanwhile, so the rest is taken from the
+        // A checkpoint may have sealed or dropped a backlog meanwhile, so the rest is taken from the
         // currently published state. State and marker only change here, and this method never runs
         // concurrently.
         let mut next = Published::clone(&self.published());
@@ -274,10 +279,11 @@ impl Store {
             inner.pending_bytes = 0;
             (sealed, std::mem::take(&mut inner.dirty))
         };
+        self.engine.activate(sealed.state.header().active_version);
         let written = tables::batch(&sealed, dirty).and_then(|batch| self.engine.commit(&batch));
         let mut inner = self.inner();
         if let Err(error) = written {
-            // The sealed segment stays readable, but is never sealed again.
+            // The sealed backlog stays readable, but is never sealed again.
             inner.failed = true;
             return Err(error);
         }
@@ -295,37 +301,14 @@ impl Store {
         Ok(())
     }
 
-    /// Replaces everything by the content of a snapshot file, durably.
-    pub fn install(&self, path: &std::path::Path) -> io::Result<()> {
+    /// Frees the disk space of pruned history, one segment per call. See [`Engine::compact`]. Blocks for the disk.
+    pub fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        self.installing.store(true, Ordering::Relaxed);
-        let installed = self.replace(path);
-        self.installing.store(false, Ordering::Relaxed);
-        installed
-    }
-
-    /// Whether a snapshot is being installed. This may take minutes, and no checkpoint is written meanwhile.
-    pub fn is_installing(&self) -> bool {
-        self.installing.load(Ordering::Relaxed)
-    }
-
-    fn replace(&self, path: &std::path::Path) -> io::Result<()> {
-        snapshot::restore(path, &*self.engine)?;
-        let missing = tables::missing_changes(&*self.engine.view()?)?;
-        if !missing.changes.is_empty() {
-            self.engine.commit(&missing)?;
-        }
-        let (state, marker) = tables::load(&*self.engine.view()?)?;
-        let mut inner = self.inner();
-        *inner = Inner::default();
-        let next = Published::new(state, marker, self.engine.clone());
-        let revision = next.state.revision();
-        self.signals.publish(&AffectedEnvironments::all(), revision, || self.publish(next));
-        Ok(())
+        self.engine.compact(has_room)
     }
 
     /// The state on disk, which later checkpoints do not change, and its position in the log.
-    pub(crate) fn view_on_disk(&self) -> io::Result<(marker::Marker, Box<dyn EngineView>)> {
+    pub(crate) fn view_on_disk(&self) -> io::Result<(marker::Marker, Arc<dyn EngineView>)> {
         let view = self.engine.view()?;
         Ok((tables::marker(&*view)?, view))
     }
@@ -337,7 +320,7 @@ impl Store {
     }
 
     /// A view for a backup of everything applied so far, and its origin. Blocks for the disk.
-    pub fn backup_view(&self, at: Timestamp) -> io::Result<(backup::BackupOrigin, Box<dyn EngineView>)> {
+    pub fn backup_view(&self, at: Timestamp) -> io::Result<(backup::BackupOrigin, Arc<dyn EngineView>)> {
         self.checkpoint()?;
         let view = self.engine.view()?;
         Ok((backup::BackupOrigin::of(&*view, at)?, view))

@@ -1,9 +1,9 @@
 //! A consistent snapshot of the applied state, with the archive rows that are not on disk yet.
 
+use super::backlog::Backlog;
 use super::change_ring::ChangeRing;
 use super::log_position::LogPosition;
 use super::marker::Marker;
-use super::segment::Segment;
 use super::{Engine, Progress};
 use crate::type_config::LogId;
 use domain::State;
@@ -18,9 +18,9 @@ pub struct Published {
     /// The log id up to which the state on disk is complete.
     pub(crate) persisted: Option<LogId>,
     /// Rows applied since the last checkpoint began.
-    pub(super) active: Segment,
+    pub(super) active: Backlog,
     /// Rows that a checkpoint is writing.
-    pub(super) sealed: Segment,
+    pub(super) sealed: Backlog,
     /// The newest changes to configs.
     pub(super) change_ring: ChangeRing,
     pub(super) engine: Arc<dyn Engine>,
@@ -33,20 +33,20 @@ impl Published {
             state: Arc::new(state),
             persisted: marker.applied,
             marker,
-            active: Segment::default(),
-            sealed: Segment::default(),
+            active: Backlog::default(),
+            sealed: Backlog::default(),
             engine,
         }
     }
 
-    /// The same snapshot, with the active rows moved to the segment that a checkpoint writes.
+    /// The same snapshot, with the active rows moved to the backlog that a checkpoint writes.
     pub(super) fn seal(&self) -> Self {
-        Self { sealed: self.active.clone(), active: Segment::default(), ..self.clone() }
+        Self { sealed: self.active.clone(), active: Backlog::default(), ..self.clone() }
     }
 
     /// The same snapshot, after the checkpoint wrote these rows to disk.
     pub(super) fn persisted_up_to(&self, log_id: Option<LogId>) -> Self {
-        Self { sealed: Segment::default(), persisted: log_id, ..self.clone() }
+        Self { sealed: Backlog::default(), persisted: log_id, ..self.clone() }
     }
 
     /// The position of this state in the log.

@@ -3,7 +3,7 @@
 use super::backup::{self, BackupOrigin, BackupReader};
 use super::increment::IncrementReader;
 use super::log_position::LogPosition;
-use super::{ApplyItem, LogContent, RedbEngine, Store};
+use super::{ApplyItem, DiskEngine, LogContent, Store};
 use crate::codec::command::{command_time, decode_command};
 use crate::state_machine::item;
 use domain::{Revision, State, Timestamp};
@@ -35,13 +35,13 @@ pub struct Replay {
 }
 
 impl Replay {
-    /// Loads a backup into a new state file. Needs about twice the size of the backup on disk.
-    pub fn begin(backup: &Path, state_file: &Path, target: RestoreTarget) -> io::Result<Self> {
+    /// Loads a backup into the new folder `data_dir`. Needs about twice the size of the backup on disk.
+    pub fn begin(backup: &Path, data_dir: &Path, target: RestoreTarget) -> io::Result<Self> {
         let origin = BackupReader::open(backup)?.origin().clone();
         let position = origin.position.as_ref();
         let position =
             position.ok_or_else(|| refused("the backup is of an older program: nothing can continue it"))?;
-        let engine = RedbEngine::open(state_file)?;
+        let engine = DiskEngine::open(data_dir)?;
         backup::load(backup, position, &engine)?;
         Ok(Self { store: Store::open(Arc::new(engine))?, origin, target })
     }

@@ -1,5 +1,6 @@
 //! Snapshot files: all replicated tables, and the position of the state in the log.
 
+use super::delta::{self, DeltaStart};
 use super::frames::{Format, FrameReader, FrameWriter, RecordHasher, damaged, each_record};
 use super::marker::Marker;
 use super::tables;
@@ -7,13 +8,16 @@ use super::{Batch, Engine, EngineView, Table};
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::LogId;
-use domain::Digest;
+use domain::{Digest, RowKey, State};
 use std::fs::File;
 use std::io::{self, BufWriter};
+use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 /// The format. The head is the marker.
 static FORMAT: Format = Format { magic: b"GDNSNAP1", name: "snapshot" };
+/// The format of a delta. The head is its start, then the marker.
+static DELTA_FORMAT: Format = Format { magic: b"GDNDELT1", name: "snapshot" };
 
 /// Bytes between two calls that ask whether to proceed.
 const PROCEED_BYTES: u64 = 4 * 1024 * 1024;
@@ -22,6 +26,8 @@ const PROCEED_BYTES: u64 = 4 * 1024 * 1024;
 #[derive(Clone, Debug)]
 pub struct SnapshotSummary {
     pub(crate) marker: Marker,
+    /// `None` if the file has the whole history.
+    pub start: Option<DeltaStart>,
     /// The size of the file, in bytes.
     pub bytes: u64,
 }
@@ -38,20 +44,27 @@ pub fn hash(view: &dyn EngineView) -> io::Result<Digest> {
 
 /// Writes a snapshot of `view`. The file is on disk when this returns.
 pub fn write(view: &dyn EngineView, path: &Path) -> io::Result<SnapshotSummary> {
-    write_while(view, path, &mut |_, _| Ok(()))
+    write_while(view, None, path, &mut |_, _| Ok(()))
 }
 
 /// As [`write()`], but calls `proceed` regularly with the number of bytes so far and of those that come next, and fails
-/// if it does.
+/// if it does. With `start`, writes a delta.
 pub fn write_while(
     view: &dyn EngineView,
+    start: Option<DeltaStart>,
     path: &Path,
     proceed: &mut dyn FnMut(u64, u64) -> io::Result<()>,
 ) -> io::Result<SnapshotSummary> {
     let marker = tables::marker(view)?;
-    let mut out = begin(path, &marker)?;
+    let mut out = match start {
+        Some(start) => {
+            let head = [start.encode(), marker.encode()].concat();
+            FrameWriter::begin(BufWriter::new(File::create(path)?), &DELTA_FORMAT, &head)?
+        }
+        None => begin(path, &marker)?,
+    };
     let (mut written, mut ahead) = (0, 0);
-    each_record(view, &Table::REPLICATED, &mut |table, key, value| {
+    let visit = &mut |table: Table, key: &[u8], value: &[u8]| {
         #[cfg(feature = "simulation")]
         if table == Table::Schemas && is(Fault::SnapshotWithoutSchemas) {
             return Ok(());
@@ -64,8 +77,12 @@ pub fn write_while(
         ahead -= bytes;
         written += bytes;
         out.record(table, key, value)
-    })?;
-    Ok(SnapshotSummary { marker, bytes: end(out)? })
+    };
+    match start {
+        Some(start) => start.each_record(view, visit)?,
+        None => each_record(view, &Table::REPLICATED, visit)?,
+    }
+    Ok(SnapshotSummary { marker, start, bytes: end(out)? })
 }
 
 /// Begins a snapshot file.
@@ -82,9 +99,9 @@ pub(super) fn end(out: FrameWriter<BufWriter<File>>) -> io::Result<u64> {
 
 /// Verifies the whole file and returns its marker.
 pub fn verify(path: &Path) -> io::Result<SnapshotSummary> {
-    let (mut reader, marker) = open(path)?;
+    let (mut reader, summary) = open(path)?;
     while reader.next_records()?.is_some() {}
-    Ok(SnapshotSummary { marker, bytes: std::fs::metadata(path)?.len() })
+    Ok(summary)
 }
 
 /// Verifies the whole file, and that it covers the log up to `expected`.
@@ -98,34 +115,70 @@ pub fn verify_covers(path: &Path, expected: Option<LogId>) -> io::Result<()> {
 
 /// Opens a snapshot file and reads its marker, without verifying the rest.
 pub fn head(path: &Path) -> io::Result<(SnapshotSummary, File)> {
-    let (reader, marker) = open(path)?;
-    let file = reader.into_file();
-    let bytes = file.metadata()?.len();
-    Ok((SnapshotSummary { marker, bytes }, file))
+    let (reader, summary) = open(path)?;
+    Ok((summary, reader.into_file()))
 }
 
-/// Replaces the content of the engine by that of the file, durably. Changes nothing if the file is damaged.
-pub(super) fn restore(path: &Path, engine: &dyn Engine) -> io::Result<()> {
+/// Fails if the file is a delta, and `view` lacks the history before it.
+pub(super) fn verify_start(path: &Path, view: &dyn EngineView) -> io::Result<()> {
+    match open(path)?.1.start {
+        Some(start) if !start.is_in(view)? => Err(io::Error::other(format!(
+            "the snapshot {} starts after revision {}, which this node does not have",
+            path.display(),
+            start.revision
+        ))),
+        _ => Ok(()),
+    }
+}
+
+/// Installs the file in the engine, whose state is `before`, durably. Changes nothing if the file is damaged.
+pub(super) fn restore(path: &Path, engine: &dyn Engine, before: &State) -> io::Result<()> {
     verify(path)?;
-    let (reader, marker) = open(path)?;
-    load(reader, &marker, engine)
+    verify_start(path, &*engine.view()?)?;
+    let (reader, summary) = open(path)?;
+    load(reader, &summary.marker, engine, summary.start.map(|_| before))
 }
 
-/// Replaces the content of the engine by a marker and the records of a file, durably.
-pub(super) fn load(mut reader: FrameReader, marker: &Marker, engine: &dyn Engine) -> io::Result<()> {
-    let mut marker = Some(marker.encode());
-    engine.replace(&mut || {
+/// Writes a marker and the records of a file to the engine, durably. They replace everything, unless they are a delta
+/// to the state `delta_to`.
+pub(super) fn load(
+    mut reader: FrameReader,
+    marker: &Marker,
+    engine: &dyn Engine,
+    delta_to: Option<&State>,
+) -> io::Result<()> {
+    let (mut marker, header, view) = (Some(marker.encode()), RowKey::Header.to_bytes(), engine.view()?);
+    let replaced = if delta_to.is_some() { &delta::WHOLE_TABLES[..] } else { &Table::REPLICATED };
+    engine.replace(replaced, &mut || {
         if let Some(marker) = marker.take() {
             return Ok(Some(Batch { changes: vec![tables::marker_change(&marker)] }));
         }
-        let records = reader.next_records()?;
-        Ok(records.map(|records| Batch {
-            changes: records.into_iter().map(|(table, key, value)| (table, key, Some(value))).collect(),
-        }))
+        let Some(records) = reader.next_records()? else { return Ok(None) };
+        let mut batch = Batch::default();
+        for (table, key, value) in records {
+            if table == Table::State && key == header {
+                engine.activate(tables::decode_header(&value)?.active_version);
+            }
+            batch.changes.push((table, key, Some(value)));
+        }
+        if let Some(before) = delta_to {
+            delta::add_removals(&mut batch, before, &*view)?;
+        }
+        Ok(Some(batch))
     })
 }
 
-fn open(path: &Path) -> io::Result<(FrameReader, Marker)> {
-    let (reader, head) = FrameReader::open(path, &FORMAT)?;
-    Ok((reader, Marker::decode(&head)?))
+fn open(path: &Path) -> io::Result<(FrameReader, SnapshotSummary)> {
+    let (file, mut magic) = (File::open(path)?, [0; 8]);
+    let bytes = file.metadata()?.len();
+    let is_delta = file.read_exact_at(&mut magic, 0).is_ok() && &magic == DELTA_FORMAT.magic;
+    let (reader, head) = FrameReader::new(file, path, if is_delta { &DELTA_FORMAT } else { &FORMAT })?;
+    let (start, marker) = if is_delta {
+        let (start, marker) =
+            DeltaStart::decode(&head).ok_or_else(|| reader.damaged("its head is too short"))?;
+        (Some(start), marker)
+    } else {
+        (None, head.as_slice())
+    };
+    Ok((reader, SnapshotSummary { marker: Marker::decode(marker)?, start, bytes }))
 }

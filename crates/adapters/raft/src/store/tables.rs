@@ -9,12 +9,13 @@ use crate::codec::row;
 use application::ports::ChangePosition;
 use domain::limits::RESTORED_REVISIONS_SKIPPED;
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, Revision, RowKey, SchemaId, SchemaVersion, State, Version,
+    AuditEntry, ConfigId, ConfigRevision, Header, Revision, Row, RowKey, SchemaId, SchemaVersion, State,
+    Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use std::io;
-use std::ops::Bound;
+use std::ops::{Bound, Range};
 
 /// Number of revisions for which changes are retained. A watcher that was disconnected for longer starts with a reset.
 pub(super) const CHANGES_KEPT_REVISIONS: u64 = 1_000_000;
@@ -137,15 +138,9 @@ pub(super) fn batch(published: &Published, dirty: HashSet<RowKey>) -> io::Result
         let value = published.state.row(&key).map(|row| row::encode(&row)).transpose()?;
         batch.changes.push((Table::State, key.to_bytes(), value));
     }
-    let sealed = published.sealed.read();
+    let (sealed, view) = (published.sealed.read(), published.engine.view()?);
     for (id, from, oldest) in &sealed.pruned {
-        // The numbers may have a gap that is too large to enumerate.
-        let (first, end) = (config_key(id, *from), config_key(id, *oldest));
-        let range = (Bound::Included(first.as_slice()), Bound::Excluded(end.as_slice()));
-        published.engine.view()?.scan(Table::Configs, range, false, &mut |key, _| {
-            batch.changes.push((Table::Configs, key.to_vec(), None));
-            Ok(true)
-        })?;
+        remove_versions(&mut batch, &*view, id, *from..*oldest)?;
     }
     let mut configs: Vec<_> = sealed.configs.iter().collect();
     configs.sort_unstable_by_key(|(id, _)| *id);
@@ -153,22 +148,13 @@ pub(super) fn batch(published: &Published, dirty: HashSet<RowKey>) -> io::Result
         batch.changes.push((Table::Configs, config_key(&row.id, row.version), Some(row::encode(&**row)?)));
     }
     let first = ChangePosition { revision: changes_from(published.state.revision()), index: 0 };
-    let forgotten = change_key(first);
-    let older = (Bound::Unbounded, Bound::Excluded(forgotten.as_slice()));
-    published.engine.view()?.scan(Table::Changes, older, false, &mut |key, _| {
-        batch.changes.push((Table::Changes, key.to_vec(), None));
-        Ok(true)
-    })?;
+    remove_old_changes(&mut batch, &*view, published.state.revision())?;
     for (place, row) in sealed.changes_from(first) {
         batch.changes.push(change_row(*place, row)?);
     }
     for (id, version) in &sealed.schemas_gone {
-        let (first, last) = (schema_key(id, SchemaVersion(0)), schema_key(id, *version));
-        let range = (Bound::Included(first.as_slice()), Bound::Included(last.as_slice()));
-        published.engine.view()?.scan(Table::Schemas, range, false, &mut |key, _| {
-            batch.changes.push((Table::Schemas, key.to_vec(), None));
-            Ok(true)
-        })?;
+        let keys = schema_key(id, SchemaVersion(0))..schema_key(id, version.next());
+        remove_range(&mut batch, &*view, Table::Schemas, keys)?;
     }
     for ((id, version), row) in &sealed.schemas {
         batch.changes.push((Table::Schemas, schema_key(id, *version), Some(row::encode(&**row)?)));
@@ -178,6 +164,54 @@ pub(super) fn batch(published: &Published, dirty: HashSet<RowKey>) -> io::Result
     }
     batch.changes.push((Table::Marker, MARKER_KEY.to_vec(), Some(published.marker.encode())));
     Ok(batch)
+}
+
+/// Adds the removal of these versions of a config.
+pub(super) fn remove_versions(
+    batch: &mut Batch,
+    view: &dyn EngineView,
+    id: &ConfigId,
+    versions: Range<Version>,
+) -> io::Result<()> {
+    // The numbers may have a gap that is too large to enumerate.
+    remove_range(batch, view, Table::Configs, config_key(id, versions.start)..config_key(id, versions.end))
+}
+
+/// Adds the removal of the changes that are not retained at the revision `newest`.
+pub(super) fn remove_old_changes(
+    batch: &mut Batch,
+    view: &dyn EngineView,
+    newest: Revision,
+) -> io::Result<()> {
+    let first = change_key(ChangePosition { revision: changes_from(newest), index: 0 });
+    remove_range(batch, view, Table::Changes, Vec::new()..first.to_vec())
+}
+
+fn remove_range(
+    batch: &mut Batch,
+    view: &dyn EngineView,
+    table: Table,
+    keys: Range<Vec<u8>>,
+) -> io::Result<()> {
+    let Range { start, end } = keys;
+    view.scan(table, (Bound::Included(&start), Bound::Excluded(&end)), false, &mut |key, _| {
+        batch.changes.push((table, key.to_vec(), None));
+        Ok(true)
+    })
+}
+
+/// Reads the header of the state; `None` before the first change.
+pub(super) fn header(view: &dyn EngineView) -> io::Result<Option<Header>> {
+    view.get(Table::State, &RowKey::Header.to_bytes())?.map(|value| decode_header(&value)).transpose()
+}
+
+pub(super) fn decode_header(value: &[u8]) -> io::Result<Header> {
+    match row::decode(value)? {
+        Row::Header(header) => Ok(header),
+        _ => {
+            Err(io::Error::new(io::ErrorKind::InvalidData, "the header of the state is another kind of row"))
+        }
+    }
 }
 
 /// The marker row of a new store.

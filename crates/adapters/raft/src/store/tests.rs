@@ -2,6 +2,7 @@
 
 mod backup;
 mod changes;
+mod delta;
 mod formats;
 mod increment;
 
@@ -25,7 +26,7 @@ fn log_id(index: u64) -> LogId {
 }
 
 fn open(dir: &Path) -> Store {
-    let engine = RedbEngine::open(&dir.join("state.redb")).expect("a file");
+    let engine = DiskEngine::open(dir).expect("a file");
     Store::open(Arc::new(engine)).expect("a store")
 }
 

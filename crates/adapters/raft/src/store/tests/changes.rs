@@ -128,7 +128,6 @@ fn a_snapshot_contains_the_changes() {
 #[test]
 fn a_state_without_a_table_of_changes_is_migrated() {
     let dir = tempfile::tempdir().expect("a folder");
-    let file = dir.path().join("state.redb");
     let (hash, rows) = {
         let store = open(dir.path());
         written(&store, 20, 0);
@@ -143,7 +142,7 @@ fn a_state_without_a_table_of_changes_is_migrated() {
         (hash, rows)
     };
     assert_eq!(rows.len(), 20);
-    RedbEngine::open(&file).expect("a file").commit(&Batch { changes: rows }).expect("writes");
+    DiskEngine::open(dir.path()).expect("a file").commit(&Batch { changes: rows }).expect("writes");
     let store = open(dir.path());
     assert_eq!(read(&store, 2), Some(expected(2, 20)));
     assert_eq!(

@@ -1,0 +1,68 @@
+//! Writes the snapshot file for a member that is far behind.
+
+use super::{BUILDING, CURRENT, StateMachine, remove, replace};
+use crate::network::SnapshotFile;
+use crate::store::{DeltaStart, EngineView, snapshot};
+use std::io;
+use std::path::PathBuf;
+use std::sync::PoisonError;
+use std::time::Duration;
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+
+/// Time after which a snapshot file is written again, although the last one did not fit on the disk.
+const FULL_AGAIN: Duration = Duration::from_hours(1);
+
+impl StateMachine {
+    /// Writes a snapshot file, as a delta from `start` if possible. Blocks for the disk. The file must not cause
+    /// refusals of commands, so a part of the disk stays free.
+    pub(super) fn write_file(
+        &self,
+        view: &dyn EngineView,
+        start: Option<DeltaStart>,
+        cancelled: &CancellationToken,
+    ) -> io::Result<SnapshotFile> {
+        let start = match start {
+            Some(start) if start.is_possible(view)? => Some(start),
+            _ => None,
+        };
+        let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let (began, building, current) = (Instant::now(), self.dir.join(BUILDING), self.dir.join(CURRENT));
+        let no_room = || io::Error::from(io::ErrorKind::StorageFull);
+        let known = full.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
+        if !self.space.has_room_above_limit(known) {
+            return Err(no_room());
+        }
+        let mut needed = 0;
+        let mut proceed = |written: u64, next: u64| {
+            if cancelled.is_cancelled() {
+                return Err(io::Error::from(io::ErrorKind::Interrupted));
+            }
+            needed = written + next;
+            if self.space.has_room_above_limit(next) { Ok(()) } else { Err(no_room()) }
+        };
+        let written = snapshot::write_while(view, start, &building, &mut proceed).inspect_err(|_| {
+            // The incomplete file only uses space.
+            let _ = std::fs::remove_file(&building);
+        });
+        let is_full = written.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::StorageFull);
+        *full = is_full.then(|| (needed, Instant::now()));
+        let written = written?;
+        let (seconds, after_revision) = (began.elapsed().as_secs_f64(), start.map(|start| start.revision.0));
+        tracing::info!(
+            bytes = written.bytes,
+            seconds,
+            after_revision,
+            "snapshot written for a member that is far behind"
+        );
+        let file = std::fs::File::open(&building)?;
+        if start.is_some() {
+            // No other member can use a delta. Its space is free when the transfer closes the file.
+            remove(&building)?;
+            return Ok(SnapshotFile::kept(PathBuf::new(), written.bytes, file));
+        }
+        let _covered = self.covered();
+        replace(&building, &current, &self.dir)?;
+        Ok(SnapshotFile::kept(current, written.bytes, file))
+    }
+}

@@ -1,0 +1,94 @@
+//! Delta snapshots: for a member that already has the history up to a revision, the *start* of the delta.
+//!
+//! A delta contains the whole state and all schemas, but only the versions, changes and audit entries after its start.
+//! The receiver finds the pruned versions in the state.
+
+use super::engine::{Batch, EngineView, Table};
+use super::frames::{VisitRecord, each_record};
+use super::tables::{self, ChangeRow, audit_key, change_key, changes_from, config_key};
+use crate::codec::row;
+use application::ports::ChangePosition;
+use domain::{AuditEntry, Digest, Revision, Row, State};
+use std::io;
+use std::ops::Bound;
+
+/// The tables that a delta contains completely.
+pub(super) const WHOLE_TABLES: [Table; 2] = [Table::State, Table::Schemas];
+
+/// The last change that the receiver of a delta must have.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct DeltaStart {
+    pub revision: Revision,
+    /// The head of the audit chain at this revision. Equal heads mean equal histories.
+    pub audit_head: Digest,
+}
+
+impl DeltaStart {
+    /// Whether the history in `view` contains this change.
+    pub fn is_in(&self, view: &dyn EngineView) -> io::Result<bool> {
+        let Some(entry) = view.get(Table::Audit, &audit_key(self.revision))? else { return Ok(false) };
+        Ok(row::decode::<AuditEntry>(&entry)?.head == self.audit_head)
+    }
+
+    /// Whether a delta of `view` can start here. It needs the list of all later changes.
+    pub fn is_possible(&self, view: &dyn EngineView) -> io::Result<bool> {
+        let has_changes =
+            tables::header(view)?.is_some_and(|header| changes_from(header.revision) <= self.revision);
+        Ok(has_changes && self.is_in(view)?)
+    }
+
+    pub(super) fn encode(&self) -> Vec<u8> {
+        [&self.revision.0.to_le_bytes()[..], &self.audit_head.0].concat()
+    }
+
+    /// The start at the beginning of `bytes`, and the rest.
+    pub(super) fn decode(bytes: &[u8]) -> Option<(Self, &[u8])> {
+        let (revision, rest) = bytes.split_first_chunk()?;
+        let (head, rest) = rest.split_first_chunk()?;
+        Some((Self { revision: Revision(u64::from_le_bytes(*revision)), audit_head: Digest(*head) }, rest))
+    }
+
+    /// Visits the records of the delta, table by table.
+    pub(super) fn each_record(&self, view: &dyn EngineView, visit: VisitRecord<'_>) -> io::Result<()> {
+        each_record(view, &WHOLE_TABLES, visit)?;
+        let (change, audit) = (change_key(ChangePosition::end_of(self.revision)), audit_key(self.revision));
+        let after = |key| (Bound::Excluded(key), Bound::Unbounded);
+        view.scan(Table::Changes, after(&change[..]), false, &mut |_, value| {
+            let ChangeRow { id, version } = row::decode(value)?;
+            let key = config_key(&id, version);
+            // It is missing if it was pruned.
+            if let Some(value) = view.get(Table::Configs, &key)? {
+                visit(Table::Configs, &key, &value)?;
+            }
+            Ok(true)
+        })?;
+        for (table, last) in [(Table::Audit, &audit[..]), (Table::Changes, &change[..])] {
+            view.scan(table, after(last), false, &mut |key, value| visit(table, key, value).map(|()| true))?;
+        }
+        Ok(())
+    }
+}
+
+/// Adds the removal of the history that the rows of the state in `batch` no longer retain. `before` and `view` are
+/// the state and the tables of the receiver.
+pub(super) fn add_removals(batch: &mut Batch, before: &State, view: &dyn EngineView) -> io::Result<()> {
+    let mut removals = Batch::default();
+    let rows = batch.changes.iter().filter(|(table, ..)| *table == Table::State);
+    for value in rows.filter_map(|(.., value)| value.as_ref()) {
+        let (id, oldest) = match row::decode(value)? {
+            Row::Config(config) => (config.id, config.oldest),
+            Row::RetiredConfig(id, deleted) => (id, deleted.oldest),
+            Row::Header(header) => {
+                tables::remove_old_changes(&mut removals, view, header.revision)?;
+                continue;
+            }
+            _ => continue,
+        };
+        let from = before.oldest_kept(&id);
+        if from < oldest {
+            tables::remove_versions(&mut removals, view, &id, from..oldest)?;
+        }
+    }
+    batch.changes.append(&mut removals.changes);
+    Ok(())
+}

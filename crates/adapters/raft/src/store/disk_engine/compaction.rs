@@ -1,0 +1,52 @@
+//! Finds the blocks that are still in use in a sparse segment. When all of them have moved, its file is deleted.
+
+use super::block::Block;
+use super::index::BlockLocation;
+use super::segments::Segments;
+use super::view::DiskView;
+use crate::store::engine::Table;
+use std::io;
+
+/// Maximum disk space for one step, in bytes. It also bounds the memory.
+const STEP_BYTES_MAX: u64 = 16 * 1024 * 1024;
+/// Disk space for the new location of a block, in bytes: a page of the index, and its share of the pages above.
+const INDEX_BYTES: u64 = 4096 + 1024;
+/// Disk space for every commit, in bytes.
+const COMMIT_BYTES: u64 = 256 * 1024;
+
+/// The progress in one segment.
+pub(super) struct Compaction {
+    segment: u32,
+    table: Table,
+    offset: u64,
+}
+
+/// The blocks to move in one transaction.
+pub(super) struct CompactionStep {
+    pub(super) table: Table,
+    pub(super) blocks: Vec<(BlockLocation, Block)>,
+    /// The disk space that the transaction may need.
+    pub(super) bytes: u64,
+}
+
+impl Compaction {
+    /// `None` if no segment is sparse.
+    pub(super) fn begin(segments: &Segments) -> Option<Self> {
+        segments.sparsest().map(|(segment, table)| Self { segment, table, offset: 0 })
+    }
+
+    /// The next blocks; none at the end.
+    pub(super) fn next_step(&mut self, view: &DiskView) -> io::Result<CompactionStep> {
+        let mut step = CompactionStep { table: self.table, blocks: Vec::new(), bytes: COMMIT_BYTES };
+        while step.bytes < STEP_BYTES_MAX
+            && let Some((at, block)) = view.segments.read_at(self.segment, self.offset)?
+        {
+            self.offset += u64::from(at.bytes);
+            if view.location(self.table, block.last_key())? == Some(at) {
+                step.bytes += INDEX_BYTES + block.bytes();
+                step.blocks.push((at, block));
+            }
+        }
+        Ok(step)
+    }
+}

@@ -1,0 +1,102 @@
+//! The files of segments: on this machine, or on a simulated disk.
+
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::FileExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// A folder of numbered files.
+pub trait SegmentFolder: Send + Sync {
+    /// The numbers of all files, in any order.
+    fn list(&self) -> io::Result<Vec<u32>>;
+
+    /// Opens an existing file.
+    fn open(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>>;
+
+    /// Creates an empty file, or empties an existing one. Its name survives a power cut.
+    fn create(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>>;
+
+    /// Deletes a file. It stays readable while it is open.
+    fn delete(&self, number: u32) -> io::Result<()>;
+
+    /// The path of a file, for messages.
+    fn path(&self, number: u32) -> PathBuf;
+}
+
+/// An open file. Offsets are in bytes.
+pub trait SegmentFile: Send + Sync {
+    /// The size, in bytes.
+    fn bytes(&self) -> io::Result<u64>;
+
+    /// Fills `out`; fails if the file is too short.
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()>;
+
+    /// Writes all of `data`.
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()>;
+
+    /// Makes all writes durable.
+    fn sync(&self) -> io::Result<()>;
+}
+
+/// A folder on this machine.
+pub(super) struct HistoryFolder(PathBuf);
+
+impl HistoryFolder {
+    /// Opens or creates the folder `name` in `parent`.
+    pub(super) fn create(parent: &Path, name: &str) -> io::Result<Self> {
+        let path = parent.join(name);
+        fs::create_dir_all(&path)?;
+        File::open(parent)?.sync_all()?;
+        Ok(Self(path))
+    }
+}
+
+impl SegmentFolder for HistoryFolder {
+    fn list(&self) -> io::Result<Vec<u32>> {
+        let mut numbers = Vec::new();
+        for entry in fs::read_dir(&self.0)? {
+            let path = entry?.path();
+            let number = path.file_stem().and_then(|stem| stem.to_str()?.parse().ok());
+            numbers.extend(number.filter(|number| self.path(*number) == path));
+        }
+        Ok(numbers)
+    }
+
+    fn open(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>> {
+        Ok(Arc::new(File::options().read(true).write(true).open(self.path(number))?))
+    }
+
+    fn create(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>> {
+        let file =
+            File::options().read(true).write(true).create(true).truncate(true).open(self.path(number))?;
+        File::open(&self.0)?.sync_all()?;
+        Ok(Arc::new(file))
+    }
+
+    fn delete(&self, number: u32) -> io::Result<()> {
+        fs::remove_file(self.path(number))
+    }
+
+    fn path(&self, number: u32) -> PathBuf {
+        self.0.join(format!("{number:08}.seg"))
+    }
+}
+
+impl SegmentFile for File {
+    fn bytes(&self) -> io::Result<u64> {
+        Ok(self.metadata()?.len())
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.read_exact_at(out, offset)
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        self.write_all_at(data, offset)
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        self.sync_data()
+    }
+}

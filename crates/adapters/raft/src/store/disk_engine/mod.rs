@@ -1,0 +1,144 @@
+//! The engine of a node: rows in redb, and the history in append-only segments (ADR 0022).
+//!
+//! The rows of the history are in blocks, and redb stores the location of each block. A commit first syncs the segments
+//! and then commits to redb, so a crash leaves only bytes that nothing refers to.
+
+mod block;
+mod compaction;
+mod folder;
+mod index;
+mod segments;
+#[cfg(test)]
+mod tests;
+mod transaction;
+mod view;
+
+pub use folder::{SegmentFile, SegmentFolder};
+
+use super::engine::{Batch, Engine, EngineView, Table};
+use arc_swap::ArcSwap;
+use folder::HistoryFolder;
+use index::other;
+use redb::{Database, ReadableDatabase as _};
+use segments::Segments;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::{fmt, io};
+use transaction::DiskTransaction;
+use view::DiskView;
+
+/// The name of the state file in a data folder.
+pub const STATE_FILE: &str = "state.redb";
+/// The name of the folder with the segments in a data folder.
+pub const HISTORY_FOLDER: &str = "history";
+
+/// Default size of redb's cache, in bytes.
+const CACHE_BYTES: usize = 32 * 1024 * 1024;
+/// The size at which a segment is full, in bytes.
+const SEGMENT_BYTES: u64 = 64 * 1024 * 1024;
+/// The format version that introduced segments. Older releases expect all rows in redb.
+const SEGMENTS_VERSION: u32 = 2;
+
+/// The state file and the segments of one data folder.
+pub struct DiskEngine {
+    /// The result of the last commit. Declared first, because it must be dropped before the database.
+    view: ArcSwap<DiskView>,
+    database: Database,
+    writes_segments: AtomicBool,
+    /// Held from the start of a transaction until its view is published.
+    writing: Mutex<()>,
+}
+
+impl fmt::Debug for DiskEngine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("DiskEngine")
+    }
+}
+
+impl DiskEngine {
+    /// Opens or creates the files in a data folder. Fails if a segment is missing or too short, and names it.
+    pub fn open(data_dir: &Path) -> io::Result<Self> {
+        Self::open_cached(data_dir, CACHE_BYTES)
+    }
+
+    /// As [`Self::open`], with a cache of at most this size, in bytes.
+    pub fn open_cached(data_dir: &Path, cache_bytes: usize) -> io::Result<Self> {
+        let folder = Arc::new(HistoryFolder::create(data_dir, HISTORY_FOLDER)?);
+        let database = Database::builder().set_cache_size(cache_bytes).create(data_dir.join(STATE_FILE));
+        Self::new(database.map_err(other)?, folder, SEGMENT_BYTES)
+    }
+
+    /// Opens or creates the files on another kind of disk. Segments are full at `segment_bytes`.
+    pub fn open_on(
+        state_file: impl redb::StorageBackend,
+        folder: Arc<dyn SegmentFolder>,
+        segment_bytes: u64,
+    ) -> io::Result<Self> {
+        let database = Database::builder().set_cache_size(CACHE_BYTES).create_with_backend(state_file);
+        Self::new(database.map_err(other)?, folder, segment_bytes)
+    }
+
+    fn new(database: Database, folder: Arc<dyn SegmentFolder>, segment_bytes: u64) -> io::Result<Self> {
+        let read = database.begin_read().map_err(other)?;
+        let view = DiskView::new(&read, Segments::load(&read, folder, segment_bytes)?)?;
+        let (writes_segments, writing) = Default::default();
+        Ok(Self { view: ArcSwap::from_pointee(view), database, writes_segments, writing })
+    }
+
+    /// Runs `work` in a transaction, commits it durably, and deletes the segments that it emptied.
+    fn transact(&self, work: impl FnOnce(&mut DiskTransaction) -> io::Result<()>) -> io::Result<()> {
+        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut transaction = DiskTransaction::begin(&self.database, self.view.load().segments.clone())?;
+        work(&mut transaction)?;
+        let segments = transaction.commit()?;
+        let view = Arc::new(DiskView::new(&self.database.begin_read().map_err(other)?, segments)?);
+        self.view.store(view.clone());
+        view.segments.delete_other_files()
+    }
+
+    fn write(&self, transaction: &mut DiskTransaction, batch: &Batch) -> io::Result<()> {
+        transaction.write(batch, self.writes_segments.load(Ordering::Relaxed))
+    }
+}
+
+impl Engine for DiskEngine {
+    fn commit(&self, batch: &Batch) -> io::Result<()> {
+        self.transact(|transaction| self.write(transaction, batch))
+    }
+
+    fn view(&self) -> io::Result<Arc<dyn EngineView>> {
+        Ok(self.view.load_full())
+    }
+
+    fn replace(
+        &self,
+        tables: &[Table],
+        fill: &mut dyn FnMut() -> io::Result<Option<Batch>>,
+    ) -> io::Result<()> {
+        self.transact(|transaction| {
+            tables.iter().try_for_each(|table| transaction.clear(*table))?;
+            while let Some(batch) = fill()? {
+                self.write(transaction, &batch)?;
+            }
+            Ok(())
+        })
+    }
+
+    fn activate(&self, format_version: u32) {
+        self.writes_segments.fetch_or(format_version >= SEGMENTS_VERSION, Ordering::Relaxed);
+    }
+
+    fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
+        let Some(mut compaction) = compaction::Compaction::begin(&self.view.load().segments) else {
+            return Ok(());
+        };
+        loop {
+            let step = compaction.next_step(&self.view.load_full())?;
+            if step.blocks.is_empty() || !has_room(step.bytes) {
+                return Ok(());
+            }
+            self.transact(|transaction| transaction.relocate(step.table, &step.blocks))?;
+        }
+    }
+}

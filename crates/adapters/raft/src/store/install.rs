@@ -1,0 +1,50 @@
+//! Installs a snapshot file in the store.
+
+use super::published::Published;
+use super::signals::AffectedEnvironments;
+use super::{Inner, Store, snapshot, tables};
+use std::io;
+use std::path::Path;
+use std::sync::PoisonError;
+use std::sync::atomic::Ordering;
+
+impl Store {
+    /// Fails if the file is a delta whose start this store lacks. Otherwise, the file can be installed even after a
+    /// crash. Blocks for the disk.
+    pub fn prepare_install(&self, path: &Path) -> io::Result<()> {
+        if snapshot::head(path)?.0.start.is_some() {
+            self.checkpoint()?;
+        }
+        snapshot::verify_start(path, &*self.engine.view()?)
+    }
+
+    /// Replaces the state by that of a snapshot file, durably. No entries may be applied meanwhile.
+    pub fn install(&self, path: &Path) -> io::Result<()> {
+        self.prepare_install(path)?;
+        let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        self.installing.store(true, Ordering::Relaxed);
+        let installed = self.replace(path);
+        self.installing.store(false, Ordering::Relaxed);
+        installed
+    }
+
+    /// Whether a snapshot is being installed. This may take minutes, and no checkpoint is written meanwhile.
+    pub fn is_installing(&self) -> bool {
+        self.installing.load(Ordering::Relaxed)
+    }
+
+    fn replace(&self, path: &Path) -> io::Result<()> {
+        snapshot::restore(path, &*self.engine, &self.published().state)?;
+        let missing = tables::missing_changes(&*self.engine.view()?)?;
+        if !missing.changes.is_empty() {
+            self.engine.commit(&missing)?;
+        }
+        let (state, marker) = tables::load(&*self.engine.view()?)?;
+        let mut inner = self.inner();
+        *inner = Inner::default();
+        let next = Published::new(state, marker, self.engine.clone());
+        let revision = next.state.revision();
+        self.signals.publish(&AffectedEnvironments::all(), revision, || self.publish(next));
+        Ok(())
+    }
+}
