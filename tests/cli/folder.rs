@@ -86,6 +86,25 @@ async fn a_pulled_folder_has_the_state_of_the_server() {
 }
 
 #[tokio::test]
+async fn pull_and_edit_keep_what_yaml_would_change() {
+    for document in [r#"{"a":1.10,"port":80}"#, r#"{"a":1e2,"port":80}"#] {
+        let shell = Shell::new().await;
+        shell.run(&["set", "web", r#"{"port": 80}"#]).ok();
+        shell.run(&["pull", "-f", "f", "--format", "yaml"]).ok();
+        // Another user writes the document while the editor has YAML.
+        let other = format!("test -e done || {} set web '{document}' > done", guardian().display());
+        let editor = shell.script("editor", &format!("{other}; sed -i s/80/81/ \"$1\""));
+        let drafts = shell.path("").display().to_string();
+        let shell = shell.with("EDITOR", &editor).with("TMPDIR", &drafts);
+        assert!(shell.run(&["edit", "web"]).fails(4).contains("YAML cannot represent"));
+        shell.run(&["edit", "web"]).ok();
+        assert_eq!(shell.run(&["get", "web"]).ok(), document.replace("80", "81"));
+        assert!(shell.run(&["pull", "-f", "f"]).ok().contains("1 removed"));
+        assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
+    }
+}
+
+#[tokio::test]
 async fn a_folder_contains_bases_and_layers() {
     let shell = Shell::new().await;
     let project = shell.variable("GUARDIAN_PROJECT");

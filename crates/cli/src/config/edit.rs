@@ -165,6 +165,11 @@ impl Draft {
         base: &ConfigBody,
     ) -> Result<ConfigBody> {
         let newest = environment.config(&base.meta.key).await?;
+        if self.syntax == Syntax::Yaml && !yaml::is_exact(&newest.content) {
+            self.keep();
+            let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
+            return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
+        }
         let (old, new) = (show(&base.content, self.syntax)?, show(&newest.content, self.syntax)?);
         let merged = merge(&old, &self.text, &new);
         let version = newest.meta.version;

@@ -155,7 +155,13 @@ impl Written {
             {
                 continue;
             }
-            write(&path, document).map_err(|failure| failure.during(path.display()))?;
+            let needs_json = Syntax::of(&path) == Some(Syntax::Yaml) && !yaml::is_exact(document);
+            let new = if needs_json { path.with_extension("json") } else { path.clone() };
+            write(&new, document).map_err(|failure| failure.during(new.display()))?;
+            if needs_json {
+                fs::remove_file(&path).map_err(|error| Failure::io(path.display(), &error))?;
+                self.removed += 1;
+            }
             self.written += 1;
         }
         Ok(())
