@@ -87,7 +87,7 @@ async fn a_pulled_folder_has_the_state_of_the_server() {
 
 #[tokio::test]
 async fn pull_and_edit_keep_what_yaml_would_change() {
-    for document in [r#"{"a":1.10,"port":80}"#, r#"{"a":1e2,"port":80}"#] {
+    for document in [r#"{"a":1.10,"port":80}"#, r#"{"<<":{"a":1},"port":80}"#] {
         let shell = Shell::new().await;
         shell.run(&["set", "web", r#"{"port": 80}"#]).ok();
         shell.run(&["pull", "-f", "f", "--format", "yaml"]).ok();

@@ -5,7 +5,12 @@ use crate::failure::{Failure, Result};
 use crate::output::compact;
 use guardian_client::api::Document;
 use serde::ser::{Error as _, Serialize, SerializeMap as _, SerializeSeq as _, Serializer};
-use yaml_serde::Value;
+use std::collections::HashSet;
+use yaml_serde::{Mapping, Value};
+
+/// The key that includes the members of other mappings (<https://yaml.org/type/merge.html>). The parser does not report
+/// quotes, so a member with this name needs JSON.
+const MERGE_KEY: &str = "<<";
 
 /// A YAML value that is written as JSON, or refused if JSON has no such value.
 struct AsJson<'a>(&'a Value);
@@ -21,7 +26,10 @@ impl Serialize for AsJson<'_> {
                 items.iter().try_for_each(|item| list.serialize_element(&AsJson(item)))?;
                 list.end()
             }
-            Value::Mapping(members) => {
+            Value::Mapping(mapping) => {
+                let members = merged_members(mapping).ok_or_else(|| {
+                    S::Error::custom("the merge key `<<` needs a mapping or a list of mappings")
+                })?;
                 let mut object = serializer.serialize_map(Some(members.len()))?;
                 for (name, value) in members {
                     let name = member_name(name)
@@ -36,6 +44,33 @@ impl Serialize for AsJson<'_> {
             simple => simple.serialize(serializer),
         }
     }
+}
+
+/// The members of a mapping, with included members in the place of the merge key. Own members take precedence, then
+/// those of earlier mappings. `None` if something else than a mapping is included.
+///
+/// `Value::apply_merge` changes the order, and does not resolve the merge keys of included mappings.
+fn merged_members(mapping: &Mapping) -> Option<Vec<(&Value, &Value)>> {
+    let (mut members, mut included) = (Vec::new(), HashSet::new());
+    for (name, value) in mapping {
+        if name.as_str() != Some(MERGE_KEY) {
+            members.push((name, value));
+            continue;
+        }
+        let sources = match value {
+            Value::Sequence(items) => items.as_slice(),
+            single => std::slice::from_ref(single),
+        };
+        for source in sources {
+            let Value::Mapping(source) = source else { return None };
+            for (name, value) in merged_members(source)? {
+                if !mapping.contains_key(name) && included.insert(name) {
+                    members.push((name, value));
+                }
+            }
+        }
+    }
+    Some(members)
 }
 
 fn member_name(name: &Value) -> Option<String> {
@@ -82,9 +117,25 @@ mod tests {
             (r#"{"b": 1, "a": ["x", null, "no", "1"]}"#, true),
             ("18446744073709551615", true),
             ("1.10", false),
+            (r#"{"a": "<<"}"#, true),
+            (r#"{"<<": {"a": 1}}"#, false),
+            (r#"[{"<<": 1}]"#, false),
             ("123456789012345678901234567890", false),
         ] {
             assert_eq!(is_exact(&Document::new(text).expect("JSON")), exact, "{text}");
         }
+    }
+
+    #[test]
+    fn merge_keys_are_resolved_in_order() {
+        for (text, expected) in [
+            ("{z: 1, <<: {y: 2, b: 2, z: 2}, b: 3, a: 4}", r#"{"z":1,"y":2,"b":3,"a":4}"#),
+            ("<<: [{b: 1}, {b: 2, a: 2}]", r#"{"b":1,"a":2}"#),
+            ("- &a {x: 1}\n- &b {<<: *a, y: 2}\n- <<: *b", r#"[{"x":1},{"x":1,"y":2},{"x":1,"y":2}]"#),
+            ("<<: {a: {<<: {b: 1}}}", r#"{"a":{"b":1}}"#),
+        ] {
+            assert_eq!(parse(text).expect(text).as_str(), expected, "{text}");
+        }
+        assert!(parse("<<: defaults").expect_err("a text").message().contains("needs a mapping"));
     }
 }
