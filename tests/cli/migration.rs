@@ -134,3 +134,32 @@ async fn configs_are_imported_from_folders() {
     assert!(refused.contains("my-shop") && refused.contains("/b"), "{refused}");
     assert_eq!(shell.run(&["list", "many/", "-o", "name"]).ok(), "");
 }
+
+#[tokio::test]
+async fn spring_profiles_inherit_from_the_environment_of_the_command() {
+    let shell = Shell::new().await;
+    shell.write("spring/web.yml", "db: {pool: 5, url: a}\n");
+    shell.write("spring/web-prod.yml", "db: {url: b}\n");
+    shell.write("spring/web-qa.yml", "# Nothing differs.\n");
+    shell.write("spring/hosts.yml", "[a]\n");
+    shell.write("spring/hosts-prod.yml", "b: 1\n");
+    let import = |base: &str| shell.run(&["import", "--from", "spring", "spring", "--yes", "-e", base]);
+    let get = |key: &str, environment: &str| shell.run(&["get", key, "-e", environment]).ok();
+    // The base is new, and its name sorts after those of the profiles.
+    assert_eq!(import("shared").ok(), "Imported: 8 created.");
+    assert_eq!(get("web", "prod"), r#"{"db":{"pool":5,"url":"b"}}"#);
+    assert_eq!(get("web", "qa"), r#"{"db":{"pool":5,"url":"a"}}"#);
+    assert_eq!(get("hosts", "prod"), r#"{"b":1}"#);
+    assert_eq!(get("hosts", "qa"), r#"["a"]"#);
+    assert_eq!(import("shared").ok(), "No changes.");
+
+    // The state after an interruption.
+    shell.write("spring/web-test.yml", "db: {pool: 1}\n");
+    shell.run(&["env", "create", "test", "--base", "shared", "--abstract"]).ok();
+    assert_eq!(import("shared").ok(), "Imported: 1 created, 1 updated.");
+    assert_eq!(import("shared").ok(), "No changes.");
+
+    assert!(import("default").fails(4).contains("guardian env update prod --base default"));
+    assert_eq!(shell.run(&["list", "-o", "name"]).ok(), "");
+    assert!(import("prod").fails(2).contains("would be its own base"));
+}

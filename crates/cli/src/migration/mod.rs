@@ -3,20 +3,19 @@
 
 mod key_value;
 mod names;
+mod plan;
 mod properties;
 mod spring;
 
 use crate::document::{Syntax, parse};
 use crate::failure::{Failure, Result};
-use crate::folder::{
-    ConfigChange, DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, files, server,
-};
+use crate::folder::{DocumentFile, files};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use clap::ValueEnum;
-use guardian_client::api::{BindingField, Document, LayerModeBody};
+use guardian_client::api::{Document, LayerModeBody};
 use names::Names;
-use std::collections::BTreeMap;
+use plan::Layers;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -53,7 +52,7 @@ pub struct Migration {
 pub struct Found {
     /// Its name in the other system.
     pub name: String,
-    /// The environment; `None` for the environment of the command.
+    /// The environment of a profile; `None` for the environment of the command, which is the base of all profiles.
     pub environment: Option<String>,
     /// The document.
     pub content: Document,
@@ -74,28 +73,23 @@ impl Migration {
             return Err(Failure::usage(format!("there is no config with the prefix {:?}", self.prefix)));
         }
         let mut names = Names::default();
-        let mut wanted: BTreeMap<String, BTreeMap<String, DocumentFile>> = BTreeMap::new();
+        let (base, mut layers) = (invocation.target.environment_name(), Layers::default());
         for Found { name, environment, content } in found {
-            let environment = environment.unwrap_or_else(|| invocation.target.environment_name().to_owned());
-            let key = names.key(&environment, &name, &name[self.prefix.len()..])?;
-            let file = DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace };
-            wanted.entry(environment).or_default().insert(key, file);
-        }
-        let mut plan = Plan { environments: Vec::new(), schemas: Vec::new(), configs: Vec::new(), extra: 0 };
-        for (environment, files) in &wanted {
-            let present = server::configs(&project, environment, false).await?;
-            if present.is_none() {
-                let settings = EnvironmentSettings::default();
-                plan.environments.push(EnvironmentDifference::new(environment, &settings));
+            if environment.as_deref() == Some(base) {
+                let clash = Failure::usage(format!("the profile {base} of {name} would be its own base"));
+                return Err(
+                    clash.advise("name another environment for the files without a profile: --env NAME")
+                );
             }
-            let present = present.unwrap_or_default();
-            let changes = files.iter().filter_map(|(key, file)| {
-                let before = present.own.get(key);
-                ConfigChange::between(environment, key, before, Some(file), BindingField::Missing)
-            });
-            let layered = |change: ConfigChange| if present.has_base { change.in_layers() } else { change };
-            plan.configs.extend(changes.map(layered));
+            let key = names.key(environment.as_deref().unwrap_or(base), &name, &name[self.prefix.len()..])?;
+            let file = DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace };
+            let documents = match environment {
+                Some(profile) => layers.profiles.entry(profile).or_default(),
+                None => &mut layers.common,
+            };
+            documents.insert(key, file);
         }
+        let plan = layers.plan(&project, base).await?;
         plan.check(&project).await?;
         if self.dry_run || !self.yes || plan.is_empty() {
             names.print();

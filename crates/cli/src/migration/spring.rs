@@ -1,8 +1,9 @@
-//! Reads the folder of a Spring Cloud Config server: `web.yml` is a config, and `web-prod.yml` is the same config in
+//! Reads the folder of a Spring Cloud Config server: `web.yml` is a config, and `web-prod.yml` overrides its values in
 //! the environment `prod`.
 
 use super::{Found, folder};
 use crate::failure::Result;
+use guardian_client::api::Document;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -11,7 +12,13 @@ const COMMON: &str = "application";
 
 /// Reads the files. A profile becomes an environment.
 pub fn read(path: &Path) -> Result<Vec<Found>> {
-    let found = folder(path)?;
+    let mut found = folder(path)?;
+    for file in &mut found {
+        // An empty file overrides nothing.
+        if file.content.as_str() == "null" {
+            file.content = Document::from_checked("{}".into());
+        }
+    }
     let names: BTreeSet<String> = found.iter().map(|found| found.name.clone()).collect();
     Ok(found
         .into_iter()

@@ -1,0 +1,85 @@
+//! Compares the configs of another system with those of the project.
+
+use crate::exit;
+use crate::failure::{Failure, Result};
+use crate::folder::server::{self, ServerConfigs};
+use crate::folder::{ConfigChange, DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan};
+use guardian_client::Project;
+use guardian_client::api::{BaseField, BindingField, Document, LayerModeBody};
+use std::collections::BTreeMap;
+
+/// The documents of an import.
+#[derive(Debug, Default)]
+pub struct Layers {
+    /// The documents for the environment of the command, by key.
+    pub common: BTreeMap<String, DocumentFile>,
+    /// The documents that override them, by environment and key.
+    pub profiles: BTreeMap<String, BTreeMap<String, DocumentFile>>,
+}
+
+impl Layers {
+    /// The remaining changes. `base` is the environment of the command.
+    pub async fn plan(self, project: &Project, base: &str) -> Result<Plan> {
+        let Self { common, profiles } = self;
+        let mut plan = Plan { environments: Vec::new(), schemas: Vec::new(), configs: Vec::new(), extra: 0 };
+        let below = server::configs(project, base, false).await?;
+        if below.is_none() {
+            plan.environments.push(EnvironmentDifference::new(base, &EnvironmentSettings::default()));
+        }
+        let below = below.unwrap_or_default();
+        plan.configs.extend(changes(base, &common, &below));
+        for (profile, mut files) in profiles {
+            for (key, file) in &mut files {
+                let stored = below.own.get(key).map(|config| &config.content);
+                let inherited = common.get(key).map(|file| &file.content).or(stored);
+                if is_object(&file.content) && inherited.is_none_or(is_object) {
+                    file.mode = LayerModeBody::Merge;
+                }
+            }
+            let present = add_environment(&mut plan, project, &profile, base).await?;
+            plan.configs.extend(changes(&profile, &files, &present));
+        }
+        // The layers of a key are changed together, because a single change could make a document above invalid.
+        plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
+        Ok(plan)
+    }
+}
+
+/// Adds the environment of a profile to the plan, and returns its configs. Fails if it exists without this base,
+/// because a new base would also change configs that are not imported.
+async fn add_environment(
+    plan: &mut Plan,
+    project: &Project,
+    profile: &str,
+    base: &str,
+) -> Result<ServerConfigs> {
+    let settings = EnvironmentSettings { base: BaseField::Named(base.to_owned()), is_abstract: false };
+    let Some(present) = server::configs(project, profile, true).await? else {
+        plan.environments.push(EnvironmentDifference::new(profile, &settings));
+        return Ok(ServerConfigs { has_base: true, ..ServerConfigs::default() });
+    };
+    let before = server::environment(project, profile).await?;
+    if before.base.as_deref() != Some(base) {
+        let reason = format!("the environment {profile} exists, and its base is not {base}");
+        let advice = format!("to inherit all configs of {base}: guardian env update {profile} --base {base}");
+        return Err(Failure::new(exit::CONFLICT, reason).advise(advice));
+    }
+    // An interrupted import leaves the environment abstract.
+    plan.environments.extend(EnvironmentDifference::between(&before, &settings));
+    Ok(present)
+}
+
+fn changes(
+    environment: &str,
+    files: &BTreeMap<String, DocumentFile>,
+    present: &ServerConfigs,
+) -> Vec<ConfigChange> {
+    let differing = files.iter().filter_map(|(key, file)| {
+        ConfigChange::between(environment, key, present.own.get(key), Some(file), BindingField::Missing)
+    });
+    differing.map(|change| if present.has_base { change.in_layers() } else { change }).collect()
+}
+
+fn is_object(document: &Document) -> bool {
+    document.as_str().trim_start().starts_with('{')
+}
