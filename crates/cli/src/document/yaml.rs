@@ -11,6 +11,8 @@ use yaml_serde::{Mapping, Value};
 /// The key that includes the members of other mappings (<https://yaml.org/type/merge.html>). The parser does not report
 /// quotes, so a member with this name needs JSON.
 const MERGE_KEY: &str = "<<";
+/// The reason why a text with `---` between documents is refused.
+pub const SEVERAL_DOCUMENTS: &str = "several YAML documents in one file are not supported";
 
 /// A YAML value that is written as JSON, or refused if JSON has no such value.
 struct AsJson<'a>(&'a Value);
@@ -86,6 +88,9 @@ fn member_name(name: &Value) -> Option<String> {
 pub fn parse(text: &str) -> Result<Document> {
     let value: Value = yaml_serde::from_str(text).map_err(|error| {
         let message = error.to_string();
+        if message.contains("more than one document") {
+            return Failure::usage(SEVERAL_DOCUMENTS);
+        }
         let place =
             error.location().map(|place| format!("line {}, column {}: ", place.line(), place.column()));
         let plain = message.split(" at line ").next().unwrap_or_default();

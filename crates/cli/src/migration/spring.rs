@@ -2,18 +2,31 @@
 //! the environment `prod`.
 
 use super::{Found, folder};
-use crate::failure::Result;
+use crate::document::{leaves, yaml};
+use crate::failure::{Failure, Result};
 use guardian_client::api::Document;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The name of the files for all applications.
 const COMMON: &str = "application";
+const SPLIT_ADVICE: &str =
+    "put the values of each profile into a file NAME-PROFILE.yml, without the condition";
 
 /// Reads the files. A profile becomes an environment.
 pub fn read(path: &Path) -> Result<Vec<Found>> {
-    let mut found = folder(path)?;
+    let mut found = folder(path).map_err(|failure| {
+        if failure.message().ends_with(yaml::SEVERAL_DOCUMENTS) {
+            failure.advise(SPLIT_ADVICE)
+        } else {
+            failure
+        }
+    })?;
     for file in &mut found {
+        if let Some(property) = condition(&file.content) {
+            let reason = format!("{}: the condition {property} is not supported", file.name);
+            return Err(Failure::usage(reason).advise(SPLIT_ADVICE));
+        }
         // An empty file overrides nothing.
         if file.content.as_str() == "null" {
             file.content = Document::from_checked("{}".into());
@@ -27,6 +40,16 @@ pub fn read(path: &Path) -> Result<Vec<Found>> {
             None => found,
         })
         .collect())
+}
+
+/// The property that limits a document to some profiles or platforms, if it has one.
+fn condition(document: &Document) -> Option<String> {
+    leaves(document, true).into_iter().find_map(|leaf| {
+        let property = leaf.pointer().trim_start_matches('/').replace('/', ".");
+        let is_condition = property.starts_with("spring.config.activate.")
+            || matches!(property.as_str(), "spring.profiles" | "spring.profiles.0" | "spring.profiles[0]");
+        is_condition.then_some(property)
+    })
 }
 
 /// Splits a file name into application and profile. A hyphen can also be a part of the application's name, so another
@@ -61,5 +84,21 @@ mod tests {
         check(&["application-prod"], "my-app-prod", Some(("my-app", "prod")));
         check(&["a/web"], "a/web-prod", Some(("a/web", "prod")));
         check(&["web"], "my-app", None);
+    }
+
+    #[test]
+    fn profiles_within_a_file_are_refused() {
+        for (name, text, is_refused) in [
+            ("web.yml", "a: 1\n---\nspring.profiles: prod\na: 2\n", true),
+            ("web.yml", "spring: {config: {activate: {on-profile: prod}}}", true),
+            ("web.yml", "spring: {profiles: [prod]}", true),
+            ("web.properties", "a=1\n#---\nspring.config.activate.on-profile=prod\na=2\n", true),
+            ("web.yml", "---\nspring: {profiles: {active: prod}}", false),
+        ] {
+            let home = tempfile::tempdir().expect("a folder");
+            std::fs::write(home.path().join(name), text).expect("a file");
+            let advised = read(home.path()).err().map(|failure| failure.to_string().contains(SPLIT_ADVICE));
+            assert_eq!(advised, is_refused.then_some(true), "{text}");
+        }
     }
 }
