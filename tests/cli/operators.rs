@@ -29,6 +29,11 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
     });
     let added = added.await;
     assert_eq!(added.out, "node5 is a member without a vote.\n");
+    // An interrupted replacement leaves such a member, perhaps with the name of the old one.
+    for (old, status) in [("node9", 3), ("node5", 4)] {
+        let refused = shell.run(&["cluster", "replace", old, &body]).fails(status);
+        assert!(refused.contains("to finish an interrupted replacement"), "{refused}");
+    }
     let promoted = until("node5 has a vote", Duration::from_secs(30), async || {
         let promoted = shell.run(&["cluster", "promote", "node5"]);
         (promoted.status == 0).then_some(promoted.out)

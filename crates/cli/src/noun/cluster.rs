@@ -154,11 +154,8 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.text(&format!("{member} is no longer a member. Its id cannot be used again."))
         }
         ClusterCommand::Replace { member, by } => {
-            let (body, old) = (new_member(&by)?, find(invocation, &member).await?);
-            if old.reachable {
-                let alive = Failure::new(exit::CONFLICT, format!("{member} is not dead: it responds"));
-                return Err(alive.advise("add the new member first, then remove the old one"));
-            }
+            let body = new_member(&by)?;
+            let old = find_dead(invocation, &member, &body).await?;
             call(Method::DELETE, &["members", &old.id]).send().await?;
             let added = call(Method::POST, &["members"]).body(&body).json::<MemberBody>().await;
             let added = added.map_err(|error| {
@@ -241,6 +238,27 @@ async fn find(invocation: &Invocation, name: &str) -> Result<MemberBody> {
         Failure::new(exit::NOT_FOUND, format!("there is no member {name}"))
             .advise(format!("there are {}", names.join(", ")))
     })
+}
+
+/// The member that `new` replaces. A removed member cannot be distinguished from a misspelt name, so an interrupted
+/// replacement is not continued.
+async fn find_dead(invocation: &Invocation, name: &str, new: &NewMemberBody) -> Result<MemberBody> {
+    let resume = "to finish an interrupted replacement, use `guardian cluster add` with the new member";
+    let old = match find(invocation, name).await {
+        Err(failure) if failure.status == exit::NOT_FOUND => return Err(failure.detail(resume)),
+        found => found?,
+    };
+    // The new member may have the name of the old one. Its removal would make its id unusable.
+    if old.id == new.id {
+        return Err(
+            Failure::new(exit::CONFLICT, format!("{name} has the id of the new member")).advise(resume)
+        );
+    }
+    if old.reachable {
+        let alive = Failure::new(exit::CONFLICT, format!("{name} is not dead: it responds"));
+        return Err(alive.advise("add the new member first, then remove the old one"));
+    }
+    Ok(old)
 }
 
 fn table() -> Table<MemberBody> {
