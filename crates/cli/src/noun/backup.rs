@@ -48,7 +48,7 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
     } else {
         Some(args.to)
     };
-    save(invocation, Content::new(download, encryptor), WHAT, path.as_deref()).await
+    save(invocation, Content::new(download, encryptor), Progress::bytes(WHAT, None), path.as_deref()).await
 }
 
 fn encryptor(file: &Path) -> Result<Encryptor> {

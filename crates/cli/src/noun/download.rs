@@ -40,10 +40,9 @@ impl Content {
 pub async fn save(
     invocation: &Invocation,
     mut download: Content,
-    what: &'static str,
+    progress: Progress,
     path: Option<&Path>,
 ) -> Result {
-    let progress = Progress::bytes(what, None);
     let Some(path) = path else {
         while let Some(chunk) = download.chunk().await? {
             progress.add(chunk.len() as u64);

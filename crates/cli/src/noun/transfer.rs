@@ -7,16 +7,21 @@ use crate::migration::{Migration, System};
 use crate::output::Progress;
 use clap::{Args, ValueEnum};
 use futures_util::{StreamExt as _, stream};
-use guardian_client::Method;
-use guardian_client::api::{ImportCountsBody, ImportReportBody};
+use guardian_client::api::{ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
+use guardian_client::{Method, Project};
 use std::fs::File;
-use std::io::{self, Read as _};
+use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// Size of the pieces in which a file is read.
 const CHUNK_BYTES: usize = 64 * 1024;
 const MEDIA_TYPE: &str = "application/x-ndjson";
+/// Typical size of a line of an export without its document.
+const LINE_BYTES: u64 = 100;
+/// Maximum delay of an export by the estimate of its size.
+const ESTIMATE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// `guardian export`.
 #[derive(Args, Debug)]
@@ -94,7 +99,20 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
         call.query_if("layer", args.own.then_some("own"))
     };
     let file = args.file.as_deref().filter(|file| *file != Path::new(STANDARD_OUTPUT));
-    save(invocation, Content::new(call.download().await?, None), "Exporting", file).await
+    let has_bar = args.all && io::stderr().is_terminal();
+    let usage = if has_bar { read_usage(&invocation.project()?).await } else { None };
+    let content = Content::new(call.download().await?, None);
+    save(invocation, content, Progress::bytes("Exporting", usage.as_ref().map(export_bytes)), file).await
+}
+
+/// The usage of a project; `None` if it cannot be read, which must not prevent an export.
+async fn read_usage(project: &Project) -> Option<UsageBody> {
+    project.call(Method::GET, &[]).timeout(ESTIMATE_TIMEOUT).json::<ProjectBody>().await.ok()?.usage
+}
+
+/// The estimated size of the export of a project.
+fn export_bytes(usage: &UsageBody) -> u64 {
+    usage.bytes + usage.schema_bytes + LINE_BYTES * (usage.documents + usage.schema_versions)
 }
 
 /// Reads a file into the project.
@@ -137,4 +155,24 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
 fn count(counts: &ImportCountsBody) -> String {
     let ImportCountsBody { created, updated, unchanged, deleted } = counts;
     format!("{created} created, {updated} updated, {deleted} deleted, {unchanged} unchanged")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_estimate_counts_documents_and_schemas_but_no_history() {
+        let usage = UsageBody {
+            documents: 3,
+            bytes: 5000,
+            api_keys: 1,
+            history_bytes: 90_000,
+            history_versions: 70,
+            schema_versions: 1,
+            schema_bytes: 20,
+            effective_documents: Some(9),
+        };
+        assert_eq!(export_bytes(&usage), 5420);
+    }
 }

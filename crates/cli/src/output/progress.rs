@@ -46,12 +46,15 @@ impl Progress {
         Self { bar, started: Instant::now() }
     }
 
-    /// Adds completed work.
+    /// Adds completed work. A total that was estimated too low grows with it.
     pub fn add(&self, amount: u64) {
         if self.bar.is_hidden() && self.started.elapsed() > SHOWN_AFTER {
             self.bar.set_draw_target(ProgressDrawTarget::stderr());
         }
         self.bar.inc(amount);
+        if self.bar.length().is_some_and(|total| total < self.bar.position()) {
+            self.bar.set_length(self.bar.position());
+        }
     }
 }
 
@@ -71,5 +74,14 @@ mod tests {
             ProgressStyle::with_template(template).expect(template);
         }
         assert!(ProgressStyle::with_template("{bar:x}").is_err(), "the check can fail");
+    }
+
+    #[test]
+    fn an_exceeded_total_grows() {
+        for (total, expected) in [(Some(9), Some(9)), (Some(3), Some(5)), (None, None)] {
+            let progress = Progress::bytes("Exporting", total);
+            progress.add(5);
+            assert_eq!(progress.bar.length(), expected);
+        }
     }
 }
