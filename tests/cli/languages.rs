@@ -8,6 +8,9 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 use testkit::{free_ports, print, until, workspace};
 
+#[path = "../../crates/client/examples/agent_file.rs"]
+#[expect(dead_code, reason = "its main function is not used here")]
+mod agent_file;
 #[path = "../../crates/client/examples/follow.rs"]
 #[expect(dead_code, reason = "its main function is not used here")]
 mod follow;
@@ -111,4 +114,15 @@ async fn the_rust_program_is_the_example_of_the_client() {
         ended = followed => panic!("{ended:?}"),
         max_items = receiver.recv() => assert!(max_items.is_some_and(|max_items| max_items >= 20)),
     }
+}
+
+#[tokio::test]
+async fn the_rust_program_reads_the_file_of_the_agent() {
+    let example = include_str!("../../crates/client/examples/agent_file.rs");
+    assert!(example.contains(&program("rust agent")), "docs/languages.md differs from the example");
+    let shell = Shell::new().await;
+    shell.run(&["set", "limits", r#"{"max_items": 20}"#]).ok();
+    shell.write("agent.toml", "[[file]]\nkey = \"limits\"\npath = \"limits.json\"\n");
+    shell.run(&["agent", "--config", "agent.toml", "--once"]).ok();
+    assert_eq!(agent_file::max_items(&shell.path("")).expect("the file has JSON"), Some(20));
 }
