@@ -247,3 +247,27 @@ async fn a_watch_restarts_when_no_node_has_its_position() {
     assert_eq!(seen, [1, 50, 9, 50]);
     assert_eq!(points, resumed(&["", "5", "", "5"]));
 }
+
+#[tokio::test]
+async fn a_watch_replaces_a_silent_connection() {
+    use futures_util::{FutureExt as _, StreamExt as _, stream};
+    let app = Router::new().fallback(|request: Request| {
+        let is_resumed = request.headers().contains_key("last-event-id");
+        let text = if is_resumed { format!("{}id: 6\n\n", put(2, 6)) } else { snapshot(1, 4) };
+        let endless = stream::iter([Ok::<_, std::io::Error>(text)]).chain(stream::pending());
+        std::future::ready(Body::from_stream(endless))
+    });
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    tokio::spawn(async move { axum::serve(listener, app).await });
+    let client = Client::builder().endpoints([url]).build().expect("a client");
+    let mut watch = client.environment("p", "e").watch(Selection::all()).await.expect("a watch");
+    assert!(matches!(watch.next().await, Some(Ok(Event::Put(_)))));
+    assert!(matches!(watch.next().await, Some(Ok(Event::Synced { .. }))));
+    assert!(watch.next().now_or_never().is_none(), "the silence begins");
+    tokio::time::pause();
+    tokio::time::advance(Duration::from_secs(76)).await;
+    tokio::time::resume();
+    let event = tokio::time::timeout(Duration::from_secs(10), watch.next()).await.expect("a new connection");
+    assert!(matches!(&event, Some(Ok(Event::Put(put))) if put.meta.version == 2), "{event:?}");
+}

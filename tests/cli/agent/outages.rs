@@ -89,3 +89,19 @@ async fn a_revoked_key_changes_nothing_until_it_is_replaced() {
     machine.has("web.json", "2\n").await;
     machine.is_in("web.json", "applied", "").await;
 }
+
+#[tokio::test]
+async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
+    let mut machine = Machine::new(SETTINGS).await;
+    machine.shell.run(&["set", "web", "1"]).ok();
+    machine.start();
+    machine.has("web.json", "1\n").await;
+    machine.link.set(Network::BlackHole);
+    // The link runs on this thread, and stops forwarding during this wait.
+    machine.is_in("web.json", "applied", "").await;
+    machine.shell.run(&["set", "web", "2"]).ok();
+    assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
+    // This closes the old connection. The client's tests cover one that stays silent, which takes over a minute.
+    machine.link.lead_to(cluster().await.url(0));
+    machine.has("web.json", "2\n").await;
+}
