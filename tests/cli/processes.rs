@@ -86,6 +86,20 @@ async fn the_first_change_restarts_the_command_without_a_delay() {
 }
 
 #[tokio::test]
+async fn a_change_sends_the_signal_without_a_restart() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "web", r#"{"port": 1}"#]).ok();
+    let script = "trap 'echo signal >> log' USR1; echo $WEB_PORT >> log; while :; do sleep 0.05; done";
+    let child = spawn(&shell, &["run", "--key", "web", "--signal", "USR1", "--", "sh", "-c", script]);
+    wrote(&shell, "log", "1\n").await;
+    shell.run(&["set", "web", r#"{"port": 2}"#]).ok();
+    wrote(&shell, "log", "signal\n").await;
+    signal(&child, "TERM");
+    assert_eq!(end(child).status, 128 + 15);
+    assert_eq!(fs::read_to_string(shell.path("log")).expect("the file"), "1\nsignal\n");
+}
+
+#[tokio::test]
 async fn an_unusable_change_does_not_affect_the_command() {
     let shell = Shell::new().await;
     shell.run(&["set", "web", r#"{"port": 1}"#]).ok();

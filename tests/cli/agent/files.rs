@@ -109,3 +109,35 @@ async fn a_hundred_targets_change_together_with_one_reload() {
     all("2\n").await;
     machine.has("reloads", "\n\n").await;
 }
+
+#[tokio::test]
+async fn a_failed_reload_is_reported_and_retried() {
+    let mut machine = Machine::new(
+        r#"
+        [[file]]
+        key = "web"
+        path = "web.json"
+        reload = { command = ["sh", "-c", "test -e repaired || { echo not running; exit 1; }"] }
+        "#,
+    )
+    .await;
+    machine.shell.run(&["set", "web", "1"]).ok();
+    machine.start();
+    machine.is_in("web.json", "reload_failed", "not running").await;
+    assert_eq!(machine.text("web.json"), "1\n");
+    machine.shell.write("repaired", "");
+    machine.is_in("web.json", "applied", "").await;
+}
+
+#[tokio::test]
+async fn a_target_that_may_be_empty_is_removed_with_its_config() {
+    let mut machine =
+        Machine::new("[[file]]\nkey = \"web\"\npath = \"web.json\"\nallow_empty = true\n").await;
+    machine.shell.run(&["set", "web", "1"]).ok();
+    machine.start();
+    machine.has("web.json", "1\n").await;
+    machine.shell.run(&["delete", "web"]).ok();
+    until("the file is removed", SOON, async || (!machine.shell.path("web.json").exists()).then_some(()))
+        .await;
+    machine.is_in("web.json", "applied", "").await;
+}
