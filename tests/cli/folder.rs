@@ -2,6 +2,7 @@
 
 use crate::shell::Shell;
 use std::fs;
+use std::io::Write as _;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 use testkit::{guardian, until};
@@ -152,29 +153,30 @@ async fn a_folder_contains_bases_and_layers() {
 
 #[tokio::test]
 async fn concurrent_applies_lose_nothing() {
-    let shell = Shell::new().await;
+    let shell = Shell::new().await.with("PAGER", "cat");
     manifest(&shell, "");
-    for key in 0..40 {
-        shell.write(&format!("f/staging/k{key}.json"), "0");
-    }
     shell.run(&["apply", "-f", "f", "--yes"]).ok();
-    let project = shell.variable("GUARDIAN_PROJECT");
-    for (folder, value) in [("a", "1"), ("b", "2")] {
-        shell.write(
-            &format!("{folder}/guardian.yaml"),
-            format!("project: {project}\nenvironments: {{staging: {{}}}}\n"),
-        );
-        (0..40).for_each(|key| drop(shell.write(&format!("{folder}/staging/k{key}.json"), value)));
+    // Both applies create the config `b` in the first round, and update it in the second.
+    for winner in ["1", "2"] {
+        let added = shell.write("f/staging/a.json", "0");
+        shell.write("f/staging/b.json", "0");
+        // On a terminal, the first apply waits between its plan and its transaction.
+        let line = format!("{} apply -f f", guardian().display());
+        let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
+        command.stdin(Stdio::piped()).stdout(fs::File::create(shell.path("out")).expect("a file"));
+        let mut first = command.spawn().expect("script of util-linux is installed");
+        let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
+        until("it asks", Duration::from_secs(30), async || printed().contains("[y/N]").then_some(())).await;
+
+        fs::remove_file(added).expect("the file exists");
+        shell.write("f/staging/b.json", winner);
+        shell.run(&["apply", "-f", "f", "--yes"]).ok();
+        first.stdin.take().expect("a pipe").write_all(b"y\n").expect("the input is read");
+        let status = first.wait().expect("it exits");
+        assert_eq!(status.code(), Some(4), "{}", printed());
+        assert_eq!(shell.run(&["get", "b", "-e", "staging"]).ok(), winner);
+        shell.run(&["get", "a", "-e", "staging"]).fails(3);
     }
-    let done = std::thread::scope(|scope| {
-        let runs = ["a", "b"].map(|folder| scope.spawn(|| shell.run(&["apply", "-f", folder, "--yes"])));
-        runs.map(|run| run.join().expect("no panic").status)
-    });
-    // Either the change of one made the plan of the other outdated, or they ran one after the other.
-    assert!(done.contains(&0) && done.iter().all(|status| [0, 4].contains(status)), "{done:?}");
-    let values: Vec<String> =
-        (0..40).map(|key| shell.run(&["get", &format!("k{key}"), "-e", "staging"]).ok()).collect();
-    assert!(values.iter().all(|value| *value == values[0] && value != "0"), "{values:?}");
 }
 
 #[tokio::test]
