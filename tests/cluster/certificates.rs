@@ -8,12 +8,12 @@ use testkit::{Project, TestCluster, guardian, until};
 /// Maximum time until a node uses changed files, or has stopped.
 const DONE_WITHIN: Duration = Duration::from_secs(40);
 
-/// Does the next step to replace the authority, and waits until every node uses the new files. Returns the output.
-async fn rotate(cluster: &TestCluster) -> String {
+/// Runs a command of `guardian pki`, and waits until every node uses the new files. Returns the output.
+async fn pki(cluster: &TestCluster, verb: &str) -> String {
     let replaced = |at: usize| cluster.node(at).log_text().matches("certificate replaced").count();
     let before: Vec<usize> = (0..cluster.size()).map(replaced).collect();
     let mut command = Command::new(guardian());
-    command.args(["pki", "rotate", "--cluster"]).arg(cluster.home().join("cluster"));
+    command.args(["pki", verb, "--cluster"]).arg(cluster.home().join("cluster"));
     let output = command.output().expect("guardian can be run");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     until("every node uses the new files", DONE_WITHIN, async || {
@@ -24,12 +24,16 @@ async fn rotate(cluster: &TestCluster) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_authority_is_replaced_without_an_outage() {
+async fn the_authority_and_certificates_are_replaced_without_an_outage() {
     let cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(0)).await;
-    for step in 1..=3 {
-        let printed = rotate(&cluster).await;
-        assert!(printed.contains(&format!("Step {step} of 3")), "{printed}");
+    for step in 1..=4 {
+        if step <= 3 {
+            let printed = pki(&cluster, "rotate").await;
+            assert!(printed.contains(&format!("Step {step} of 3")), "{printed}");
+        } else {
+            pki(&cluster, "renew").await;
+        }
         // After a restart, all connections of the node are new.
         let at = step % cluster.size();
         cluster.term(at);
