@@ -1,11 +1,12 @@
-//! Concurrent changes to layers and bases through all nodes: no effective document may lack a required member, and
-//! every read must return the document made from the layers of its revision.
+//! Concurrent imports and changes to layers, bases and the schema through all nodes: no effective document may break
+//! the schema, and every read must return the document made from the layers of its revision.
 //!
 //! `GUARDIAN_LAYER_SEED` repeats the requests of a run.
 
 use proof::{CallError, Caller, LayerClient, LayerResults, Request, Response, Step};
-use rand::SeedableRng as _;
 use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
+use serde_json::json;
 use testkit::{TestClient, TestCluster, print};
 use tokio::task::JoinSet;
 
@@ -40,6 +41,32 @@ impl Caller for CheckedNode {
     }
 }
 
+/// Imports layers of two environments that inherit their binding. Whether they are valid depends on the other layers,
+/// the bases and the schema. Returns the number of accepted imports.
+async fn import_layers(nodes: &[CheckedNode], mut random: StdRng) -> usize {
+    let (path, mut accepted) = (proof::layer_scene().path("/import"), 0);
+    for (serial, node) in nodes.iter().cycle().take(OPERATIONS).enumerate() {
+        let key = if random.random_bool(0.5) { "k0" } else { "k1" };
+        let [first, second] = ["staging", "moving"].map(|environment| {
+            let mut content = json!({ "imported": serial });
+            for (member, probability) in [("on", 0.5), ("extra", 0.1)] {
+                if random.random_bool(probability) {
+                    content[member] = serial.into();
+                }
+            }
+            json!({"config": {
+                "environment": environment, "key": key, "mode": "merge", "inherit_schema": true, "content": content,
+            }})
+        });
+        let header = json!({"export": {"format": 1, "project": "layers"}});
+        let file = format!("{header}\n{first}\n{second}\n");
+        let answer = node.0.post(&path).text("application/x-ndjson", file).send().await;
+        assert!(answer.status < 500, "{}", answer.text());
+        accepted += usize::from(answer.status == 200);
+    }
+    accepted
+}
+
 fn seed() -> u64 {
     let set = std::env::var("GUARDIAN_LAYER_SEED");
     set.map_or(1, |text| text.parse().expect("GUARDIAN_LAYER_SEED is a number"))
@@ -62,6 +89,9 @@ async fn concurrent_layers_leave_no_invalid_document() {
             client.finish()
         });
     }
+    let imports = import_layers(&nodes, StdRng::seed_from_u64(!seed)).await;
+    print(format_args!("layer race: {imports} of {OPERATIONS} imports were accepted"));
+    assert!(imports > 0, "no import was accepted");
     let (mut reads, mut moved, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     for LayerResults { reads: more, bases, faults: odd } in clients.join_all().await {
         reads.extend(more);
