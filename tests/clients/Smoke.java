@@ -5,12 +5,15 @@ import guardian.ApiClient;
 import guardian.ApiException;
 import guardian.ApiResponse;
 import guardian.api.ConfigsApi;
+import guardian.api.ProjectsApi;
 import guardian.api.SchemasApi;
 import guardian.model.Binding;
 import guardian.model.Config;
 import guardian.model.ConfigItem;
 import guardian.model.ConfigItemList;
 import guardian.model.ConfigPut;
+import guardian.model.LayerMode;
+import guardian.model.NewEnvironment;
 import guardian.model.NewSchema;
 import guardian.model.Problem;
 import java.util.ArrayList;
@@ -60,6 +63,16 @@ public class Smoke {
       next = page.getNextPageToken();
     } while (!next.isEmpty());
     check(found.equals(List.of("java.limits", "java.other")), "the pages");
+
+    ProjectsApi projects = new ProjectsApi(client);
+    projects.createEnvironment(PROJECT, new NewEnvironment().name("java-base"), null, null, null);
+    projects.createEnvironment(PROJECT, new NewEnvironment().name("java").base("java-base"), null, null, null);
+    ConfigPut base = new ConfigPut().content(Map.of("min", 1));
+    ConfigPut layer = new ConfigPut().content(Map.of("max", 2)).mode(LayerMode.MERGE);
+    configs.putConfig(PROJECT, "java-base", KEY, base, true, null, null, null, null, null);
+    configs.putConfig(PROJECT, "java", KEY, layer, true, null, null, null, null, null);
+    Config merged = configs.getConfig(PROJECT, "java", KEY, null, null, null, null, null, null, null, null);
+    check(merged.getContent().equals(Map.of("min", 1, "max", 2)), "the merged document");
   }
 
   static ApiResponse<?> write(ConfigsApi configs, String key, ConfigPut body, Boolean overwrite, String ifMatch,

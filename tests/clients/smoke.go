@@ -89,5 +89,32 @@ func run(ctx context.Context) error {
 	if !reflect.DeepEqual(found, []string{"go.limits", "go.other"}) {
 		return fmt.Errorf("list configs: %v", found)
 	}
+	return mergeLayers(ctx, client)
+}
+
+func mergeLayers(ctx context.Context, client *guardian.ClientWithResponses) error {
+	base, merge, overwrite := "go-base", guardian.LayerMode("merge"), true
+	layers := []guardian.ConfigPut{
+		{Content: map[string]any{"min": 1}},
+		{Content: map[string]any{"max": 2}, Mode: &merge},
+	}
+	for at, body := range []guardian.NewEnvironment{{Name: base}, {Name: "go", Base: &base}} {
+		_, err := client.CreateEnvironmentWithResponse(ctx, project, &guardian.CreateEnvironmentParams{}, body)
+		if err != nil {
+			return err
+		}
+		_, err = client.PutConfigWithResponse(ctx, project, body.Name, key,
+			&guardian.PutConfigParams{Overwrite: &overwrite}, layers[at])
+		if err != nil {
+			return err
+		}
+	}
+	read, err := client.GetConfigWithResponse(ctx, project, "go", key, &guardian.GetConfigParams{})
+	if err != nil {
+		return err
+	}
+	if read.JSON200 == nil || !reflect.DeepEqual(read.JSON200.Content, map[string]any{"min": 1.0, "max": 2.0}) {
+		return fmt.Errorf("read a merged config: %s", read.Body)
+	}
 	return nil
 }

@@ -4,8 +4,11 @@ import os
 
 from guardian_client import AuthenticatedClient
 from guardian_client.api.configs import get_config, list_configs, put_config
+from guardian_client.api.projects import create_environment
 from guardian_client.api.schemas import create_schema
-from guardian_client.models import Binding, Config, ConfigItemList, ConfigPut, NewSchema, Problem, SchemaVersionResult
+from guardian_client.models import (
+    Binding, Config, ConfigItemList, ConfigPut, LayerMode, NewEnvironment, NewSchema, Problem, SchemaVersionResult,
+)
 
 client = AuthenticatedClient(base_url=os.environ["GUARDIAN_URL"], token=os.environ["GUARDIAN_TOKEN"])
 place = ("demo", "default")
@@ -38,3 +41,12 @@ while True:
     if not token:
         break
 assert found == ["python.limits", "python.other"], found
+
+for environment, layer in [
+    (NewEnvironment(name="python-base"), ConfigPut(content={"min": 1})),
+    (NewEnvironment(name="python", base="python-base"), ConfigPut(content={"max": 2}, mode=LayerMode.MERGE)),
+]:
+    create_environment.sync("demo", client=client, body=environment)
+    put_config.sync("demo", environment.name, key, client=client, body=layer, overwrite=True)
+merged = get_config.sync("demo", "python", key, client=client)
+assert isinstance(merged, Config) and merged.content == {"min": 1, "max": 2}, merged

@@ -53,3 +53,17 @@ do {
   page_token = page.data?.next_page_token;
 } while (page_token);
 assert.deepEqual(found, ["typescript.limits", "typescript.other"]);
+
+const layers: [components["schemas"]["NewEnvironment"], components["schemas"]["ConfigPut"]][] = [
+  [{ name: "typescript-base" }, { content: { min: 1 } }],
+  [{ name: "typescript", base: "typescript-base" }, { content: { max: 2 }, mode: "merge" }],
+];
+for (const [environment, layer] of layers) {
+  await client.POST("/api/v1/projects/{project}/environments", { params: { path }, body: environment });
+  await client.PUT(config, {
+    params: { path: { ...path, environment: environment.name }, query: { overwrite: true } },
+    body: layer,
+  });
+}
+const merged = await client.GET(config, { params: { path: { ...path, environment: "typescript" } } });
+assert.deepEqual(merged.data?.content, { min: 1, max: 2 });
