@@ -86,6 +86,8 @@ pub struct Pace {
 /// The results within the measured time.
 #[derive(Debug)]
 pub struct Sample {
+    /// Requests that were sent, without retries.
+    pub offered: u64,
     /// Requests that succeeded.
     pub good: u64,
     /// Refusals with 503 or 429, including those of repeated requests.
@@ -102,7 +104,7 @@ pub struct Sample {
 impl Sample {
     fn new() -> Result<Self> {
         let latency_us = Histogram::new_with_bounds(1, LONGEST_US, 3)?;
-        Ok(Self { good: 0, refused: 0, unannounced: 0, failed: 0, failure: None, latency_us })
+        Ok(Self { offered: 0, good: 0, refused: 0, unannounced: 0, failed: 0, failure: None, latency_us })
     }
 
     /// Adds the response to a request that was due at this time.
@@ -172,10 +174,12 @@ async fn work(
     while due < plan.until {
         sleep_until(due).await;
         number += 1;
-        for _ in 0..=plan.retries {
+        for attempt in 0..=plan.retries {
             let answer = client.call(number).await;
             if (plan.from..plan.until).contains(&Instant::now()) {
-                sample.lock().unwrap_or_else(PoisonError::into_inner).note(&answer, due);
+                let mut sample = sample.lock().unwrap_or_else(PoisonError::into_inner);
+                sample.offered += u64::from(attempt == 0);
+                sample.note(&answer, due);
             }
             match answer {
                 Ok(Answer::Good) => break,

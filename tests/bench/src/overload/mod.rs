@@ -14,7 +14,6 @@ use serde_json::Value;
 use crate::cluster::Cluster as _;
 use crate::guardian::Guardian;
 use crate::machine::Machine;
-use crate::watch::resident_kb;
 use load::{Pace, Sample, Tenant, float, send};
 pub use settings::Settings;
 
@@ -40,8 +39,14 @@ pub async fn run(settings: &Settings) -> Result<()> {
     let few = Pace { connections: OTHER_CONNECTIONS, rate: Some(OTHER_RATE), retries: 0, measured };
     let closed = Pace { connections: settings.clients, rate: None, retries: 0, measured };
     println!(
-        "{:<28} {:>9} {:>10} {:>8} {:>12} {:>10}",
-        "load of the busy tenant", "good/s", "refused/s", "failed", "other's p99", "memory"
+        "{:<28} {:>9} {:>10} {:>8} {:>12} {:>16} {:>10}",
+        "load of the busy tenant",
+        "good/s",
+        "refused/s",
+        "failed",
+        "other's p99",
+        "other's refused",
+        "memory"
     );
 
     let alone = send(&guardian, &other, few).await?;
@@ -57,6 +62,12 @@ pub async fn run(settings: &Settings) -> Result<()> {
         let (flood, beside) = tokio::join!(send(&guardian, &busy, flood), send(&guardian, &other, few));
         let (flood, beside) = (flood?, beside?);
         print_row(name, Some(&flood), Some(&beside), &guardian, settings)?;
+        let reached = float(flood.offered) / float(peak.good);
+        println!("  offered {reached:.1} times the highest throughput, of {} intended", settings.factor);
+        if beside.refused > 0 || beside.good == 0 {
+            let Sample { good, refused, .. } = &beside;
+            exceeded.push(format!("{name}: the other tenant had {refused} refusals and {good} successes"));
+        }
         if float(flood.good) < GOOD_MIN * float(peak.good) {
             exceeded.push(format!("{name}: the throughput is below {GOOD_MIN} of the highest"));
         }
@@ -73,6 +84,9 @@ pub async fn run(settings: &Settings) -> Result<()> {
     if leadership(&guardian).await? != before {
         exceeded.push("another leader was elected".to_owned());
     }
+    if peak_memory_mb(&guardian)? > settings.memory_mb {
+        exceeded.push(format!("a node used more than {} MB", settings.memory_mb));
+    }
     ensure!(exceeded.is_empty(), "over the limit: {}", exceeded.join(", "));
     Ok(())
 }
@@ -88,7 +102,7 @@ fn print_header(settings: &Settings) -> Result<()> {
         settings.factor
     );
     println!("           possible through {} connections", settings.connections);
-    println!("units      milliseconds from when a request was due; resident MB of the largest node");
+    println!("units      milliseconds from when a request was due; peak resident MB of the largest node");
     println!();
     Ok(())
 }
@@ -105,14 +119,25 @@ fn print_row(
     };
     let failed = busy.map(|sample| sample.failed.to_string()).unwrap_or_default();
     let latency = other.map(|sample| format!("{:.1}", float(p99(sample)) / 1000.0)).unwrap_or_default();
-    let memory = guardian.pids().iter().map(|pid| resident_kb(*pid)).collect::<Result<Vec<_>>>()?;
+    let refused = other.map(|sample| sample.refused.to_string()).unwrap_or_default();
     println!(
-        "{name:<28} {:>9} {:>10} {failed:>8} {latency:>12} {:>10}",
+        "{name:<28} {:>9} {:>10} {failed:>8} {latency:>12} {refused:>16} {:>10}",
         rate(|sample| sample.good),
         rate(|sample| sample.refused),
-        memory.into_iter().max().unwrap_or_default() / 1024
+        peak_memory_mb(guardian)?
     );
     Ok(())
+}
+
+/// The most resident memory that a node has had since its start.
+fn peak_memory_mb(guardian: &Guardian) -> Result<u64> {
+    let mut peak_kb = 0_u64;
+    for pid in guardian.pids() {
+        let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+        let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).context("no VmHWM")?;
+        peak_kb = peak_kb.max(line.trim().trim_end_matches(" kB").parse()?);
+    }
+    Ok(peak_kb / 1024)
 }
 
 /// The p99 in microseconds.

@@ -19,6 +19,9 @@ pub struct Settings {
     /// Measured seconds of each line.
     #[arg(long, default_value_t = 10.0)]
     pub seconds: f64,
+    /// Limit of the peak resident memory of a node, in MB.
+    #[arg(long, default_value_t = 1024)]
+    pub memory_mb: u64,
 
     /// The `dev.json` of the cluster. Set by the script.
     #[arg(long, default_value = "guardian-dev/dev.json")]
