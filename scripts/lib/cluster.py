@@ -85,12 +85,12 @@ class Node:
 
 
 class Client(threading.Thread):
-    """Writes and reads one config through all nodes in turn. Repeats a request only after a lost connection, 503 and
-    504, and a write with the same Idempotency-Key."""
+    """Writes and reads one config through all nodes in turn. Repeats a request only after a lost connection and
+    the statuses in `retried`, and a write with the same Idempotency-Key."""
 
-    def __init__(self, number, cluster):
+    def __init__(self, number, cluster, retried):
         super().__init__(daemon=True)
-        self.number, self.cluster = number, cluster
+        self.number, self.cluster, self.retried = number, cluster, retried
         self.rounds, self.longest, self.failure, self.idle = 0, 0.0, None, False
         self.connections = [connect(node.url) for node in cluster.nodes]
 
@@ -102,7 +102,7 @@ class Client(threading.Thread):
             connection = self.connections[at % NODES]
             status, answer_headers, answer = exchange(connection, method, path, self.cluster.key, body, headers)
             took = time.monotonic() - began
-            if status not in (0, 503, 504):
+            if status not in (0, *self.retried):
                 self.longest = max(self.longest, took)
                 return status, answer_headers, answer
             if took > REQUEST_WITHIN_S:
@@ -162,10 +162,10 @@ class Cluster:
     def view(self):
         return json.loads(self.ask("GET", "/api/v1/cluster")[2])
 
-    def load(self, clients):
+    def load(self, clients, retried=(503,)):
         """Starts the clients."""
         self.expect(201, "POST", "/api/v1/projects", {"name": PROJECT})
-        self.clients = [Client(number, self) for number in range(clients)]
+        self.clients = [Client(number, self, retried) for number in range(clients)]
         for client in self.clients:
             client.start()
 
