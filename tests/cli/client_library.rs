@@ -3,7 +3,7 @@
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use guardian_client::api::ConfigBody;
-use guardian_client::{Client, Error, Method, Precondition, Selection};
+use guardian_client::{CallPrecondition, Client, Error, Method, Selection};
 use serde_json::{Value, json};
 use testkit::free_ports;
 
@@ -12,7 +12,7 @@ use testkit::free_ports;
 mod tour;
 
 /// An environment of a new project. One of the endpoints is unreachable.
-async fn environment() -> guardian_client::Environment {
+async fn environment() -> guardian_client::EnvironmentClient {
     let dead = format!("http://127.0.0.1:{}", free_ports(1)[0]);
     let client = Client::builder().endpoints([&dead, cluster().await.url(0), cluster().await.url(1)]);
     let client = client.api_key(cluster().await.api_key()).build().expect("a client");
@@ -38,7 +38,7 @@ async fn the_client_switches_from_an_unreachable_node_to_the_next() {
 async fn a_repeated_change_takes_effect_once() {
     let environment = environment().await;
     let put = || {
-        let call = environment.call(Method::PUT, &["configs", "web"]).precondition(Precondition::Absent);
+        let call = environment.call(Method::PUT, &["configs", "web"]).precondition(CallPrecondition::Absent);
         call.idempotency_key("the-same").body(&json!({"content": 1})).json::<ConfigBody>()
     };
     assert_eq!(put().await.expect("the first").meta.version, 1);
@@ -48,11 +48,12 @@ async fn a_repeated_change_takes_effect_once() {
 #[tokio::test]
 async fn a_snapshot_follows_changes_and_deletions() {
     let environment = environment().await;
-    environment.put("a", &1, Precondition::Absent).await.expect("a config");
+    environment.put("a", &1, CallPrecondition::Absent).await.expect("a config");
     let mut snapshot = environment.snapshot(Selection::all()).await.expect("a snapshot");
     let first = snapshot.view();
     assert_eq!(first.get::<u8>("a").expect("a number"), Some(1));
-    let written = environment.put("a", &2, Precondition::Version(1)).await.expect("a change").meta.revision;
+    let written =
+        environment.put("a", &2, CallPrecondition::Version(1)).await.expect("a change").meta.revision;
     while snapshot.view().revision() < written {
         snapshot.changed().await;
     }

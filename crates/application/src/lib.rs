@@ -66,7 +66,9 @@ pub use key_filter::KeyFilter;
 pub use kinds::{IdentityLimit, ResourceKind, UniqueField};
 pub use layers::{ConfigTag, EffectiveChange, LayerRef, ShownConfig};
 pub use paging::{Page, PageRequest};
-pub use projects::{BaseChange, ChangeProject, NewEnvironment, ProjectDetail, Projects, UpdateEnvironment};
+pub use projects::{
+    BaseChange, ChangeProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
+};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 pub use transactions::{
     BindConfigs, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind, StepResult, Transact,
@@ -77,7 +79,7 @@ pub use transfer::{
     IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX, Import, ImportFailure,
     ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
 };
-pub use watch::{OpenWatch, Watch, WatchPart, Watches};
+pub use watch::{ActiveWatch, OpenWatch, WatchPart, Watches};
 
 pub(crate) use crate::core::Core;
 pub(crate) use yield_now::yield_now;

@@ -2,7 +2,7 @@
 
 mod environments;
 
-pub use environments::{BaseChange, NewEnvironment, UpdateEnvironment};
+pub use environments::{BaseChange, CreateEnvironment, UpdateEnvironment};
 
 use crate::debug::debug_by_name;
 use crate::layers::LayerChecks;

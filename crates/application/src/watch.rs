@@ -57,7 +57,7 @@ pub enum WatchPart {
 
 /// An open watch.
 #[derive(Debug)]
-pub struct Watch {
+pub struct ActiveWatch {
     core: Core,
     ctx: RequestContext,
     environment: EnvironmentId,
@@ -90,7 +90,7 @@ impl Watches {
     }
 
     /// Opens a watch. Fails with [`Error::Behind`] if this node does not reach `after` in time.
-    pub async fn open(&self, ctx: &RequestContext, request: OpenWatch) -> Result<Watch, Error> {
+    pub async fn open(&self, ctx: &RequestContext, request: OpenWatch) -> Result<ActiveWatch, Error> {
         let OpenWatch { environment, filter, after, consistency } = request;
         let resumed = Freshness { consistency: Consistency::Stale, min_revision: after };
         let mut freshness =
@@ -114,7 +114,7 @@ impl Watches {
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
-        Ok(Watch {
+        Ok(ActiveWatch {
             core: self.core.clone(),
             ctx: ctx.clone(),
             signal: self.core.state.follow(&environment),
@@ -155,7 +155,7 @@ impl Watches {
     }
 }
 
-impl Watch {
+impl ActiveWatch {
     /// The revision at which the watch was opened. For a stale read also the time since this node last heard
     /// from a leader, in milliseconds.
     pub fn opened_at(&self) -> (Revision, Option<u64>) {

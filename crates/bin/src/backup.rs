@@ -6,7 +6,7 @@ use crate::cli::{RestoreArgs, WantedState};
 use crate::settings::ServerSettings;
 use crate::{composition, identity_check, settings, terminal};
 use adapter_raft::network::{ANY_NODE, PeerTls, Peers, Tcp};
-use adapter_raft::store::backup::{Backup, BackupReader};
+use adapter_raft::store::backup::{BackupReader, VerifiedBackup};
 use adapter_raft::type_config::PeerInfo;
 use adapter_raft::{RestoredMember, restore_member, stored_node_id};
 use adapter_schema::JsonSchemaEngine;
@@ -155,7 +155,7 @@ fn read(
     wanted: &WantedState,
     keys: Option<Arc<Keys>>,
     work: &Path,
-) -> anyhow::Result<(Backup, Vec<DocumentFailure>)> {
+) -> anyhow::Result<(VerifiedBackup, Vec<DocumentFailure>)> {
     // With a single thread, the engine would check on this one, whose stack may be too small.
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start threads")?;

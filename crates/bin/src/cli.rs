@@ -29,12 +29,12 @@ pub fn version() -> &'static str {
 pub struct Cli {
     /// The command.
     #[command(subcommand)]
-    pub command: Command,
+    pub command: ProgramCommand,
 }
 
 /// A command.
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum ProgramCommand {
     /// Run a local cluster for development.
     ///
     /// Prints the addresses and the first commands to try.
@@ -212,7 +212,7 @@ pub struct InitArgs {
     pub out: PathBuf,
     /// A member, such as `node1=10.0.0.1:9080=http://10.0.0.1:8080`. Repeat it for each, at most 7.
     #[arg(long = "member", required = true, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
-    pub members: Vec<MemberArg>,
+    pub members: Vec<NewMemberArg>,
     /// Address on which members listen for clients, over HTTP without TLS. Use another one than the default, such as
     /// 0.0.0.0, only in a private network behind a TLS proxy.
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
@@ -227,7 +227,7 @@ pub struct AddMemberArgs {
     pub cluster: PathBuf,
     /// The new member, such as `node4=10.0.0.4:9080=http://10.0.0.4:8080`. Its folder is created beside the others.
     #[arg(long, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
-    pub member: MemberArg,
+    pub member: NewMemberArg,
     /// Address on which the member listens for clients, over HTTP without TLS. Use another one than the default, such
     /// as 0.0.0.0, only in a private network behind a TLS proxy.
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
@@ -297,7 +297,7 @@ pub struct RestoreArgs {
 
 /// A member on the command line, without an id.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct MemberArg {
+pub struct NewMemberArg {
     /// The name; also the name of its folder.
     pub name: String,
     /// `host:port` for peers.
@@ -324,10 +324,10 @@ fn time(text: &str) -> Result<Timestamp, String> {
     i64::try_from(ms).map(Timestamp).map_err(|error| error.to_string())
 }
 
-fn member(text: &str) -> Result<MemberArg, String> {
+fn member(text: &str) -> Result<NewMemberArg, String> {
     let mut parts = text.splitn(3, '=').map(str::to_owned);
     match (parts.next(), parts.next(), parts.next()) {
-        (Some(name), Some(peer_addr), Some(api_url)) => Ok(MemberArg { name, peer_addr, api_url }),
+        (Some(name), Some(peer_addr), Some(api_url)) => Ok(NewMemberArg { name, peer_addr, api_url }),
         _ => Err("expected NAME=PEER_ADDR=API_URL".to_owned()),
     }
 }

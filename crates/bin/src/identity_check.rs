@@ -2,7 +2,7 @@
 //! up separately.
 
 use crate::terminal;
-use adapter_sql::{Database, Settings};
+use adapter_sql::{Database, DatabaseSettings};
 use anyhow::Context as _;
 use application::identity::{IdentityMismatch, compare_with_backup};
 use domain::State;
@@ -12,14 +12,14 @@ const PROJECTS_SHOWN: usize = 20;
 
 /// Compares the identity database with the state of a restored backup, and prints the result. The restore is complete
 /// without the database, so a failure is only printed.
-pub(crate) fn report(database: &Settings, state: &State) {
+pub(crate) fn report(database: &DatabaseSettings, state: &State) {
     terminal::print(match compare(database, state) {
         Ok(found) => describe(&found),
         Err(error) => format!("The identity database was not compared with the backup: {error:#}"),
     });
 }
 
-fn compare(database: &Settings, state: &State) -> anyhow::Result<IdentityMismatch> {
+fn compare(database: &DatabaseSettings, state: &State) -> anyhow::Result<IdentityMismatch> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("cannot start a thread")?.block_on(async {
         let database = Database::open(database, false).await?;

@@ -1,7 +1,7 @@
 //! `guardian init` creates the files of a new cluster, one folder per member; `guardian add-member` creates
 //! one more.
 
-use crate::cli::{AddMemberArgs, InitArgs, MemberArg};
+use crate::cli::{AddMemberArgs, InitArgs, NewMemberArg};
 use crate::cluster_files::{self, ClusterPlan, MemberPlan};
 use crate::settings::IdentitySection;
 use crate::terminal;
@@ -61,7 +61,7 @@ pub fn add_member(args: &AddMemberArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn planned(member: &MemberArg, http_listen: IpAddr) -> anyhow::Result<MemberPlan> {
+fn planned(member: &NewMemberArg, http_listen: IpAddr) -> anyhow::Result<MemberPlan> {
     let what = || format!("member {}", member.name);
     let url = Url::parse(&member.api_url).with_context(what)?;
     let (_, peer_port) =
@@ -91,7 +91,7 @@ mod tests {
     #[test]
     fn a_member_listens_in_the_family_of_its_addresses() {
         let planned = |peer_addr: &str| {
-            let member = MemberArg {
+            let member = NewMemberArg {
                 name: "a".to_owned(),
                 peer_addr: peer_addr.to_owned(),
                 api_url: "http://h:8080".to_owned(),
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn members_listen_on_loopback_by_default() {
-        let member = MemberArg {
+        let member = NewMemberArg {
             name: "a".to_owned(),
             peer_addr: "10.0.0.1:9080".to_owned(),
             api_url: "http://10.0.0.1:8443".to_owned(),

@@ -1,7 +1,7 @@
 //! The `guardian` program: parses the command line, runs one command, returns its exit code.
 
 use clap::FromArgMatches as _;
-use guardian::cli::{BackupCommand, Cli, Command, program, version};
+use guardian::cli::{BackupCommand, Cli, ProgramCommand, program, version};
 use guardian::settings::SettingsError;
 use guardian::{
     EXIT_SETTINGS, backup, database, dev, init, pki_command, recover, rollout, server, settings, terminal,
@@ -19,27 +19,27 @@ fn main() -> ExitCode {
     }
     let arguments = program().get_matches();
     let done = match Cli::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit()).command {
-        Command::Dev(args) => dev::run(&args),
-        Command::Server(args) => server::run(&args),
-        Command::CheckConfig(args) => settings::check_config(&args),
-        Command::Init(args) => init::run(&args),
-        Command::AddMember(args) => init::add_member(&args),
-        Command::Pki(command) => pki_command::run(&command),
-        Command::Backup(BackupCommand::Verify { from, wanted }) => backup::verify(&from, &wanted),
-        Command::Backup(BackupCommand::NewKey) => backup::new_key(),
-        Command::Restore(args) => backup::restore(&args),
-        Command::Migrate(args) => database::migrate(&args),
-        Command::Recover(args) => recover::run(&args),
-        Command::Rollout(args) => rollout::run(&args),
-        Command::Client(command) => match command.offline_audit() {
+        ProgramCommand::Dev(args) => dev::run(&args),
+        ProgramCommand::Server(args) => server::run(&args),
+        ProgramCommand::CheckConfig(args) => settings::check_config(&args),
+        ProgramCommand::Init(args) => init::run(&args),
+        ProgramCommand::AddMember(args) => init::add_member(&args),
+        ProgramCommand::Pki(command) => pki_command::run(&command),
+        ProgramCommand::Backup(BackupCommand::Verify { from, wanted }) => backup::verify(&from, &wanted),
+        ProgramCommand::Backup(BackupCommand::NewKey) => backup::new_key(),
+        ProgramCommand::Restore(args) => backup::restore(&args),
+        ProgramCommand::Migrate(args) => database::migrate(&args),
+        ProgramCommand::Recover(args) => recover::run(&args),
+        ProgramCommand::Rollout(args) => rollout::run(&args),
+        ProgramCommand::Client(command) => match command.offline_audit() {
             Some(args) => database::verify_audit(args),
             None => return command.run(),
         },
-        Command::Openapi => {
+        ProgramCommand::Openapi => {
             terminal::print(adapter_http::openapi_yaml());
             Ok(())
         }
-        Command::Version => {
+        ProgramCommand::Version => {
             terminal::print(format_args!("guardian {}", version()));
             Ok(())
         }

@@ -5,7 +5,7 @@ use crate::context::{Options, Target};
 use crate::failure::Result;
 use crate::output::Output;
 use guardian_client::api::DryRunBody;
-use guardian_client::{Call, Client, Environment, Method, Project};
+use guardian_client::{Call, Client, EnvironmentClient, Method, ProjectClient};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -30,12 +30,12 @@ impl Invocation {
     }
 
     /// The project.
-    pub fn project(&self) -> Result<Project> {
+    pub fn project(&self) -> Result<ProjectClient> {
         self.target.project()
     }
 
     /// The environment.
-    pub fn environment(&self) -> Result<Environment> {
+    pub fn environment(&self) -> Result<EnvironmentClient> {
         self.target.environment()
     }
 

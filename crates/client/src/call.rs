@@ -1,9 +1,9 @@
 //! One call of the HTTP API.
 
-use crate::answer::{Answer, Download};
+use crate::answer::{ApiResponse, Download};
 use crate::error::Error;
 use crate::pages::Pages;
-use crate::precondition::Precondition;
+use crate::precondition::CallPrecondition;
 use crate::request::Request;
 use crate::transport::Transport;
 use futures_util::Stream;
@@ -60,12 +60,12 @@ impl Call {
     }
 
     /// Only if the config is in the expected state.
-    pub fn precondition(self, precondition: Precondition) -> Self {
+    pub fn precondition(self, precondition: CallPrecondition) -> Self {
         match precondition {
-            Precondition::Version(version) => self.header("If-Match", format_args!("\"{version}\"")),
-            Precondition::Exists => self.header("If-Match", "*"),
-            Precondition::Absent => self.header("If-None-Match", "*"),
-            Precondition::Any => self.query("overwrite", true),
+            CallPrecondition::Version(version) => self.header("If-Match", format_args!("\"{version}\"")),
+            CallPrecondition::Exists => self.header("If-Match", "*"),
+            CallPrecondition::Absent => self.header("If-None-Match", "*"),
+            CallPrecondition::Any => self.query("overwrite", true),
         }
     }
 
@@ -99,8 +99,8 @@ impl Call {
     }
 
     /// Makes the call.
-    pub async fn send(self) -> Result<Answer, Error> {
-        self.transport.run(&self.request, Answer::read).await
+    pub async fn send(self) -> Result<ApiResponse, Error> {
+        self.transport.run(&self.request, ApiResponse::read).await
     }
 
     /// Makes the call and returns the body of the response.
@@ -119,7 +119,7 @@ impl Call {
     }
 
     /// Makes the call once, with a body that is read while it is sent. It may take an hour.
-    pub async fn upload<S>(mut self, media_type: &str, body: S) -> Result<Answer, Error>
+    pub async fn upload<S>(mut self, media_type: &str, body: S) -> Result<ApiResponse, Error>
     where
         S: Stream<Item = io::Result<Vec<u8>>> + Send + 'static,
     {

@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 use std::future::IntoFuture;
 use std::marker::PhantomData;
 
-/// A new document. See [`Environment::put`](crate::Environment::put).
+/// A new document. See [`EnvironmentClient::put`](crate::EnvironmentClient::put).
 #[derive(Debug)]
 #[must_use = "the change is made when it is awaited"]
 pub struct Put {

@@ -2,9 +2,9 @@
 
 use crate::builder::ClientBuilder;
 use crate::call::Call;
-use crate::environment::Environment;
+use crate::environment::EnvironmentClient;
 use crate::operation;
-use crate::project::Project;
+use crate::project::ProjectClient;
 use crate::transport::Transport;
 use reqwest::Method;
 use std::sync::Arc;
@@ -24,13 +24,13 @@ impl Client {
     }
 
     /// A project.
-    pub fn project(&self, name: impl Into<String>) -> Project {
-        Project::new(self.0.clone(), name.into())
+    pub fn project(&self, name: impl Into<String>) -> ProjectClient {
+        ProjectClient::new(self.0.clone(), name.into())
     }
 
     /// An environment of a project.
-    pub fn environment(&self, project: impl Into<String>, name: impl Into<String>) -> Environment {
-        Environment::new(self.0.clone(), project.into(), name.into())
+    pub fn environment(&self, project: impl Into<String>, name: impl Into<String>) -> EnvironmentClient {
+        EnvironmentClient::new(self.0.clone(), project.into(), name.into())
     }
 
     /// An operation of the API, such as `["projects", "shop"]` for `/api/v1/projects/shop`. Each name is one segment

@@ -5,7 +5,7 @@ use crate::change::{Change, Put};
 use crate::error::Error;
 use crate::operation;
 use crate::pages::{PAGE_SIZE_MAX, Pages};
-use crate::precondition::Precondition;
+use crate::precondition::CallPrecondition;
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
 use crate::watch::{Selection, Watch};
@@ -17,13 +17,13 @@ use std::sync::Arc;
 
 /// An environment: its configs can be read, changed and followed.
 #[derive(Clone, Debug)]
-pub struct Environment {
+pub struct EnvironmentClient {
     transport: Arc<Transport>,
     project: String,
     name: String,
 }
 
-impl Environment {
+impl EnvironmentClient {
     pub(crate) fn new(transport: Arc<Transport>, project: String, name: String) -> Self {
         Self { transport, project, name }
     }
@@ -60,13 +60,13 @@ impl Environment {
     /// Creates or replaces a document.
     ///
     /// ```no_run
-    /// # async fn example(environment: guardian_client::Environment) -> Result<(), guardian_client::Error> {
-    /// use guardian_client::Precondition;
+    /// # async fn example(environment: guardian_client::EnvironmentClient) -> Result<(), guardian_client::Error> {
+    /// use guardian_client::CallPrecondition;
     /// let limits = serde_json::json!({"max_items": 20});
-    /// environment.put("checkout.limits", &limits, Precondition::Absent).message("first limits").await?;
+    /// environment.put("checkout.limits", &limits, CallPrecondition::Absent).message("first limits").await?;
     /// # Ok(()) }
     /// ```
-    pub fn put<T: Serialize + ?Sized>(&self, key: &str, document: &T, precondition: Precondition) -> Put {
+    pub fn put<T: Serialize + ?Sized>(&self, key: &str, document: &T, precondition: CallPrecondition) -> Put {
         Put::new(self.call(Method::PUT, &["configs", key]).precondition(precondition), document)
     }
 
@@ -75,13 +75,13 @@ impl Environment {
         &self,
         key: &str,
         patch: &T,
-        state: Precondition,
+        state: CallPrecondition,
     ) -> Change<ConfigBody> {
         self.patch_as("application/merge-patch+json", key, patch, state)
     }
 
     /// Changes a document by operations (JSON Patch, RFC 6902).
-    pub fn patch(&self, key: &str, patch: &JsonPatch, state: Precondition) -> Change<ConfigBody> {
+    pub fn patch(&self, key: &str, patch: &JsonPatch, state: CallPrecondition) -> Change<ConfigBody> {
         self.patch_as("application/json-patch+json", key, patch, state)
     }
 
@@ -90,20 +90,20 @@ impl Environment {
         media_type: &str,
         key: &str,
         patch: &T,
-        state: Precondition,
+        state: CallPrecondition,
     ) -> Change<ConfigBody> {
         let call = self.call(Method::PATCH, &["configs", key]).precondition(state.of_existing());
         Change::new(call.body(patch).header("Content-Type", media_type))
     }
 
     /// Deletes a config. Its history stays.
-    pub fn delete(&self, key: &str, state: Precondition) -> Change<NoBody> {
+    pub fn delete(&self, key: &str, state: CallPrecondition) -> Change<NoBody> {
         Change::new(self.call(Method::DELETE, &["configs", key]).precondition(state.of_existing()))
     }
 
     /// Writes the document of an earlier version again. This also restores a deleted config
-    /// ([`Precondition::Absent`]).
-    pub fn rollback(&self, key: &str, to_version: u64, state: Precondition) -> Change<ConfigBody> {
+    /// ([`CallPrecondition::Absent`]).
+    pub fn rollback(&self, key: &str, to_version: u64, state: CallPrecondition) -> Change<ConfigBody> {
         let call = self.call(Method::POST, &["configs", key, "rollback"]).precondition(state.of_existing());
         Change::new(call.body(&RollbackBody { to_version, message: None }))
     }
@@ -139,7 +139,7 @@ impl Environment {
     pub async fn snapshot_with(
         &self,
         selection: Selection,
-        on_change: impl Fn(&crate::Event) + Send + Sync + 'static,
+        on_change: impl Fn(&crate::WatchUpdate) + Send + Sync + 'static,
     ) -> Result<Snapshot, Error> {
         Snapshot::start(self.watch_call(&selection), on_change).await
     }

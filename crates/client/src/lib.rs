@@ -1,7 +1,7 @@
 //! The Rust client of Guardian, a distributed configuration service.
 //!
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
-//! - [`Environment`]: reads and changes the configs of one environment.
+//! - [`EnvironmentClient`]: reads and changes the configs of one environment.
 //! - [`Watch`]: every change, once and in order, even across reconnections.
 //! - [`Snapshot`]: the configs of an environment in memory, updated with every change.
 //! - [`Call`]: any other operation of the HTTP API, with the types of [`api`].
@@ -42,21 +42,21 @@ mod snapshot;
 mod transport;
 mod watch;
 
-pub use answer::{Answer, Download};
+pub use answer::{ApiResponse, Download};
 pub use attempt::Attempt;
 pub use builder::ClientBuilder;
 pub use call::Call;
 pub use change::{Change, Put};
 pub use client::Client;
 pub use credential::Credential;
-pub use environment::Environment;
+pub use environment::EnvironmentClient;
 pub use error::Error;
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
 pub use pages::{PAGE_SIZE_MAX, Pages};
-pub use precondition::Precondition;
-pub use project::Project;
+pub use precondition::CallPrecondition;
+pub use project::ProjectClient;
 pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
-pub use snapshot::{Item, Snapshot, View};
-pub use watch::{Deleted, Event, Origin, Selection, Watch};
+pub use snapshot::{Item, Snapshot, SnapshotState};
+pub use watch::{ConfigOrigin, Deleted, Selection, Watch, WatchUpdate};

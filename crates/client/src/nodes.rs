@@ -1,6 +1,6 @@
 //! Connections to the nodes: single attempts of calls.
 
-use crate::answer::Answer;
+use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};
 use crate::disposition::Failure;
 use crate::endpoints::Endpoints;
@@ -85,7 +85,7 @@ impl From<reqwest::Error> for Failure {
 async fn refusal(response: Response) -> Failure {
     let seconds = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
     let elsewhere = response.headers().get(LOCATION).and_then(|value| redirection(value.to_str().ok()?));
-    let answer = match Answer::read(response).await {
+    let answer = match ApiResponse::read(response).await {
         Ok(answer) => answer,
         Err(error) => return error.into(),
     };

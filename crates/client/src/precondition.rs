@@ -2,7 +2,7 @@
 
 /// The state that a config must have, so that a change does not overwrite the changes of others.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Precondition {
+pub enum CallPrecondition {
     /// It has this version.
     Version(u64),
     /// It exists.
@@ -13,7 +13,7 @@ pub enum Precondition {
     Any,
 }
 
-impl Precondition {
+impl CallPrecondition {
     /// The precondition of a change that needs an existing config: [`Self::Any`] becomes [`Self::Exists`].
     pub(crate) fn of_existing(self) -> Self {
         if self == Self::Any { Self::Exists } else { self }

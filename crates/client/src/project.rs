@@ -1,7 +1,7 @@
 //! Operations on a project as a whole.
 
 use crate::call::Call;
-use crate::environment::Environment;
+use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::operation;
 use crate::transport::Transport;
@@ -11,12 +11,12 @@ use std::sync::Arc;
 
 /// A project.
 #[derive(Clone, Debug)]
-pub struct Project {
+pub struct ProjectClient {
     transport: Arc<Transport>,
     name: String,
 }
 
-impl Project {
+impl ProjectClient {
     pub(crate) fn new(transport: Arc<Transport>, name: String) -> Self {
         Self { transport, name }
     }
@@ -27,8 +27,8 @@ impl Project {
     }
 
     /// An environment of the project.
-    pub fn environment(&self, name: impl Into<String>) -> Environment {
-        Environment::new(self.transport.clone(), self.name.clone(), name.into())
+    pub fn environment(&self, name: impl Into<String>) -> EnvironmentClient {
+        EnvironmentClient::new(self.transport.clone(), self.name.clone(), name.into())
     }
 
     /// An operation below the project, such as `["schemas", "web"]`.

@@ -1,6 +1,6 @@
 //! The session of a user in a file, which several processes may use at the same time.
 
-use crate::answer::Answer;
+use crate::answer::ApiResponse;
 use crate::disposition::Failure;
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes};
@@ -157,7 +157,7 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
         let limit = deadline.saturating_duration_since(Instant::now());
         let extra = Extra { request_id: &request_id, limit, ..Extra::default() };
         let (at, _) = nodes.endpoints.current();
-        let failure = match nodes.attempt(&request, extra, &Answer::read).await {
+        let failure = match nodes.attempt(&request, extra, &ApiResponse::read).await {
             Ok(answer) => return answer.json(),
             Err(failure) => failure,
         };

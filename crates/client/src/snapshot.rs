@@ -2,7 +2,7 @@
 
 use crate::call::Call;
 use crate::error::Error;
-use crate::watch::{Deleted, Event, Watch};
+use crate::watch::{Deleted, Watch, WatchUpdate};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, WatchPut};
 use serde::de::DeserializeOwned;
@@ -19,13 +19,13 @@ const REFUSED_PAUSE: Duration = Duration::from_secs(30);
 
 /// The configs of an environment at one revision.
 #[derive(Clone, Debug, Default)]
-pub struct View {
+pub struct SnapshotState {
     revision: u64,
     items: BTreeMap<String, Arc<Item>>,
     error: Option<Arc<Error>>,
 }
 
-/// A config in a [`View`].
+/// A config in a [`SnapshotState`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     /// The document.
@@ -45,7 +45,7 @@ impl From<WatchPut> for Item {
     }
 }
 
-impl View {
+impl SnapshotState {
     /// A document as a value; `None` if the config does not exist.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
         let differs = |source| Error::Document { key: key.to_owned(), source };
@@ -72,25 +72,25 @@ impl View {
         self.error.as_deref()
     }
 
-    fn apply(&mut self, event: Event) {
+    fn apply(&mut self, event: WatchUpdate) {
         match event {
-            Event::Put(put) => {
+            WatchUpdate::Put(put) => {
                 self.items.insert(put.meta.key.clone(), Arc::new(Item::from(*put)));
             }
-            Event::Deleted(deleted) => {
+            WatchUpdate::Deleted(deleted) => {
                 self.items.remove(&deleted.key);
             }
-            Event::Synced { revision, .. } => self.revision = revision,
+            WatchUpdate::Synced { revision, .. } => self.revision = revision,
         }
     }
 
     /// The changes from this view to the complete state with which a new watch begins. A new watch does not know this
     /// view, so it reports no deletions.
-    fn changes_to(&self, state: Vec<Event>, revision: u64) -> Vec<Event> {
+    fn changes_to(&self, state: Vec<WatchUpdate>, revision: u64) -> Vec<WatchUpdate> {
         let mut missing: BTreeSet<String> = self.items.keys().cloned().collect();
         let mut changes = Vec::new();
         for event in state {
-            if let Event::Put(put) = &event {
+            if let WatchUpdate::Put(put) = &event {
                 missing.remove(&put.meta.key);
                 if self.item(&put.meta.key) == Some(&Item::from(WatchPut::clone(put))) {
                     continue;
@@ -98,7 +98,8 @@ impl View {
             }
             changes.push(event);
         }
-        let deleted = |key| Event::Deleted(Deleted { key, revision, deleted_by: None, deleted_at: None });
+        let deleted =
+            |key| WatchUpdate::Deleted(Deleted { key, revision, deleted_by: None, deleted_at: None });
         changes.extend(missing.into_iter().map(deleted));
         changes
     }
@@ -109,17 +110,17 @@ impl View {
 /// Reads never wait. They also work when no node can be reached, and then return the last state.
 #[derive(Debug)]
 pub struct Snapshot {
-    view: watch::Receiver<Arc<View>>,
+    view: watch::Receiver<Arc<SnapshotState>>,
     task: JoinHandle<()>,
 }
 
 impl Snapshot {
     pub(crate) async fn start(
         call: Call,
-        on_change: impl Fn(&Event) + Send + Sync + 'static,
+        on_change: impl Fn(&WatchUpdate) + Send + Sync + 'static,
     ) -> Result<Self, Error> {
         let mut watch = Watch::start(call.clone()).await?;
-        let mut first = View::default();
+        let mut first = SnapshotState::default();
         while first.revision == 0 {
             let event = watch.next().await.ok_or_else(ended)??;
             on_change(&event);
@@ -143,12 +144,12 @@ impl Snapshot {
 
     /// The configs at the newest complete revision. This is cheap. Use one view for values that belong
     /// together.
-    pub fn view(&self) -> Arc<View> {
+    pub fn view(&self) -> Arc<SnapshotState> {
         self.view.borrow().clone()
     }
 
     /// Waits until the view differs from the last one that this method returned.
-    pub async fn changed(&mut self) -> Arc<View> {
+    pub async fn changed(&mut self) -> Arc<SnapshotState> {
         if self.view.changed().await.is_err() {
             // The task runs as long as the snapshot exists.
             std::future::pending::<()>().await;
@@ -168,18 +169,18 @@ impl Drop for Snapshot {
 async fn follow(
     mut watch: Watch,
     mut is_new: bool,
-    sender: &watch::Sender<Arc<View>>,
-    on_change: &impl Fn(&Event),
+    sender: &watch::Sender<Arc<SnapshotState>>,
+    on_change: &impl Fn(&WatchUpdate),
 ) -> Error {
     let mut pending = Vec::new();
     while let Some(event) = watch.next().await {
         match event {
-            Ok(Event::Synced { revision, origin }) => {
+            Ok(WatchUpdate::Synced { revision, origin }) => {
                 let mut events = mem::take(&mut pending);
                 if mem::take(&mut is_new) {
                     events = sender.borrow().changes_to(events, revision);
                 }
-                events.push(Event::Synced { revision, origin });
+                events.push(WatchUpdate::Synced { revision, origin });
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
                     view.error = None;
@@ -203,17 +204,17 @@ fn ended() -> Error {
 mod tests {
     use super::*;
 
-    fn put(key: &str, revision: u64) -> Event {
+    fn put(key: &str, revision: u64) -> WatchUpdate {
         let text = format!(
             r#"{{"project":"p","environment":"e","key":"{key}","version":1,"revision":{revision},"schema":null,
             "updated_at":"","updated_by":"","content":{revision}}}"#
         );
-        Event::Put(Box::new(serde_json::from_str(&text).expect("a config")))
+        WatchUpdate::Put(Box::new(serde_json::from_str(&text).expect("a config")))
     }
 
     #[test]
     fn a_new_watch_removes_configs_that_were_deleted_meanwhile() {
-        let mut view = View::default();
+        let mut view = SnapshotState::default();
         for key in ["a", "b", "c"] {
             view.apply(put(key, 1));
         }

@@ -1,6 +1,6 @@
 //! The attempts of a call, on one node after the other, until there is a response or the time is over.
 
-use crate::answer::Answer;
+use crate::answer::ApiResponse;
 use crate::credential::Credential;
 use crate::disposition::{Disposition, Failure};
 use crate::error::Error;
@@ -80,12 +80,12 @@ impl Transport {
     }
 
     /// Makes a call once, with a body that can be read once.
-    pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<Answer, Error> {
+    pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<ApiResponse, Error> {
         let mut attempts = Attempts::new(self, request);
         let token = self.credential.token(&self.nodes).await?;
         let request_id = attempts.request_id.as_str();
         let extra = Extra { request_id, token: token.as_ref(), body: Some(body), limit: UPLOAD_TIMEOUT };
-        let sent = self.nodes.attempt(request, extra, &Answer::read).await;
+        let sent = self.nodes.attempt(request, extra, &ApiResponse::read).await;
         sent.map_err(|failure| {
             attempts.unsettled = failure.disposition() == Disposition::Unknown;
             attempts.error(failure)

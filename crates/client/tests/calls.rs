@@ -6,7 +6,7 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::Response;
 use guardian_client::api::Code;
-use guardian_client::{Client, Error, Event, Method, Precondition, Selection};
+use guardian_client::{CallPrecondition, Client, Error, Method, Selection, WatchUpdate};
 use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -143,7 +143,7 @@ async fn a_change_with_an_unknown_outcome_is_repeated_with_its_idempotency_key()
 async fn a_refused_request_is_not_repeated() {
     for code in [Code::VersionConflict, Code::ValidationFailed, Code::Forbidden, Code::DiskFull] {
         let (client, node) = client([refusal(code)]).await;
-        let put = client.environment("p", "e").put("k", &1, Precondition::Any).await;
+        let put = client.environment("p", "e").put("k", &1, CallPrecondition::Any).await;
         assert_eq!(put.expect_err("it is refused").code(), Some(code));
         assert_eq!(node.lock().unwrap_or_else(PoisonError::into_inner).requests.len(), 1);
     }
@@ -204,9 +204,9 @@ async fn watched(
     let mut seen = Vec::new();
     let error = loop {
         match futures_util::StreamExt::next(&mut watch).await.expect("an event or an error") {
-            Ok(Event::Put(put)) => seen.push(put.meta.version),
-            Ok(Event::Synced { revision, .. }) => seen.push(revision * 10),
-            Ok(Event::Deleted(deleted)) => panic!("{deleted:?}"),
+            Ok(WatchUpdate::Put(put)) => seen.push(put.meta.version),
+            Ok(WatchUpdate::Synced { revision, .. }) => seen.push(revision * 10),
+            Ok(WatchUpdate::Deleted(deleted)) => panic!("{deleted:?}"),
             Err(error) => break error,
         }
     };

@@ -65,7 +65,7 @@ pub use name::{
     OrganisationName, ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
 };
 pub use number::{Epoch, Revision, SchemaVersion, Timestamp, Version};
-pub use outcome::{Answer, Outcome, Receipt, WriteReceipt};
+pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};

@@ -71,7 +71,7 @@ pub struct WriteReceipt {
 
 /// The stored receipt of a request with an idempotency key. A retry gets it and changes nothing.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Answer {
+pub struct StoredReceipt {
     /// The digest of the request.
     pub request: Digest,
     /// The revision of the command.

@@ -20,6 +20,6 @@ pub use diff::{JsonChange, changes, replacement};
 pub use merge::{compose, merge, merge_patch};
 pub use node::{JsonMember, JsonNode};
 pub use parse::{NESTING_MAX, parse};
-pub use patch::{JsonOperation, JsonPatch, PatchError, PatchLimits, PatchedDocument};
+pub use patch::{JsonOperation, JsonOperations, PatchError, PatchLimits, PatchedDocument};
 pub use three_way::{MergeConflict, MergeSide, ThreeVersions, ThreeWayMerge};
 pub use unified::{DiffSide, unified};

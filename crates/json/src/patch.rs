@@ -10,7 +10,7 @@ const POINTER_SHOWN_CHARS: usize = 512;
 
 /// The operations of a patch, in order.
 #[derive(Debug)]
-pub struct JsonPatch<'a>(Vec<JsonOperation<'a>>);
+pub struct JsonOperations<'a>(Vec<JsonOperation<'a>>);
 
 /// An operation of a patch.
 #[derive(Debug)]
@@ -86,7 +86,7 @@ impl From<String> for PatchFault {
     }
 }
 
-impl<'a> JsonPatch<'a> {
+impl<'a> JsonOperations<'a> {
     /// Parses a patch of at most `operations_max` operations.
     pub fn parse(patch: JsonNode<'a>, operations_max: usize) -> Result<Self, PatchError> {
         let JsonNode::Array(operations) = patch else {
@@ -102,7 +102,7 @@ impl<'a> JsonPatch<'a> {
     }
 }
 
-impl<'a> IntoIterator for JsonPatch<'a> {
+impl<'a> IntoIterator for JsonOperations<'a> {
     type Item = JsonOperation<'a>;
     type IntoIter = std::vec::IntoIter<JsonOperation<'a>>;
 

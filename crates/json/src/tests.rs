@@ -2,7 +2,7 @@
 //! property tests.
 
 use crate::{
-    JsonChange, JsonPatch, PatchError, PatchLimits, PatchedDocument, changes, compact, compose, merge,
+    JsonChange, JsonOperations, PatchError, PatchLimits, PatchedDocument, changes, compact, compose, merge,
     merge_patch, parse,
 };
 use proptest::prelude::*;
@@ -28,7 +28,7 @@ fn operate(document: &str, patch: &str) -> Result<String, PatchError> {
     let (document, patch) = (compacted(document), compacted(patch));
     let mut patched = PatchedDocument::new(parse(&document).expect("compact text"), LIMITS);
     for (at, operation) in
-        JsonPatch::parse(parse(&patch).expect("compact text"), 128)?.into_iter().enumerate()
+        JsonOperations::parse(parse(&patch).expect("compact text"), 128)?.into_iter().enumerate()
     {
         patched.apply(at, operation)?;
     }

@@ -38,7 +38,7 @@ mod watchers;
 
 pub use client_address::TlsConnection;
 pub use edge::{AccessRecord, LoggedRequest, LoggedResponse, ProbesOnly};
-pub use limit::{Limit, LimitRules};
+pub use limit::{LimitRules, RateLimit};
 pub use ports::{
     EdgeRules, FinishedRequest, HttpObserver, HttpPorts, LogControl, MetricsFormat, NodeLog, Probes,
     Readiness, Traffic, WatchRules,

@@ -5,7 +5,7 @@ use crate::error::{OpenError, SqlError};
 use crate::migrations;
 use crate::query_observer::QueryObserver;
 use crate::row::Row;
-use crate::settings::{ANSWER_SLACK, Settings, Target};
+use crate::settings::{ANSWER_SLACK, DatabaseSettings, Target};
 use crate::statement::{Statement, Value};
 use crate::wait_slots::WaitSlots;
 use secrecy::ExposeSecret;
@@ -29,7 +29,7 @@ const LIFETIME_MAX: Duration = Duration::from_mins(30);
 #[derive(Clone, Debug)]
 pub struct Database {
     pools: Pools,
-    settings: Settings,
+    settings: DatabaseSettings,
     migrate: bool,
     /// Set once the schema version was checked. Nothing is read or written before.
     prepared: Arc<OnceCell<()>>,
@@ -63,7 +63,7 @@ enum Pools {
 impl Database {
     /// Opens the database; with `migrate`, brings its schema up to date first. Otherwise the schema must have
     /// the version of this release already. One version newer is accepted in both cases.
-    pub async fn open(settings: &Settings, migrate: bool) -> Result<Self, OpenError> {
+    pub async fn open(settings: &DatabaseSettings, migrate: bool) -> Result<Self, OpenError> {
         let database = Self::open_later(settings, migrate)?;
         database.prepare().await?;
         Ok(database)
@@ -72,7 +72,7 @@ impl Database {
     /// As [`Self::open`], for a node that starts while its database is unavailable: [`Self::ping`] opens it
     /// later. Until then all calls fail with
     /// [`IdentityError::Unavailable`](application::ports::identity::IdentityError::Unavailable).
-    pub fn open_later(settings: &Settings, migrate: bool) -> Result<Self, OpenError> {
+    pub fn open_later(settings: &DatabaseSettings, migrate: bool) -> Result<Self, OpenError> {
         let pools = match settings.target()? {
             Target::Postgres => Pools::Postgres(postgres_pool(settings)?),
             Target::Sqlite(path) => {
@@ -233,7 +233,7 @@ impl Database {
 }
 
 /// The options for connecting to a server.
-pub(crate) fn postgres_options(settings: &Settings) -> Result<PgConnectOptions, OpenError> {
+pub(crate) fn postgres_options(settings: &DatabaseSettings) -> Result<PgConnectOptions, OpenError> {
     let options = PgConnectOptions::from_str(settings.url.expose_secret())
         .map_err(|_| OpenError::Settings("the address of the PostgreSQL database cannot be read"))?;
     Ok(options
@@ -242,7 +242,7 @@ pub(crate) fn postgres_options(settings: &Settings) -> Result<PgConnectOptions, 
         .log_slow_statements(log::LevelFilter::Warn, settings.slow_statement))
 }
 
-fn postgres_pool(settings: &Settings) -> Result<PgPool, OpenError> {
+fn postgres_pool(settings: &DatabaseSettings) -> Result<PgPool, OpenError> {
     let limits = [settings.statement_timeout, settings.idle_in_transaction_timeout]
         .map(|limit| i64::try_from(limit.as_millis()).unwrap_or(i64::MAX).to_string());
     let pool = PgPoolOptions::new()
@@ -264,7 +264,7 @@ fn postgres_pool(settings: &Settings) -> Result<PgPool, OpenError> {
 }
 
 /// The options for opening a file. It must exist: [`migrations::migrate`] creates it.
-pub(crate) fn sqlite_options(settings: &Settings, path: &Path) -> SqliteConnectOptions {
+pub(crate) fn sqlite_options(settings: &DatabaseSettings, path: &Path) -> SqliteConnectOptions {
     SqliteConnectOptions::new()
         .filename(path)
         .create_if_missing(false)

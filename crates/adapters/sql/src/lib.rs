@@ -36,4 +36,4 @@ mod wait_slots;
 pub use database::{Connections, Database};
 pub use error::OpenError;
 pub use migrations::{migrate, schema_version};
-pub use settings::Settings;
+pub use settings::DatabaseSettings;

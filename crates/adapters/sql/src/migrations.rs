@@ -3,7 +3,7 @@
 use crate::connection::Connection;
 use crate::database::{postgres_options, sqlite_options};
 use crate::error::{OpenError, SqlError};
-use crate::settings::{Settings, Target};
+use crate::settings::{DatabaseSettings, Target};
 use crate::statement::Statement;
 use sqlx::migrate::{Migrate, MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{ConnectOptions, Connection as _, SqlSafeStr};
@@ -60,7 +60,7 @@ fn migrator(text: fn(&Statement) -> &'static str) -> Migrator {
 
 /// Migrates the database to the newest schema version of this release. Does not change a newer schema. May run
 /// concurrently.
-pub async fn migrate(settings: &Settings) -> Result<(), OpenError> {
+pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
     match settings.target()? {
         Target::Postgres => {
             // A separate connection without time limits, because migrations may take long. The migrator takes
@@ -83,7 +83,7 @@ pub async fn migrate(settings: &Settings) -> Result<(), OpenError> {
 
 /// Runs in one transaction: SQLite admits one writer, so concurrent migrations wait and then find nothing to
 /// do.
-async fn migrate_file(settings: &Settings, path: &Path) -> Result<(), OpenError> {
+async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), OpenError> {
     make_private(path).map_err(|error| OpenError::Unavailable(Box::new(error)))?;
     let options = sqlite_options(settings, path).busy_timeout(NEW_FILE_PAUSE * NEW_FILE_TRIES);
     let mut tries = 0;

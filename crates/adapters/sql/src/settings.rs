@@ -10,7 +10,7 @@ use std::time::Duration;
 
 /// How to connect to the database, and time limits.
 #[derive(Clone, Debug)]
-pub struct Settings {
+pub struct DatabaseSettings {
     /// `postgres://user:password@host:port/database?sslmode=verify-full` or `sqlite:/path/to/file`.
     pub url: SecretString,
     /// Maximum number of connections of this process. A SQLite database has one more, for writing.
@@ -28,7 +28,7 @@ pub struct Settings {
 /// Additional time for the response to a statement, after which the connection is considered dead.
 pub const ANSWER_SLACK: Duration = Duration::from_secs(1);
 
-impl Settings {
+impl DatabaseSettings {
     /// Settings for the database at `url`, with the defaults for everything else.
     pub fn new(url: SecretString) -> Self {
         Self {
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     fn check(url: &str, expected: Option<&Target>) {
-        let settings = Settings::new(url.into());
+        let settings = DatabaseSettings::new(url.into());
         assert_eq!(settings.target().ok().as_ref(), expected, "{url}");
     }
 
@@ -153,7 +153,7 @@ mod tests {
             ("postgres:///d?host=/var/run/postgresql", false, false),
             ("sqlite:/var/lib/x.db", false, false),
         ] {
-            let settings = Settings::new(url.into());
+            let settings = DatabaseSettings::new(url.into());
             assert_eq!(settings.check().is_err(), refused, "{url}");
             assert_eq!(settings.warning().is_some(), warned, "{url}");
         }
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn the_password_is_hidden_in_debug_output() {
-        let shown = format!("{:?}", Settings::new("postgres://u:hunter2@h/d".into()));
+        let shown = format!("{:?}", DatabaseSettings::new("postgres://u:hunter2@h/d".into()));
         assert!(!shown.contains("hunter2"), "{shown}");
     }
 }

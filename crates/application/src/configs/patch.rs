@@ -14,7 +14,7 @@ use domain::{
     BindingChange, ChangeKind, ConfigId, Content, LayerMode, Message, Permission, Precondition, Rejection,
     Resource, Version,
 };
-use exact_json::{JsonPatch, PatchError, PatchLimits, PatchedDocument, compose, merge, parse};
+use exact_json::{JsonOperations, PatchError, PatchLimits, PatchedDocument, compose, merge, parse};
 
 /// Maximum number of operations in one patch.
 pub const PATCH_OPERATIONS_MAX: usize = 128;
@@ -74,8 +74,8 @@ impl Patch {
     }
 }
 
-fn operations(patch: &Content) -> Result<JsonPatch<'_>, Error> {
-    Ok(JsonPatch::parse(parse(patch.as_str()).ok_or_else(unreadable)?, PATCH_OPERATIONS_MAX)?)
+fn operations(patch: &Content) -> Result<JsonOperations<'_>, Error> {
+    Ok(JsonOperations::parse(parse(patch.as_str()).ok_or_else(unreadable)?, PATCH_OPERATIONS_MAX)?)
 }
 
 impl From<PatchError> for Error {

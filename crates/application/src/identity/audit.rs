@@ -41,7 +41,7 @@ pub enum BulkRead {
 
 /// A refused request.
 #[derive(Clone, Debug)]
-pub struct Refusal {
+pub struct RefusedRequest {
     /// The id of the operation in the API contract.
     pub operation: String,
     /// The path of the request.
@@ -155,7 +155,7 @@ impl Audit {
     /// - Equal refusals are folded into one record with a count.
     /// - Never waits: the record is written by the next [`Audit::flush`]. If the queue is full, it is dropped
     ///   and counted.
-    pub fn record_refusal(&self, caller: &AnonymousCaller, actor: Option<&Actor>, refusal: Refusal) {
+    pub fn record_refusal(&self, caller: &AnonymousCaller, actor: Option<&Actor>, refusal: RefusedRequest) {
         let principal = actor.map(ToString::to_string);
         let actor = principal.clone().unwrap_or_else(|| "anonymous".to_owned());
         let kind = RefusalKind {

@@ -52,7 +52,7 @@ use crate::debug::debug_by_name;
 pub use account::{Account, ChangePassword, Me, ResetPassword};
 pub use actions::{AuditAction, is_audit_action};
 pub use anonymous::AnonymousCaller;
-pub use audit::{Audit, BulkRead, Refusal};
+pub use audit::{Audit, BulkRead, RefusedRequest};
 pub use chain::{ChainVerification, next_head, verify_audit};
 pub use created_keys::{CREATED_KEYS_MAX, CreatedKeys};
 pub use emails::Emails;

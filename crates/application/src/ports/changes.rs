@@ -83,7 +83,7 @@ pub enum Changes {
 
 /// Selects the requested changes from all changes, which are offered in order.
 #[derive(Debug)]
-pub struct Selection<'a> {
+pub struct ChangeSelector<'a> {
     wanted: &'a ChangeQuery<'a>,
     picked: Vec<ConfigChange>,
     bytes: usize,
@@ -93,7 +93,7 @@ pub struct Selection<'a> {
     gone: bool,
 }
 
-impl<'a> Selection<'a> {
+impl<'a> ChangeSelector<'a> {
     /// An empty selection.
     pub fn new(wanted: &'a ChangeQuery<'a>) -> Self {
         let at = wanted.after;

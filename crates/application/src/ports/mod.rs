@@ -13,8 +13,8 @@ mod state_reader;
 
 pub use backup::{Backup, BackupContent, BackupSource};
 pub use changes::{
-    CHANGES_READ_BYTES_MAX, CHANGES_READ_MAX, ChangePosition, ChangeQuery, ChangeSignal, Changes,
-    ConfigChange, Selection,
+    CHANGES_READ_BYTES_MAX, CHANGES_READ_MAX, ChangePosition, ChangeQuery, ChangeSelector, ChangeSignal,
+    Changes, ConfigChange,
 };
 pub use clock::Clock;
 pub use cluster::{

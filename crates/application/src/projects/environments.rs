@@ -13,7 +13,7 @@ use std::ops::Bound;
 
 /// An environment to create.
 #[derive(Clone, Debug)]
-pub struct NewEnvironment {
+pub struct CreateEnvironment {
     /// The environment.
     pub id: EnvironmentId,
     /// Its base; `None` for none.
@@ -24,7 +24,7 @@ pub struct NewEnvironment {
     pub description: Description,
 }
 
-impl From<EnvironmentId> for NewEnvironment {
+impl From<EnvironmentId> for CreateEnvironment {
     /// An environment without a base.
     fn from(id: EnvironmentId) -> Self {
         Self { id, base: None, is_abstract: false, description: Description::default() }
@@ -78,9 +78,9 @@ impl Projects {
     pub async fn create_environment(
         &self,
         ctx: &RequestContext,
-        new: impl Into<NewEnvironment>,
+        new: impl Into<CreateEnvironment>,
     ) -> Result<ChangeResult<Environment>, Error> {
-        let NewEnvironment { id, base, is_abstract, description } = new.into();
+        let CreateEnvironment { id, base, is_abstract, description } = new.into();
         if base.is_none() && !is_abstract && description.is_empty() {
             return self.core.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }

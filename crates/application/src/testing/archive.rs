@@ -1,6 +1,6 @@
 //! A fake archive in memory.
 
-use crate::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, Changes, Selection};
+use crate::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{
     AuditEntry, Commit, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
 };
@@ -103,7 +103,7 @@ impl Archive for MemoryArchive {
             if wanted.after < ChangePosition::end_of(tables.forgotten) {
                 return Changes::Gone;
             }
-            let mut selection = Selection::new(wanted);
+            let mut selection = ChangeSelector::new(wanted);
             let range = (Bound::Excluded(wanted.after), Bound::Unbounded);
             for (place, (id, version)) in tables.changes.range(range) {
                 let shown = || {

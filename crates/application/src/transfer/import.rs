@@ -10,7 +10,7 @@ use super::{ExportHeader, ExportRecord, ImportReport, SchemaRecord, Totals, Tran
 use crate::ports::{Freshness, View};
 use crate::yield_now;
 use crate::{
-    BaseChange, EffectAction, Error, NewEnvironment, RequestContext, ResourceKind, UpdateEnvironment,
+    BaseChange, CreateEnvironment, EffectAction, Error, RequestContext, ResourceKind, UpdateEnvironment,
 };
 use domain::access::authorize_somewhere;
 use domain::{
@@ -343,7 +343,7 @@ impl Import {
     /// Counts a planned change in a dry run.
     fn count(&mut self, action: &ImportAction) {
         let (counts, kind, name, new) = match action {
-            ImportAction::Environment(NewEnvironment { id, .. }) => {
+            ImportAction::Environment(CreateEnvironment { id, .. }) => {
                 let name = id.to_string();
                 (&mut self.report.environments, ResourceKind::Environment, name, true)
             }

@@ -10,7 +10,7 @@ use super::{
 use crate::check::check_document;
 use crate::ports::{Validator, View};
 use crate::{
-    BaseChange, CreateSchema, Error, NewEnvironment, RequestContext, UpdateEnvironment, UpdateSchema,
+    BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
 };
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
@@ -23,7 +23,7 @@ use std::sync::Arc;
 #[derive(Debug)]
 pub(super) enum ImportAction {
     /// Creates the environment.
-    Environment(NewEnvironment),
+    Environment(CreateEnvironment),
     /// Changes the base of an existing environment.
     Rebase(UpdateEnvironment),
     /// Registers the version; `new` if it creates the schema.
@@ -102,7 +102,7 @@ impl Import {
         }
         let (base, description) = (base.clone(), description.clone());
         let is_abstract = *is_abstract || is_new;
-        let new = NewEnvironment { id, base, is_abstract, description };
+        let new = CreateEnvironment { id, base, is_abstract, description };
         Ok((!there).then_some(ImportAction::Environment(new)))
     }
 

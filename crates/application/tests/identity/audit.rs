@@ -9,8 +9,8 @@ use application::ports::identity::{
 };
 use domain::{ApiKeyId, DisplayName, KeyRef, Permission};
 
-fn refusal(n: usize) -> Refusal {
-    Refusal {
+fn refusal(n: usize) -> RefusedRequest {
+    RefusedRequest {
         operation: "putConfig".to_owned(),
         resource: format!("/api/v1/projects/a/environments/default/configs/k{n}"),
         project: Some(project("a")),

@@ -5,7 +5,7 @@ use crate::world::*;
 use application::ports::{ChangeSignal, ConsensusError, Freshness, StateReader, View};
 use application::testing::SingleNode;
 use application::{
-    Application, BaseChange, CommitMode, Effect, EffectAction, Error, NewEnvironment, Patch, PatchConfig,
+    Application, BaseChange, CommitMode, CreateEnvironment, Effect, EffectAction, Error, Patch, PatchConfig,
     PutConfig, RequestContext, UpdateEnvironment, UpdateSchema,
 };
 use async_trait::async_trait;
@@ -105,7 +105,7 @@ async fn a_base_does_not_bypass_read_permissions() {
     let creator = world.key(&[Permission::EnvironmentWrite, Permission::EnvironmentRead]).await;
     let create = async |ctx: &RequestContext, name: &str| {
         let (base, description) = (Some(environment("default").name), Description::default());
-        let new = NewEnvironment { id: environment(name), base, is_abstract: false, description };
+        let new = CreateEnvironment { id: environment(name), base, is_abstract: false, description };
         world.test.application.projects.create_environment(ctx, new).await
     };
     let refused = create(&creator, "mine").await;

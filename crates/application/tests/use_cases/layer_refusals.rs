@@ -4,7 +4,7 @@ use crate::layered::*;
 use crate::world::*;
 use application::ports::Consistency;
 use application::{
-    BaseChange, Error, KeyFilter, Moment, NewEnvironment, OpenWatch, RestoreEnvironment, WatchPart,
+    BaseChange, CreateEnvironment, Error, KeyFilter, Moment, OpenWatch, RestoreEnvironment, WatchPart,
 };
 use domain::{
     Description, DisplayName, EnvironmentId, LayerMode, Limit, Message, Precondition, Quotas, Rejection,
@@ -17,7 +17,7 @@ async fn an_environment_of_another_project_is_no_base() {
     let (projects, admin) = (&world.test.application.projects, &world.test.admin);
     projects.create(admin, project("q"), DisplayName::default()).await.expect("created");
     let id = EnvironmentId { project: project("q"), ..environment("shared") };
-    let new = NewEnvironment { id, base: None, is_abstract: false, description: Description::default() };
+    let new = CreateEnvironment { id, base: None, is_abstract: false, description: Description::default() };
     projects.create_environment(admin, new).await.expect("created");
     let refused = world.environment("prod", Some("shared"), false).await;
     let Err(Error::Rejected(Rejection::BaseUnknown(id))) = refused else { panic!("{refused:?}") };

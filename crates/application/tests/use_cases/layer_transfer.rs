@@ -3,8 +3,8 @@
 use crate::layered::*;
 use crate::world::*;
 use application::{
-    BaseChange, Error, Export, ExportHeader, ExportLine, ExportRecord, ImportMode, ImportReport,
-    ImportRequest, NewEnvironment,
+    BaseChange, CreateEnvironment, Error, Export, ExportHeader, ExportLine, ExportRecord, ImportMode,
+    ImportReport, ImportRequest,
 };
 use domain::{Description, DisplayName, EnvironmentId, LayerMode, Message, Precondition, Revision};
 
@@ -80,7 +80,7 @@ async fn an_import_replaces_a_base_only_on_request() {
     let of_q = |name: &str| EnvironmentId { project: project("q"), ..environment(name) };
     for (name, base) in [("shared", None), ("prod", Some(environment("shared").name))] {
         let (id, description) = (of_q(name), Description::default());
-        let new = NewEnvironment { id, base, is_abstract: false, description };
+        let new = CreateEnvironment { id, base, is_abstract: false, description };
         projects.create_environment(admin, new).await.expect("created");
     }
     let base = || world.test.node.state().environment(&of_q("prod")).expect("exists").base().cloned();

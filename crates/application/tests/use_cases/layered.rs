@@ -3,8 +3,8 @@
 use crate::world::*;
 use application::ports::Freshness;
 use application::{
-    BaseChange, DeleteConfig, Error, Moment, NewEnvironment, Patch, PatchConfig, PutConfig, RequestContext,
-    ResourceKind, UpdateEnvironment, WrittenConfig,
+    BaseChange, CreateEnvironment, DeleteConfig, Error, Moment, Patch, PatchConfig, PutConfig,
+    RequestContext, ResourceKind, UpdateEnvironment, WrittenConfig,
 };
 use domain::{
     BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Description, EnvironmentName,
@@ -28,8 +28,12 @@ impl World {
 
     pub async fn environment(&self, name: &str, base: Option<&str>, is_abstract: bool) -> Result<(), Error> {
         let base = base.map(|base| environment(base).name);
-        let new =
-            NewEnvironment { id: environment(name), base, is_abstract, description: Description::default() };
+        let new = CreateEnvironment {
+            id: environment(name),
+            base,
+            is_abstract,
+            description: Description::default(),
+        };
         self.test.application.projects.create_environment(&self.test.admin, new).await.map(drop)
     }
 

@@ -5,8 +5,8 @@ use crate::world::{World, content, project, schema};
 use application::ports::{Archive, Consensus, ConsensusError, Consistency, Freshness};
 use application::testing::{MemoryArchive, SingleNode, TestApplication};
 use application::{
-    Application, BaseChange, ConfigList, DeleteConfig, Error, KeyFilter, Moment, NewEnvironment, OpenWatch,
-    PageRequest, Patch, PatchConfig, PutConfig, RestoreEnvironment, Rollback, Step, Transact,
+    Application, BaseChange, ConfigList, CreateEnvironment, DeleteConfig, Error, KeyFilter, Moment,
+    OpenWatch, PageRequest, Patch, PatchConfig, PutConfig, RestoreEnvironment, Rollback, Step, Transact,
     UpdateEnvironment, UpdateSchema, WatchPart,
 };
 use async_trait::async_trait;
@@ -314,7 +314,7 @@ async fn world() -> (World, Application, Arc<Recorder>) {
         // `e1` has the base `default`, `e2` and `e3` have `e1`; `e4` begins without one.
         let base = (number < 4).then(|| environment(number / 2).name);
         let (id, is_abstract, description) = (environment(number), false, Description::default());
-        let new = NewEnvironment { id, base, is_abstract, description };
+        let new = CreateEnvironment { id, base, is_abstract, description };
         application.projects.create_environment(&world.test.admin, new).await.expect("created");
     }
     (world, application, recorder)

@@ -2,9 +2,9 @@
 
 use crate::world::{World, config, context, environment, project};
 use application::ports::{CHANGES_READ_BYTES_MAX, CHANGES_READ_MAX};
-use application::ports::{ChangePosition, ChangeQuery, Changes, ConfigChange, Consistency, Selection};
+use application::ports::{ChangePosition, ChangeQuery, ChangeSelector, Changes, ConfigChange, Consistency};
 use application::{
-    CreateApiKey, Error, KeyFilter, OpenWatch, RequestContext, ResourceKind, Watch, WatchPart,
+    ActiveWatch, CreateApiKey, Error, KeyFilter, OpenWatch, RequestContext, ResourceKind, WatchPart,
 };
 use domain::{
     Actor, ChangeKind, ConfigRevision, Content, Digest, DisplayName, EnvironmentName, KeyLabel, LayerMode,
@@ -38,7 +38,7 @@ async fn try_open(
     ctx: &RequestContext,
     prefix: &str,
     after: Option<u64>,
-) -> Result<Watch, Error> {
+) -> Result<ActiveWatch, Error> {
     let request = OpenWatch {
         environment: environment("default"),
         filter: KeyFilter::prefix(prefix),
@@ -48,12 +48,12 @@ async fn try_open(
     world.test.application.watches.open(ctx, request).await
 }
 
-async fn open(world: &World, prefix: &str, after: Option<u64>) -> Watch {
+async fn open(world: &World, prefix: &str, after: Option<u64>) -> ActiveWatch {
     try_open(world, &world.test.admin, prefix, after).await.expect("permitted")
 }
 
 /// All parts up to the next bookmark.
-async fn all(watch: &mut Watch) -> Vec<String> {
+async fn all(watch: &mut ActiveWatch) -> Vec<String> {
     let mut said = Vec::new();
     loop {
         let part = watch.idle().await.expect("the watch continues");
@@ -286,7 +286,7 @@ fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool
     while after < ChangePosition::end_of(Revision(through)) {
         let filter = &KeyFilter::prefix("w");
         let wanted = ChangeQuery { environment: &environment, filter, after, through: Revision(through) };
-        let mut selection = Selection::new(&wanted);
+        let mut selection = ChangeSelector::new(&wanted);
         for (place, (_, key, bytes)) in places.iter().zip(all).filter(|(place, _)| **place > after) {
             let shown = change(key, *bytes);
             let go_on = selection.offer(*place, &shown.id.clone(), || Ok::<_, Infallible>(Some(shown)));

@@ -2,7 +2,7 @@
 
 use super::{LimitsSection, Settings};
 use crate::http_server::{ConnectionRules, descriptor_limit};
-use adapter_http::{EdgeRules, Limit, LimitRules, NodeLog, ResponseBudgetRules};
+use adapter_http::{EdgeRules, LimitRules, NodeLog, RateLimit, ResponseBudgetRules};
 use std::time::Duration;
 
 const MIB: usize = 1024 * 1024;
@@ -49,7 +49,8 @@ fn requests_max() -> usize {
 }
 
 fn limit_rules(limits: &LimitsSection) -> LimitRules {
-    let limit = |requests: u32, window_seconds| (requests > 0).then_some(Limit { requests, window_seconds });
+    let limit =
+        |requests: u32, window_seconds| (requests > 0).then_some(RateLimit { requests, window_seconds });
     LimitRules {
         read: limit(limits.read_per_second, 1),
         write: limit(limits.write_per_second, 1),

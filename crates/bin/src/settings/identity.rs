@@ -21,7 +21,7 @@ const SECRET_VARIABLES: [&str; 3] = ["GUARDIAN_SIGNING_KEY", "GUARDIAN_PEPPER", 
 #[derive(Clone, Debug)]
 pub struct IdentitySettings {
     /// The database.
-    pub database: adapter_sql::Settings,
+    pub database: adapter_sql::DatabaseSettings,
     /// Whether the node migrates the database schema when it starts.
     pub migrate: bool,
     /// The secrets of the cluster.
@@ -47,11 +47,11 @@ pub(super) fn identity(
     if own.database.is_empty() && own.database_file.is_empty() {
         return None;
     }
-    let database = database(faults, own, folder).map(adapter_sql::Settings::new);
-    if let Some(Err(fault)) = database.as_ref().map(adapter_sql::Settings::check) {
+    let database = database(faults, own, folder).map(adapter_sql::DatabaseSettings::new);
+    if let Some(Err(fault)) = database.as_ref().map(adapter_sql::DatabaseSettings::check) {
         faults.add("identity.database", fault.to_string());
     }
-    if database.as_ref().is_some_and(adapter_sql::Settings::is_file) && !on_one_machine(settings) {
+    if database.as_ref().is_some_and(adapter_sql::DatabaseSettings::is_file) && !on_one_machine(settings) {
         faults.add(
             "identity.database",
             "is a SQLite file, but the members are on several machines: use a PostgreSQL database",

@@ -73,7 +73,7 @@ pub struct Entry {
 
 /// The outcome of an update of a target.
 #[derive(Clone, Debug)]
-pub struct Outcome {
+pub struct UpdateOutcome {
     /// The state.
     pub state: TargetState,
     /// The reason; `None` for [`TargetState::Applied`].
@@ -105,9 +105,9 @@ impl Board {
     }
 
     /// Stores the outcome of an update of a target.
-    pub fn set(&self, target: usize, outcome: Outcome) {
+    pub fn set(&self, target: usize, outcome: UpdateOutcome) {
         self.change(target, |entry| {
-            let Outcome { mut state, mut reason, applied, handled } = outcome;
+            let UpdateOutcome { mut state, mut reason, applied, handled } = outcome;
             entry.handled = handled;
             if let Some((revision, version, configs)) = applied {
                 (entry.status.revision, entry.status.version) = (revision, version);

@@ -8,7 +8,7 @@ use crate::agent::processes::CommandLine;
 use crate::follow::{Events, config};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
-use guardian_client::{Deleted, Error, Event, Origin};
+use guardian_client::{ConfigOrigin, Deleted, Error, WatchUpdate};
 use rustix::process::{Pid, Signal};
 use std::collections::VecDeque;
 use std::fs;
@@ -73,14 +73,15 @@ struct Network {
 
 impl Cluster {
     /// The events that give the current state.
-    fn events(&self) -> Result<VecDeque<Event>, Error> {
+    fn events(&self) -> Result<VecDeque<WatchUpdate>, Error> {
         let synced = |cluster_id: &str, revision| {
-            let origin = Arc::new(Origin { cluster_id: cluster_id.to_owned(), environment_revision: 1 });
-            Event::Synced { revision, origin }
+            let origin =
+                Arc::new(ConfigOrigin { cluster_id: cluster_id.to_owned(), environment_revision: 1 });
+            WatchUpdate::Synced { revision, origin }
         };
         let deleted = |by: Option<&str>| {
             let (key, deleted_by) = ("web".to_owned(), by.map(str::to_owned));
-            Event::Deleted(Deleted { key, revision: self.revision, deleted_by, deleted_at: None })
+            WatchUpdate::Deleted(Deleted { key, revision: self.revision, deleted_by, deleted_at: None })
         };
         let events = match self.fault {
             Some(Fault::Unreachable) => {
@@ -92,7 +93,7 @@ impl Cluster {
             Some(Fault::Emptied) => [deleted(Some("ed")), synced("old", self.revision)],
             Some(Fault::OtherCluster) => [deleted(None), synced("new", 1)],
             None | Some(Fault::CommandsFail) => {
-                [Event::Put(Box::new(config("web", self.revision))), synced("old", self.revision)]
+                [WatchUpdate::Put(Box::new(config("web", self.revision))), synced("old", self.revision)]
             }
         };
         Ok(events.into())
@@ -105,7 +106,7 @@ impl Upstream for Network {
         let mut cluster = self.cluster.clone();
         async move {
             let first = cluster.borrow_and_update().events()?;
-            let next = async |(mut cluster, mut ready): (watch::Receiver<Cluster>, VecDeque<Event>)| {
+            let next = async |(mut cluster, mut ready): (watch::Receiver<Cluster>, VecDeque<WatchUpdate>)| {
                 while ready.is_empty() {
                     // Without a change, the server confirms the same state.
                     let changed = timeout(HEARTBEAT, cluster.changed()).await;

@@ -1,7 +1,7 @@
 //! Converts documents to files in several formats. No value is rounded: a document that a format cannot express is
 //! refused.
 
-use crate::document::{Leaf, Step, Syntax, leaves, parse, yaml};
+use crate::document::{Leaf, PathStep, Syntax, leaves, parse, yaml};
 use crate::process::Variables;
 use exact_json::NESTING_MAX;
 use guardian_client::api::Document;
@@ -117,9 +117,9 @@ fn to_properties(document: &Document) -> Result<String, String> {
         let mut name = String::new();
         for step in &leaf.path {
             match step {
-                Step::Member(member) if name.is_empty() => name += member,
-                Step::Member(member) => name.extend([".", member]),
-                Step::Item(at) => name.extend(["[", &at.to_string(), "]"]),
+                PathStep::Member(member) if name.is_empty() => name += member,
+                PathStep::Member(member) => name.extend([".", member]),
+                PathStep::Item(at) => name.extend(["[", &at.to_string(), "]"]),
             }
         }
         if name.is_empty() {

@@ -1,6 +1,6 @@
 //! Updates a target: writes new content, runs its check, and replaces the old content.
 
-use super::board::{Board, Outcome, TargetState};
+use super::board::{Board, TargetState, UpdateOutcome};
 use super::disk::Staged;
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
@@ -72,9 +72,9 @@ impl Keeper {
     }
 
     /// Updates the target to the state of the environment.
-    async fn update(&mut self, replica: &Replica) -> Outcome {
+    async fn update(&mut self, replica: &Replica) -> UpdateOutcome {
         let handled = replica.generation();
-        let outcome = |state, reason| Outcome { state, reason, applied: None, handled };
+        let outcome = |state, reason| UpdateOutcome { state, reason, applied: None, handled };
         let Some(state) = &replica.state else {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return outcome(TargetState::Pending, reason);
@@ -105,7 +105,7 @@ impl Keeper {
         let reason = state.retained_among(&configs);
         let applied = Some((state.revision, self.target.version(&configs), configs));
         let state = if reason.is_some() { TargetState::Pending } else { TargetState::Applied };
-        Outcome { state, reason, applied, handled }
+        UpdateOutcome { state, reason, applied, handled }
     }
 
     async fn is_written(&self, configs: &Arc<Configs>) -> bool {

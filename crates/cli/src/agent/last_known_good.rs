@@ -2,7 +2,7 @@
 
 use super::board::{Board, Entry};
 use super::target::Target;
-use crate::follow::{Configs, Replica, State, StateFolder};
+use crate::follow::{Configs, Replica, ReplicaState, StateFolder};
 use crate::output::note;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +22,7 @@ const CONFIRM: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 pub struct LastKnownGood {
     /// The newest state.
-    pub state: State,
+    pub state: ReplicaState,
     /// The paths of the targets that were made from the newest state.
     newest: BTreeSet<String>,
     /// The configs of the other targets, whose newest content was rejected.
@@ -43,12 +43,12 @@ impl LastKnownGood {
 
     /// Whether only the revision differs.
     fn has_configs_of(&self, other: &Self) -> bool {
-        let State { origin, configs, retained, .. } = &self.state;
+        let ReplicaState { origin, configs, retained, .. } = &self.state;
         (origin, configs, retained) == (&other.state.origin, &other.state.configs, &other.state.retained)
             && (&self.newest, &self.older) == (&other.newest, &other.older)
     }
 
-    fn new(state: &State, targets: &[(usize, Arc<Target>)], entries: &[Entry]) -> Self {
+    fn new(state: &ReplicaState, targets: &[(usize, Arc<Target>)], entries: &[Entry]) -> Self {
         let mut copy = Self { state: state.clone(), ..Self::default() };
         for (index, target) in targets {
             let Some(applied) = &entries[*index].applied else { continue };

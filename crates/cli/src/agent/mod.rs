@@ -27,7 +27,7 @@ use clap::Args;
 use futures_util::FutureExt as _;
 use futures_util::future::{join_all, select_all};
 use processes::{Processes, RealProcesses};
-use settings::Settings;
+use settings::AgentSettings;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -92,7 +92,7 @@ async fn serve(mut agents: Vec<Agent>) -> Result {
 impl Agent {
     /// Starts the agent of a settings file.
     async fn start(options: &Options, path: &Path, once: bool) -> Result<Self> {
-        let settings = Settings::read(path)?;
+        let settings = AgentSettings::read(path)?;
         let origin = match &settings.context {
             Some(context) => Origin::of_settings(options, context.clone(), path),
             None => Origin::find(options)?,
@@ -149,7 +149,7 @@ impl Agent {
 }
 
 /// Creates the plan from the settings. Paths are relative to `home`.
-fn plan(origin: &Origin, settings: &Settings, home: &Path) -> Result<Plan> {
+fn plan(origin: &Origin, settings: &AgentSettings, home: &Path) -> Result<Plan> {
     let kinds =
         [(Kind::File, &settings.files), (Kind::Tree, &settings.trees), (Kind::Template, &settings.templates)];
     let all = kinds.into_iter().flat_map(|(kind, targets)| targets.iter().map(move |target| (kind, target)));
@@ -187,7 +187,7 @@ mod tests {
 
     /// Compares the reason why settings are refused.
     fn check(settings: &str, reason: &str) {
-        let settings: Settings = toml::from_str(settings).expect("settings of the right form");
+        let settings: AgentSettings = toml::from_str(settings).expect("settings of the right form");
         let context = settings.context.clone().unwrap_or_default();
         let origin = Origin::of_settings(&Options::default(), context, Path::new("/etc/agent.toml"));
         let refused = plan(&origin, &settings, Path::new("/etc")).expect_err(reason);

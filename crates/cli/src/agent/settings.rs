@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// The settings of the agent. Paths are relative to the folder of the file.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct AgentSettings {
     /// The servers, the project, the environment and the credential. Default: those of the command line.
     pub context: Option<Context>,
     /// The folder with the last known good state. Default: the name of the settings file with the extension `.state`.
@@ -110,7 +110,7 @@ pub struct ReloadSettings {
     pub debounce_ms: Option<u64>,
 }
 
-impl Settings {
+impl AgentSettings {
     /// Reads the file.
     pub fn read(path: &Path) -> Result<Self> {
         let text = fs::read_to_string(path)

@@ -1,6 +1,6 @@
 //! The targets of the agent: their configs, paths and formats.
 
-use super::disk::{Attributes, Content};
+use super::disk::{Attributes, PathContent};
 use super::format::Format;
 use super::processes::CommandLine;
 use super::reload::Reload;
@@ -111,15 +111,15 @@ impl Target {
     }
 
     /// The content for these configs. The error is the reason why there is none.
-    pub fn content(&self, configs: &Configs) -> std::result::Result<Content, String> {
+    pub fn content(&self, configs: &Configs) -> std::result::Result<PathContent, String> {
         match &self.source {
-            _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(Content::Nothing),
+            _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(PathContent::Nothing),
             Source::File(format) => {
                 let config = configs.values().next().ok_or("there is no config")?;
-                format.write(&config.content).map(Content::File)
+                format.write(&config.content).map(PathContent::File)
             }
-            Source::Tree(prefix, format) => tree::files(configs, prefix, *format).map(Content::Tree),
-            Source::Template(template) => template.render(configs).map(Content::File),
+            Source::Tree(prefix, format) => tree::files(configs, prefix, *format).map(PathContent::Tree),
+            Source::Template(template) => template.render(configs).map(PathContent::File),
         }
     }
 

@@ -11,7 +11,7 @@ use futures_util::StreamExt as _;
 use guardian_client::api::{
     BindingField, ConfigBody, ConfigPut, Document, LayerModeBody, NoBody, RollbackBody,
 };
-use guardian_client::{Environment, Method, Precondition};
+use guardian_client::{CallPrecondition, EnvironmentClient, Method};
 
 /// `guardian delete`.
 #[derive(Args, Debug)]
@@ -79,15 +79,15 @@ pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
 }
 
 /// The precondition for restoring a deleted config. In an environment with a base, the config may be inherited again.
-async fn deleted(environment: &Environment, key: &str) -> Precondition {
+async fn deleted(environment: &EnvironmentClient, key: &str) -> CallPrecondition {
     match environment.config(key).await {
-        Ok(config) if config.meta.inherited == Some(true) => Precondition::Version(0),
-        Ok(_) | Err(_) => Precondition::Absent,
+        Ok(config) if config.meta.inherited == Some(true) => CallPrecondition::Version(0),
+        Ok(_) | Err(_) => CallPrecondition::Absent,
     }
 }
 
 /// The version before the deletion.
-async fn last_version(environment: &Environment, key: &str) -> Result<u64> {
+async fn last_version(environment: &EnvironmentClient, key: &str) -> Result<u64> {
     let mut history = environment.history(key);
     match history.next().await.transpose()? {
         Some(item) if item.kind == "delete" => {}

@@ -5,7 +5,7 @@ use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Format, Table, coloured};
+use crate::output::{Format, ListTable, coloured};
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{ConfigDifferenceBody, DiffBody};
@@ -83,7 +83,7 @@ async fn environments(invocation: &Invocation, args: &DiffArgs, from: &str, to: 
         }
         _ => {
             let name = |config: &ConfigDifferenceBody| config.key.clone();
-            out.list(&found, &Table::new("differences", "KEY", name))?;
+            out.list(&found, &ListTable::new("differences", "KEY", name))?;
         }
     }
     if args.exit_code && !found.is_empty() {

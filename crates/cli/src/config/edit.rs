@@ -12,7 +12,7 @@ use crate::output::{note, pretty};
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, Document, LayerBody, LayerModeBody};
-use guardian_client::{Environment, Precondition};
+use guardian_client::{CallPrecondition, EnvironmentClient};
 use std::io::{ErrorKind, Write as _};
 use std::process::Command;
 use tempfile::NamedTempFile;
@@ -91,12 +91,12 @@ fn show(document: &Document, syntax: Syntax) -> Result<String> {
 }
 
 async fn save(
-    environment: &Environment,
+    environment: &EnvironmentClient,
     args: &EditArgs,
     base: &ConfigBody,
     new: &Document,
 ) -> Result<ConfigBody> {
-    let state = Precondition::Version(base.meta.version);
+    let state = CallPrecondition::Version(base.meta.version);
     if is_merged(base) {
         // Only the changed members are written to the layer of this environment.
         let patch = difference(&base.content, new)?;
@@ -161,7 +161,7 @@ impl Draft {
     /// Merges the newest document of the server into the text. Returns the newest config.
     async fn merge_with_newest(
         &mut self,
-        environment: &Environment,
+        environment: &EnvironmentClient,
         base: &ConfigBody,
     ) -> Result<ConfigBody> {
         let newest = environment.config(&base.meta.key).await?;

@@ -5,7 +5,7 @@ use super::suggest;
 use crate::complete;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::Method;
@@ -43,7 +43,7 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     while let Some(item) = pages.next().await {
         versions.push(suggest(&environment, &key, item.map_err(Failure::from)).await?);
     }
-    let table = Table::new("versions", "VERSION", |item: &HistoryItem| item.version.to_string())
+    let table = ListTable::new("versions", "VERSION", |item: &HistoryItem| item.version.to_string())
         .column("CHANGE", kind);
     let table = if effective {
         table.column("ENVIRONMENT", |item| item.environment.clone().unwrap_or_default())

@@ -3,7 +3,7 @@
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::Args;
 use guardian_client::api::{ConfigItem, SchemaRefBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
@@ -37,7 +37,7 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
     let configs =
         call.query_if("include", args.content.then_some("content")).pages::<ConfigItem>().all().await?;
     let is_layered = configs.iter().any(|config| config.meta.layers.is_some());
-    let table = Table::new("configs", "KEY", |config: &ConfigItem| config.meta.key.clone())
+    let table = ListTable::new("configs", "KEY", |config: &ConfigItem| config.meta.key.clone())
         .column("VERSION", |config| config.meta.version.to_string())
         .column("CHANGED", |config| ago(&config.meta.updated_at))
         .column("SCHEMA", |config| schema(config.meta.schema.as_ref()))

@@ -41,7 +41,7 @@ use crate::failure::Result;
 use crate::invocation::Done;
 use crate::suggest::similar;
 use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody};
-use guardian_client::{Environment, Precondition};
+use guardian_client::{CallPrecondition, EnvironmentClient};
 
 /// The message after a config was written.
 fn written(config: &ConfigBody) -> Done {
@@ -54,8 +54,8 @@ fn written(config: &ConfigBody) -> Done {
 }
 
 /// The state that an existing config must have.
-fn existing(if_version: Option<u64>) -> Precondition {
-    if_version.map_or(Precondition::Exists, Precondition::Version)
+fn existing(if_version: Option<u64>) -> CallPrecondition {
+    if_version.map_or(CallPrecondition::Exists, CallPrecondition::Version)
 }
 
 /// A binding on the command line: `NAME`, or `NAME@VERSION` for a pinned version.
@@ -70,7 +70,7 @@ pub fn binding(text: &str) -> std::result::Result<BindingField, String> {
 }
 
 /// Adds a suggestion to the failure of a command on a config: a similar key, or the invalid one.
-async fn suggest<T>(environment: &Environment, key: &str, result: Result<T>) -> Result<T> {
+async fn suggest<T>(environment: &EnvironmentClient, key: &str, result: Result<T>) -> Result<T> {
     let failure = match result {
         Err(failure) if failure.code == Some(Code::ConfigNotFound) => failure,
         Err(failure) if failure.code == Some(Code::InvalidName) => {
@@ -85,7 +85,7 @@ async fn suggest<T>(environment: &Environment, key: &str, result: Result<T>) -> 
     })
 }
 
-async fn keys(environment: &Environment) -> Result<Vec<String>> {
+async fn keys(environment: &EnvironmentClient) -> Result<Vec<String>> {
     let configs = environment.list("").all().await?;
     Ok(configs.into_iter().map(|config| config.meta.key).collect())
 }

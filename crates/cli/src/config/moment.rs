@@ -4,12 +4,12 @@ use crate::failure::{Failure, Result};
 use crate::output::parse_time;
 use futures_util::StreamExt as _;
 use guardian_client::api::{ConfigItem, EnvironmentBody};
-use guardian_client::{Environment, Method, PAGE_SIZE_MAX};
+use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
 use std::collections::BTreeSet;
 use time::OffsetDateTime;
 
 /// The revision of `text`: a number, or the last change at or before a time (RFC 3339).
-pub async fn revision(environment: &Environment, text: &str) -> Result<u64> {
+pub async fn revision(environment: &EnvironmentClient, text: &str) -> Result<u64> {
     if let Ok(revision) = text.parse() {
         return Ok(revision);
     }
@@ -32,13 +32,13 @@ pub async fn revision(environment: &Environment, text: &str) -> Result<u64> {
     Ok(newest)
 }
 
-async fn list(environment: &Environment, query: &[(&str, &str)]) -> Result<Vec<ConfigItem>> {
+async fn list(environment: &EnvironmentClient, query: &[(&str, &str)]) -> Result<Vec<ConfigItem>> {
     let call = environment.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
     Ok(query.iter().fold(call, |call, (name, value)| call.query(name, value)).pages().all().await?)
 }
 
 /// The revision of the last change to a config at or before a time; 0 if there is none.
-async fn last_change(environment: &Environment, key: &str, time: OffsetDateTime) -> Result<u64> {
+async fn last_change(environment: &EnvironmentClient, key: &str, time: OffsetDateTime) -> Result<u64> {
     let mut versions = environment.history(key);
     while let Some(version) = versions.next().await.transpose()? {
         if parse_time(&version.created_at).is_some_and(|made| made <= time) {

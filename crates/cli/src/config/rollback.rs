@@ -10,7 +10,7 @@ use crate::output::counted;
 use crate::prompt::confirm;
 use clap::Args;
 use guardian_client::api::{DryRunBody, EnvironmentRollback, RollbackBody, TransactionAnswer};
-use guardian_client::{Environment, Method};
+use guardian_client::{EnvironmentClient, Method};
 
 /// `guardian rollback`.
 #[derive(Args, Debug)]
@@ -48,7 +48,7 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
 }
 
 /// Shows the plan, asks, and rolls back the environment.
-async fn all(invocation: &Invocation, environment: &Environment, args: RollbackArgs) -> Result {
+async fn all(invocation: &Invocation, environment: &EnvironmentClient, args: RollbackArgs) -> Result {
     let to_revision = revision(environment, args.to.as_deref().unwrap_or_default()).await?;
     let body = EnvironmentRollback { to_revision, message: args.change.message };
     let call = environment.call(Method::POST, &["rollback"]).body(&body);

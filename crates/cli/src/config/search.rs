@@ -3,7 +3,7 @@
 use crate::document::leaves;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::Table;
+use crate::output::ListTable;
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{ConfigItem, Document};
@@ -36,7 +36,7 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     while let Some(config) = configs.next().await {
         hits.extend(find(&config?, &wanted));
     }
-    let table = Table::new("matches", "KEY", |hit: &Hit| hit.key.clone())
+    let table = ListTable::new("matches", "KEY", |hit: &Hit| hit.key.clone())
         .column("AT", |hit| hit.pointer.clone())
         .column("VALUE", |hit| hit.value.as_str().to_owned());
     invocation.out.list(&hits, &table)

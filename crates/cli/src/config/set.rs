@@ -8,7 +8,7 @@ use crate::failure::Result;
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::api::{BindingField, ConfigPut, LayerModeBody};
-use guardian_client::{Method, Precondition};
+use guardian_client::{CallPrecondition, Method};
 
 /// `guardian set`.
 #[derive(Args, Debug)]
@@ -64,10 +64,10 @@ pub async fn run(invocation: &Invocation, args: SetArgs) -> Result {
     let content =
         if args.string { document::text_argument(&args.value)? } else { document::argument(&args.value)? };
     let precondition = match args.expected.if_version {
-        Some(version) => Precondition::Version(version),
-        None if args.expected.create => Precondition::Absent,
-        None if args.merge => Precondition::Exists,
-        None => Precondition::Any,
+        Some(version) => CallPrecondition::Version(version),
+        None if args.expected.create => CallPrecondition::Absent,
+        None if args.merge => CallPrecondition::Exists,
+        None => CallPrecondition::Any,
     };
     let path = ["configs", &args.key];
     let call = if args.merge {

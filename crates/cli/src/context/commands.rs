@@ -2,7 +2,7 @@
 
 use super::{Context, ContextFile};
 use crate::failure::{Failure, Result};
-use crate::output::{Output, Table};
+use crate::output::{ListTable, Output};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 use std::fs;
@@ -106,7 +106,7 @@ fn list(file: &ContextFile, out: &Output) -> Result {
             context: context.clone(),
         })
         .collect();
-    let table = Table::new("contexts", "NAME", |item: &Listed| item.name.clone())
+    let table = ListTable::new("contexts", "NAME", |item: &Listed| item.name.clone())
         .column("CURRENT", |item| if item.current { "yes" } else { "" }.to_owned())
         .column("PROJECT", |item| item.context.project.clone().unwrap_or_default())
         .column("ENVIRONMENT", |item| item.context.environment.clone().unwrap_or_default())

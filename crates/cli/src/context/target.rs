@@ -4,7 +4,7 @@ use super::{Context, ContextFile, Options};
 use crate::failure::{Failure, Result};
 use crate::output::note;
 use guardian_client::api::Secret;
-use guardian_client::{Attempt, Client, Credential, Environment, Project, SessionFile};
+use guardian_client::{Attempt, Client, Credential, EnvironmentClient, ProjectClient, SessionFile};
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -122,12 +122,12 @@ impl Target {
     }
 
     /// The project.
-    pub fn project(&self) -> Result<Project> {
+    pub fn project(&self) -> Result<ProjectClient> {
         Ok(self.client()?.project(self.project_name()?))
     }
 
     /// The environment.
-    pub fn environment(&self) -> Result<Environment> {
+    pub fn environment(&self) -> Result<EnvironmentClient> {
         Ok(self.client()?.environment(self.project_name()?, self.environment_name()))
     }
 

@@ -5,7 +5,7 @@ use guardian_client::api::Document;
 
 /// A step from a value to one inside it.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Step {
+pub enum PathStep {
     /// The member of an object.
     Member(String),
     /// The item of a list, from 0.
@@ -16,7 +16,7 @@ pub enum Step {
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Leaf {
     /// The steps on the path to the value.
-    pub path: Vec<Step>,
+    pub path: Vec<PathStep>,
     /// Its JSON text.
     pub json: String,
 }
@@ -24,9 +24,9 @@ pub struct Leaf {
 impl Leaf {
     /// The place as a JSON Pointer.
     pub fn pointer(&self) -> String {
-        let step = |step: &Step| match step {
-            Step::Member(name) => format!("/{}", name.replace('~', "~0").replace('/', "~1")),
-            Step::Item(at) => format!("/{at}"),
+        let step = |step: &PathStep| match step {
+            PathStep::Member(name) => format!("/{}", name.replace('~', "~0").replace('/', "~1")),
+            PathStep::Item(at) => format!("/{at}"),
         };
         self.path.iter().map(step).collect()
     }
@@ -34,8 +34,8 @@ impl Leaf {
     /// The names of the members on the path to the value.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.path.iter().filter_map(|step| match step {
-            Step::Member(name) => Some(name.as_str()),
-            Step::Item(_) => None,
+            PathStep::Member(name) => Some(name.as_str()),
+            PathStep::Item(_) => None,
         })
     }
 
@@ -59,8 +59,8 @@ pub fn leaves(document: &Document, lists: bool) -> Vec<Leaf> {
     found
 }
 
-fn collect(value: &JsonNode<'_>, lists: bool, path: &mut Vec<Step>, found: &mut Vec<Leaf>) {
-    let mut inside = |step: Step, inner: &JsonNode<'_>| {
+fn collect(value: &JsonNode<'_>, lists: bool, path: &mut Vec<PathStep>, found: &mut Vec<Leaf>) {
+    let mut inside = |step: PathStep, inner: &JsonNode<'_>| {
         path.push(step);
         collect(inner, lists, path, found);
         path.pop();
@@ -68,12 +68,12 @@ fn collect(value: &JsonNode<'_>, lists: bool, path: &mut Vec<Step>, found: &mut 
     match value {
         JsonNode::Object(members) if !members.is_empty() => {
             for member in members {
-                inside(Step::Member(member.name().into_owned()), &member.value);
+                inside(PathStep::Member(member.name().into_owned()), &member.value);
             }
         }
         JsonNode::Array(items) if lists && !items.is_empty() => {
             for (at, inner) in items.iter().enumerate() {
-                inside(Step::Item(at), inner);
+                inside(PathStep::Item(at), inner);
             }
         }
         leaf => found.push(Leaf { path: path.clone(), json: leaf.text() }),

@@ -11,7 +11,7 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-pub use leaves::{Leaf, Step, leaves};
+pub use leaves::{Leaf, PathStep, leaves};
 pub use pointer::at;
 
 /// How a document is written.

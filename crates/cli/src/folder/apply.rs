@@ -1,7 +1,7 @@
 //! `guardian apply`: applies the folder to the server.
 
 use super::batch::{batches, transact};
-use super::change::ConfigChange;
+use super::change::PlannedChange;
 use super::manifest::Manifest;
 use super::plan::Plan;
 use crate::exit;
@@ -10,7 +10,7 @@ use crate::invocation::Invocation;
 use crate::output::Progress;
 use crate::prompt::confirm;
 use clap::Args;
-use guardian_client::Project;
+use guardian_client::ProjectClient;
 use std::path::PathBuf;
 
 /// `guardian apply`.
@@ -48,7 +48,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
 
 impl Plan {
     /// Makes the changes. After an interruption, a new plan contains only the remaining changes.
-    pub async fn apply(&self, project: &Project, message: Option<&str>) -> Result {
+    pub async fn apply(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         for environment in &self.environments {
             environment.prepare(project, message).await?;
         }
@@ -68,7 +68,7 @@ impl Plan {
 }
 
 /// Changes the configs, one transaction for each batch.
-async fn change(project: &Project, configs: &[ConfigChange], message: Option<&str>) -> Result {
+async fn change(project: &ProjectClient, configs: &[PlannedChange], message: Option<&str>) -> Result {
     let progress = Progress::items("Changing configs", Some(configs.len() as u64));
     let mut done = 0;
     for batch in batches(configs) {

@@ -1,9 +1,9 @@
 //! Transactions of many changes.
 
-use super::change::ConfigChange;
+use super::change::PlannedChange;
 use crate::failure::{Failure, Result};
 use guardian_client::api::TransactionBody;
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 
 /// Maximum number of operations of a transaction.
 const OPERATIONS_MAX: usize = 128;
@@ -11,7 +11,7 @@ const OPERATIONS_MAX: usize = 128;
 const BYTES_MAX: usize = 6 * 1024 * 1024;
 
 /// Splits the changes into transactions that the server accepts.
-pub fn batches(configs: &[ConfigChange]) -> Vec<&[ConfigChange]> {
+pub fn batches(configs: &[PlannedChange]) -> Vec<&[PlannedChange]> {
     let (mut batches, mut rest) = (Vec::new(), configs);
     while !rest.is_empty() {
         let mut bytes = 0;
@@ -28,7 +28,7 @@ pub fn batches(configs: &[ConfigChange]) -> Vec<&[ConfigChange]> {
 }
 
 /// The end of a batch of at most `count` changes that contains all changes of each key, if there is such an end.
-fn whole_keys(configs: &[ConfigChange], count: usize) -> usize {
+fn whole_keys(configs: &[PlannedChange], count: usize) -> usize {
     let is_between = |end: &usize| {
         configs.get(*end).is_none_or(|next| configs.get(*end - 1).is_none_or(|last| last.key != next.key))
     };
@@ -37,12 +37,12 @@ fn whole_keys(configs: &[ConfigChange], count: usize) -> usize {
 
 /// Sends a batch as one transaction, or as a dry run. The failure names the file.
 pub async fn transact(
-    project: &Project,
-    batch: &[ConfigChange],
+    project: &ProjectClient,
+    batch: &[PlannedChange],
     message: Option<&str>,
     dry_run: bool,
 ) -> Result {
-    let operations = batch.iter().map(ConfigChange::operation).collect();
+    let operations = batch.iter().map(PlannedChange::operation).collect();
     let body = TransactionBody { operations, message: message.map(str::to_owned) };
     let call = project.call(Method::POST, &["transactions"]).query_if("dry_run", dry_run.then_some(true));
     let Err(error) = call.body(&body).send().await else { return Ok(()) };

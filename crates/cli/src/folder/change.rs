@@ -24,7 +24,7 @@ pub enum Action {
 
 /// A config that differs.
 #[derive(Clone, Debug)]
-pub struct ConfigChange {
+pub struct PlannedChange {
     /// What happens.
     pub action: Action,
     /// The environment.
@@ -40,7 +40,7 @@ pub struct ConfigChange {
     schema: BindingField,
 }
 
-impl ConfigChange {
+impl PlannedChange {
     /// Compares a config; `None` if nothing differs.
     pub fn between(
         environment: &str,

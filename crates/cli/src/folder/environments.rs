@@ -3,7 +3,7 @@
 use super::manifest::{EnvironmentSettings, Manifest};
 use crate::failure::{Failure, Result};
 use guardian_client::api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment};
-use guardian_client::{Call, Method, Precondition, Project};
+use guardian_client::{Call, CallPrecondition, Method, ProjectClient};
 use std::iter::successors;
 
 /// An environment that does not exist on the server, or has another base there.
@@ -41,7 +41,7 @@ impl EnvironmentDifference {
 
     /// Makes the changes that configs may need, such as a new base. A new environment with a base is abstract until its
     /// own configs are written, because its documents may be incomplete without them.
-    pub async fn prepare(&self, project: &Project, message: Option<&str>) -> Result {
+    pub async fn prepare(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         if self.is_new {
             let base = if let BaseField::Named(base) = &self.base { Some(base.clone()) } else { None };
             let is_abstract = (base.is_some() || self.is_abstract == Some(true)).then_some(true);
@@ -53,7 +53,7 @@ impl EnvironmentDifference {
     }
 
     /// Makes the changes that require the new configs, such as the end of being abstract.
-    pub async fn complete(&self, project: &Project, message: Option<&str>) -> Result {
+    pub async fn complete(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         let is_removed = self.base == BaseField::Null && !self.is_new;
         let base = if is_removed { BaseField::Null } else { BaseField::Missing };
         let is_prepared = !self.is_new || matches!(self.base, BaseField::Named(_));
@@ -68,7 +68,7 @@ impl EnvironmentDifference {
 
     async fn change(
         &self,
-        project: &Project,
+        project: &ProjectClient,
         base: BaseField,
         is_abstract: Option<bool>,
         message: Option<&str>,
@@ -77,7 +77,7 @@ impl EnvironmentDifference {
             return Ok(());
         }
         let call =
-            project.call(Method::PATCH, &["environments", &self.name]).precondition(Precondition::Exists);
+            project.call(Method::PATCH, &["environments", &self.name]).precondition(CallPrecondition::Exists);
         self.send(call.body(&EnvironmentChange { base, is_abstract, description: None }), message).await
     }
 

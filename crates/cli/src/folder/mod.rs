@@ -13,7 +13,7 @@ mod schemas;
 pub mod server;
 
 pub use apply::{ApplyArgs, apply};
-pub use change::ConfigChange;
+pub use change::PlannedChange;
 pub use environments::EnvironmentDifference;
 pub use files::DocumentFile;
 pub use manifest::EnvironmentSettings;

@@ -1,7 +1,7 @@
 //! `guardian plan`: prints the changes that `guardian apply` would make.
 
 use super::batch::{batches, transact};
-use super::change::{Action, ConfigChange, is_bound};
+use super::change::{Action, PlannedChange, is_bound};
 use super::environments::EnvironmentDifference;
 use super::files;
 use super::manifest::Manifest;
@@ -10,9 +10,9 @@ use super::server;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Format, Table, coloured, counted};
+use crate::output::{Format, ListTable, coloured, counted};
 use clap::Args;
-use guardian_client::Project;
+use guardian_client::ProjectClient;
 use guardian_client::api::{BaseField, BindingField, LayerModeBody};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,7 +41,7 @@ pub struct Plan {
     /// Schemas to create or change, before the configs.
     pub schemas: Vec<SchemaDifference>,
     /// Configs to change, by environment and key.
-    pub configs: Vec<ConfigChange>,
+    pub configs: Vec<PlannedChange>,
     /// The number of configs that only the server has. Without `--prune` they stay.
     pub extra: usize,
 }
@@ -61,13 +61,18 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
 
 impl Plan {
     /// Compares the folder with the server.
-    pub async fn make(project: &Project, folder: &Path, manifest: &Manifest, prune: bool) -> Result<Self> {
+    pub async fn make(
+        project: &ProjectClient,
+        folder: &Path,
+        manifest: &Manifest,
+        prune: bool,
+    ) -> Result<Self> {
         let schemas = schemas::compare(project, folder, manifest).await?;
         let mut plan = Self { environments: Vec::new(), schemas, configs: Vec::new(), extra: 0 };
         for environment in manifest.bases_first() {
             plan.add(project, folder, manifest, environment, prune).await?;
         }
-        if plan.configs.iter().any(ConfigChange::is_layered) {
+        if plan.configs.iter().any(PlannedChange::is_layered) {
             // The layers of a key are changed together, because a single change could make a document above invalid.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
@@ -77,7 +82,7 @@ impl Plan {
     /// Adds the differences of an environment.
     async fn add(
         &mut self,
-        project: &Project,
+        project: &ProjectClient,
         folder: &Path,
         manifest: &Manifest,
         environment: &str,
@@ -112,7 +117,7 @@ impl Plan {
             let is_inherited =
                 configs.inherited.get(key).is_some_and(|binding| is_bound(binding.as_ref(), &schema));
             let schema = if before.is_none() && is_inherited { BindingField::Missing } else { schema };
-            let change = ConfigChange::between(environment, key, before, file, schema);
+            let change = PlannedChange::between(environment, key, before, file, schema);
             let is_layered = is_based || configs.has_base;
             self.configs.extend(change.map(|change| if is_layered { change.in_layers() } else { change }));
         }
@@ -126,7 +131,7 @@ impl Plan {
 
     /// Checks the changes with dry runs. Documents can be checked only when the server has the environments
     /// and schemas of the folder. Until then, only the schemas are checked.
-    pub async fn check(&self, project: &Project) -> Result {
+    pub async fn check(&self, project: &ProjectClient) -> Result {
         for schema in &self.schemas {
             let tried = schema.call(project).query("dry_run", true).send().await;
             tried.map_err(|error| Failure::from(error).during(schema.path.display()))?;
@@ -138,7 +143,7 @@ impl Plan {
     }
 
     /// Checks the documents with dry runs. The server must have the environments and schemas of the folder.
-    pub async fn check_configs(&self, project: &Project) -> Result {
+    pub async fn check_configs(&self, project: &ProjectClient) -> Result {
         for batch in batches(&self.configs) {
             transact(project, batch, None, true).await?;
         }
@@ -150,7 +155,7 @@ impl Plan {
         match invocation.out.format() {
             None | Some(Format::Table) => invocation.out.long_text(&self.text()),
             _ => {
-                let table = Table::new("differences", "NAME", |line: &Line| line.name.clone());
+                let table = ListTable::new("differences", "NAME", |line: &Line| line.name.clone());
                 invocation.out.list(&self.lines(), &table)
             }
         }

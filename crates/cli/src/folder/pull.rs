@@ -11,7 +11,7 @@ use crate::output::{compact, counted, pretty};
 use crate::replacement::replace;
 use clap::{Args, ValueEnum};
 use guardian_client::api::{BaseField, Document, EnvironmentBody, LayerModeBody, SchemaVersionBody};
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -84,7 +84,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
 }
 
 /// A manifest with every environment of a project.
-async fn whole_project(project: &Project) -> Result<Manifest> {
+async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
     let mut manifest = Manifest::new(project.name());
     for EnvironmentBody { name, .. } in server::environments(project).await? {
         if !is_folder(&name) {
@@ -100,7 +100,7 @@ async fn whole_project(project: &Project) -> Result<Manifest> {
 }
 
 /// The newest version of each schema.
-async fn schemas(project: &Project) -> Result<BTreeMap<String, Document>> {
+async fn schemas(project: &ProjectClient) -> Result<BTreeMap<String, Document>> {
     let mut schemas = BTreeMap::new();
     for item in server::schemas(project).await? {
         let schema: SchemaVersionBody = project.call(Method::GET, &["schemas", &item.name]).json().await?;

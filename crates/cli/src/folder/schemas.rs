@@ -6,7 +6,7 @@ use super::server;
 use crate::failure::{Failure, Result};
 use crate::output::{compact, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
-use guardian_client::{Call, Method, Project};
+use guardian_client::{Call, Method, ProjectClient};
 use std::path::{Path, PathBuf};
 
 /// A schema that differs from the one on the server.
@@ -23,7 +23,11 @@ pub struct SchemaDifference {
 }
 
 /// Compares the schemas of the folder with the newest versions on the server.
-pub async fn compare(project: &Project, folder: &Path, manifest: &Manifest) -> Result<Vec<SchemaDifference>> {
+pub async fn compare(
+    project: &ProjectClient,
+    folder: &Path,
+    manifest: &Manifest,
+) -> Result<Vec<SchemaDifference>> {
     let files = files::read(&folder.join(&manifest.schemas))?;
     if files.is_empty() {
         return Ok(Vec::new());
@@ -47,7 +51,7 @@ pub async fn compare(project: &Project, folder: &Path, manifest: &Manifest) -> R
 
 impl SchemaDifference {
     /// The request that creates the version.
-    pub fn call(&self, project: &Project) -> Call {
+    pub fn call(&self, project: &ProjectClient) -> Call {
         let schema = self.after.clone();
         match &self.before {
             None => {
@@ -63,7 +67,7 @@ impl SchemaDifference {
     }
 
     /// Creates the version.
-    pub async fn apply(&self, project: &Project, message: Option<&str>) -> Result {
+    pub async fn apply(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         let made = self.call(project).query_if("message", message).send().await;
         made.map(drop).map_err(|error| Failure::from(error).during(self.path.display()))
     }

@@ -4,7 +4,7 @@ use crate::failure::Result;
 use guardian_client::api::{
     BoundConfigBody, Code, ConfigItem, ConfigMeta, Document, EnvironmentBody, LayerModeBody, SchemaItem,
 };
-use guardian_client::{Method, PAGE_SIZE_MAX, Project};
+use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
 use std::collections::BTreeMap;
 
 /// A config on the server.
@@ -37,13 +37,17 @@ pub struct ServerConfigs {
 }
 
 /// An environment.
-pub async fn environment(project: &Project, name: &str) -> Result<EnvironmentBody> {
+pub async fn environment(project: &ProjectClient, name: &str) -> Result<EnvironmentBody> {
     Ok(project.call(Method::GET, &["environments", name]).json().await?)
 }
 
 /// The configs of an environment; `None` if it does not exist. With `has_base`, the caller knows that the environment
 /// has a base. Otherwise, this is derived from its configs.
-pub async fn configs(project: &Project, environment: &str, has_base: bool) -> Result<Option<ServerConfigs>> {
+pub async fn configs(
+    project: &ProjectClient,
+    environment: &str,
+    has_base: bool,
+) -> Result<Option<ServerConfigs>> {
     let list = project.environment(environment).call(Method::GET, &["configs"]);
     let list = list.query("page_size", PAGE_SIZE_MAX).query("include", "content");
     let shown = match list.clone().pages::<ConfigItem>().all().await {
@@ -66,7 +70,7 @@ pub async fn configs(project: &Project, environment: &str, has_base: bool) -> Re
 }
 
 /// The binding of each config, with its pinned version, which may be inherited.
-async fn bindings(project: &Project, items: &[ConfigItem]) -> Result<BTreeMap<String, ServerBinding>> {
+async fn bindings(project: &ProjectClient, items: &[ConfigItem]) -> Result<BTreeMap<String, ServerBinding>> {
     let pins = pins(project, items).await?;
     let binding = |item: &ConfigItem| {
         let schema = item.meta.schema.as_ref()?;
@@ -82,7 +86,7 @@ async fn bindings(project: &Project, items: &[ConfigItem]) -> Result<BTreeMap<St
 
 /// The pinned version of each bound config, by schema, environment and key.
 async fn pins(
-    project: &Project,
+    project: &ProjectClient,
     items: &[ConfigItem],
 ) -> Result<BTreeMap<(String, String, String), Option<u64>>> {
     let mut schemas: Vec<&str> = items
@@ -105,11 +109,11 @@ async fn pins(
 }
 
 /// The environments.
-pub async fn environments(project: &Project) -> Result<Vec<EnvironmentBody>> {
+pub async fn environments(project: &ProjectClient) -> Result<Vec<EnvironmentBody>> {
     Ok(project.call(Method::GET, &["environments"]).pages().all().await?)
 }
 
 /// The schemas.
-pub async fn schemas(project: &Project) -> Result<Vec<SchemaItem>> {
+pub async fn schemas(project: &ProjectClient) -> Result<Vec<SchemaItem>> {
     Ok(project.call(Method::GET, &["schemas"]).query("page_size", PAGE_SIZE_MAX).pages().all().await?)
 }

@@ -1,13 +1,13 @@
 //! Follows an environment: applies complete revisions, and retries after every failure.
 
-use super::{Batch, Pattern, State};
+use super::{EventBatch, Pattern, ReplicaState};
 use crate::exit;
 use crate::failure::Failure;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::BoxFuture;
 use futures_util::stream::BoxStream;
 use futures_util::{FutureExt as _, StreamExt as _};
-use guardian_client::{Environment, Error, Event, Selection};
+use guardian_client::{EnvironmentClient, Error, Selection, WatchUpdate};
 use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,7 +21,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(30);
 const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The events of a watch.
-pub type Events = BoxStream<'static, Result<Event, Error>>;
+pub type Events = BoxStream<'static, Result<WatchUpdate, Error>>;
 
 /// The source of events: Guardian, or a test.
 pub trait Upstream: Send + Sync {
@@ -29,7 +29,7 @@ pub trait Upstream: Send + Sync {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>>;
 }
 
-impl Upstream for (Environment, Selection) {
+impl Upstream for (EnvironmentClient, Selection) {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
         let (environment, selection) = self;
         async { Ok(environment.watch(selection.clone()).await?.boxed()) }.boxed()
@@ -40,7 +40,7 @@ impl Upstream for (Environment, Selection) {
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
     /// The configs; `None` if no state was ever received.
-    pub state: Option<Arc<State>>,
+    pub state: Option<Arc<ReplicaState>>,
     /// The last time at which a server confirmed the configs.
     current_at: Option<Instant>,
     /// The age of the copy on disk when this process started.
@@ -55,7 +55,7 @@ pub struct Replica {
 
 impl Replica {
     /// The replica from a copy of this age.
-    pub fn from_copy(state: State, age: Duration) -> Self {
+    pub fn from_copy(state: ReplicaState, age: Duration) -> Self {
         let (state, current_at) = (Some(Arc::new(state)), Some(Instant::now()));
         Self { state, current_at, age_at_start: age, generation: 1, ..Self::default() }
     }
@@ -81,7 +81,7 @@ impl Replica {
 pub struct Follower<U> {
     /// The source of events.
     pub upstream: U,
-    /// The patterns that never become empty; see [`State::next`].
+    /// The patterns that never become empty; see [`ReplicaState::next`].
     pub protected: Vec<Pattern>,
     /// The replica. Receivers are notified when the configs or the failure change.
     pub replica: watch::Sender<Replica>,
@@ -119,9 +119,9 @@ impl<U: Upstream> Follower<U> {
                 );
             };
             match event {
-                Some(Ok(Event::Synced { revision, origin })) => {
+                Some(Ok(WatchUpdate::Synced { revision, origin })) => {
                     let changes = mem::take(&mut changes);
-                    self.apply(Batch { whole, changes, revision, origin });
+                    self.apply(EventBatch { whole, changes, revision, origin });
                     whole = false;
                 }
                 Some(Ok(event)) => changes.push(event),
@@ -131,7 +131,7 @@ impl<U: Upstream> Follower<U> {
         }
     }
 
-    fn apply(&self, batch: Batch) {
+    fn apply(&self, batch: EventBatch) {
         self.change(|replica| {
             replica.current_at = Some(Instant::now());
             replica.age_at_start = Duration::ZERO;

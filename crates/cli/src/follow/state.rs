@@ -5,7 +5,7 @@
 
 use super::Pattern;
 use guardian_client::api::WatchPut;
-use guardian_client::{Event, Origin};
+use guardian_client::{ConfigOrigin, WatchUpdate};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,9 +18,9 @@ pub type Configs = BTreeMap<String, Arc<WatchPut>>;
 
 /// The configs of an environment at one revision.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
-pub struct State {
+pub struct ReplicaState {
     /// The origin of the configs.
-    pub origin: Origin,
+    pub origin: ConfigOrigin,
     /// The revision.
     pub revision: u64,
     /// The configs, including retained ones.
@@ -50,22 +50,22 @@ impl Retained {
 
 /// The events of a watch up to a complete revision.
 #[derive(Clone, Debug)]
-pub struct Batch {
+pub struct EventBatch {
     /// Whether the events are a snapshot, as at the start of a watch. All other configs are then missing.
     pub whole: bool,
     /// The changes.
-    pub changes: Vec<Event>,
+    pub changes: Vec<WatchUpdate>,
     /// The revision.
     pub revision: u64,
     /// The cluster.
-    pub origin: Arc<Origin>,
+    pub origin: Arc<ConfigOrigin>,
 }
 
-impl State {
+impl ReplicaState {
     /// The state after a batch. A `protected` pattern never loses its last config.
     #[must_use]
-    pub fn next(&self, batch: Batch, protected: &[Pattern]) -> Self {
-        let Batch { whole, changes, revision, origin } = batch;
+    pub fn next(&self, batch: EventBatch, protected: &[Pattern]) -> Self {
+        let EventBatch { whole, changes, revision, origin } = batch;
         let doubt = self.doubt(revision, &origin);
         let missing =
             || Retained { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };
@@ -77,14 +77,14 @@ impl State {
         }
         for event in changes {
             match event {
-                Event::Put(put) => {
+                WatchUpdate::Put(put) => {
                     next.retained.remove(&put.meta.key);
                     // An unchanged config keeps its pointer, so that no file is written again.
                     if next.configs.get(&put.meta.key).is_none_or(|known| **known != *put) {
                         next.configs.insert(put.meta.key.clone(), Arc::new(*put));
                     }
                 }
-                Event::Deleted(deleted) => {
+                WatchUpdate::Deleted(deleted) => {
                     let retained = match deleted.deleted_by {
                         Some(by) => Retained {
                             reason: format!("deleted by {by} at revision {}", deleted.revision),
@@ -94,7 +94,7 @@ impl State {
                     };
                     next.retained.insert(deleted.key, retained);
                 }
-                Event::Synced { .. } => {}
+                WatchUpdate::Synced { .. } => {}
             }
         }
         next.remove_gone(protected);
@@ -102,7 +102,7 @@ impl State {
     }
 
     /// The reason why missing configs may still exist.
-    fn doubt(&self, revision: u64, origin: &Origin) -> Option<String> {
+    fn doubt(&self, revision: u64, origin: &ConfigOrigin) -> Option<String> {
         if self.revision == 0 {
             return None;
         }

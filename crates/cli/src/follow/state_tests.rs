@@ -18,15 +18,19 @@ pub fn config(key: &str, revision: u64) -> WatchPut {
 /// `@revision`, `cluster=x`, `creation=2`. Then compares the configs; `(key)` is a retained one.
 fn check(protected: &[&str], batches: &[&str], expected: &str) {
     let protected: Vec<Pattern> = protected.iter().map(|text| Pattern::parse(text)).collect();
-    let mut state = State::default();
+    let mut state = ReplicaState::default();
     for batch in batches {
-        let mut origin = Origin { cluster_id: "c".to_owned(), environment_revision: 1 };
-        let mut next =
-            Batch { whole: false, changes: Vec::new(), revision: state.revision + 1, origin: Arc::default() };
+        let mut origin = ConfigOrigin { cluster_id: "c".to_owned(), environment_revision: 1 };
+        let mut next = EventBatch {
+            whole: false,
+            changes: Vec::new(),
+            revision: state.revision + 1,
+            origin: Arc::default(),
+        };
         for word in batch.split(' ') {
             let deleted = |by: Option<&str>| {
                 let by = by.map(str::to_owned);
-                Event::Deleted(Deleted {
+                WatchUpdate::Deleted(Deleted {
                     key: word[1..].to_owned(),
                     revision: 9,
                     deleted_by: by,
@@ -34,7 +38,7 @@ fn check(protected: &[&str], batches: &[&str], expected: &str) {
                 })
             };
             match word.split_at(1) {
-                ("+", key) => next.changes.push(Event::Put(Box::new(config(key, 1)))),
+                ("+", key) => next.changes.push(WatchUpdate::Put(Box::new(config(key, 1)))),
                 ("-", _) => next.changes.push(deleted(Some("ed"))),
                 ("?", _) => next.changes.push(deleted(None)),
                 ("@", revision) => next.revision = revision.parse().expect("a revision"),
@@ -84,9 +88,9 @@ fn configs_that_may_be_missing_by_mistake_are_retained() {
 #[test]
 fn an_unchanged_config_stays_the_same_value() {
     let batch = || {
-        let changes = vec![Event::Put(Box::new(config("a", 1)))];
-        Batch { whole: true, changes, revision: 1, origin: Arc::default() }
+        let changes = vec![WatchUpdate::Put(Box::new(config("a", 1)))];
+        EventBatch { whole: true, changes, revision: 1, origin: Arc::default() }
     };
-    let first = State::default().next(batch(), &[]);
+    let first = ReplicaState::default().next(batch(), &[]);
     assert!(Arc::ptr_eq(&first.configs["a"], &first.next(batch(), &[]).configs["a"]));
 }

@@ -9,7 +9,7 @@ mod spring;
 use crate::document::{Syntax, parse};
 use crate::failure::{Failure, Result};
 use crate::folder::{
-    ConfigChange, DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, files, server,
+    DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, PlannedChange, files, server,
 };
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
@@ -91,9 +91,9 @@ impl Migration {
             let present = present.unwrap_or_default();
             let changes = files.iter().filter_map(|(key, file)| {
                 let before = present.own.get(key);
-                ConfigChange::between(environment, key, before, Some(file), BindingField::Missing)
+                PlannedChange::between(environment, key, before, Some(file), BindingField::Missing)
             });
-            let layered = |change: ConfigChange| if present.has_base { change.in_layers() } else { change };
+            let layered = |change: PlannedChange| if present.has_base { change.in_layers() } else { change };
             plan.configs.extend(changes.map(layered));
         }
         plan.check(&project).await?;

@@ -5,7 +5,7 @@ use crate::change::ChangeArgs;
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::{Done, Invocation};
-use crate::output::{Format, Table, ago};
+use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
@@ -87,7 +87,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     match command {
         ApiKeyCommand::List => {
             let keys = whole(project.call(Method::GET, &["api-keys"])).pages::<ApiKeyBody>().all().await?;
-            let table = Table::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
+            let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
                 .column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
                 .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default())

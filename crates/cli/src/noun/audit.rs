@@ -3,7 +3,7 @@
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use guardian_client::Method;
@@ -95,7 +95,7 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
     while let Some(record) = pages.next().await {
         records.push(record?);
     }
-    let table = Table::new("records", "WHEN", |record: &AuditRecordBody| ago(&record.created_at))
+    let table = ListTable::new("records", "WHEN", |record: &AuditRecordBody| ago(&record.created_at))
         .column("ACTION", |record| record.action.clone())
         .column("OUTCOME", |record| record.outcome.clone())
         .column("BY", |record| record.actor_email.clone().unwrap_or_else(|| record.actor.clone()))

@@ -1,6 +1,6 @@
 //! `guardian cluster backup`: the whole cluster as a file.
 
-use super::download::{Content, STANDARD_OUTPUT, save};
+use super::download::{DownloadBody, STANDARD_OUTPUT, save};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
@@ -38,7 +38,7 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
         let files = BackupFiles::open(bucket, Path::new(""), None).map_err(|error| failed(bucket, &error))?;
         let download = call.download().await?;
         let name = name(&download)?;
-        return send(invocation, Content::new(download, encryptor), &files, &name).await;
+        return send(invocation, DownloadBody::new(download, encryptor), &files, &name).await;
     }
     let download = call.download().await?;
     let path = if args.to == Path::new(STANDARD_OUTPUT) {
@@ -48,7 +48,7 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
     } else {
         Some(args.to)
     };
-    save(invocation, Content::new(download, encryptor), WHAT, path.as_deref()).await
+    save(invocation, DownloadBody::new(download, encryptor), WHAT, path.as_deref()).await
 }
 
 fn encryptor(file: &Path) -> Result<Encryptor> {
@@ -71,7 +71,12 @@ fn name_of(cluster: Option<&str>, revision: Option<&str>) -> Option<BackupName> 
 }
 
 /// Writes a backup to a bucket.
-async fn send(invocation: &Invocation, content: Content, files: &BackupFiles, name: &BackupName) -> Result {
+async fn send(
+    invocation: &Invocation,
+    content: DownloadBody,
+    files: &BackupFiles,
+    name: &BackupName,
+) -> Result {
     let to = files.shown(name).display().to_string();
     let mut upload = files.begin(name, "").await.map_err(|error| failed(&to, &error))?;
     if let Err(error) = copy(content, &mut upload, &to).await {
@@ -82,7 +87,7 @@ async fn send(invocation: &Invocation, content: Content, files: &BackupFiles, na
     invocation.out.text(&format!("Wrote {bytes} bytes to {to}."))
 }
 
-async fn copy(mut content: Content, upload: &mut Upload, to: &str) -> Result {
+async fn copy(mut content: DownloadBody, upload: &mut Upload, to: &str) -> Result {
     let progress = Progress::bytes(WHAT, None);
     while let Some(chunk) = content.chunk().await? {
         progress.add(chunk.len() as u64);

@@ -6,7 +6,7 @@ use crate::document;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::Table;
+use crate::output::ListTable;
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::Method;
 use guardian_client::api::{
@@ -243,8 +243,8 @@ async fn find(invocation: &Invocation, name: &str) -> Result<MemberBody> {
     })
 }
 
-fn table() -> Table<MemberBody> {
-    Table::new("members", "NAME", |member: &MemberBody| member.name.clone())
+fn table() -> ListTable<MemberBody> {
+    ListTable::new("members", "NAME", |member: &MemberBody| member.name.clone())
         .column("ROLE", |member| role(member).to_owned())
         .column("REACHABLE", |member| if member.reachable { "yes" } else { "no" }.to_owned())
         .column("BEHIND", |member| member.lag.map(|lag| lag.to_string()).unwrap_or_default())

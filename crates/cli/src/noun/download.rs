@@ -13,12 +13,12 @@ use std::path::Path;
 pub const STANDARD_OUTPUT: &str = "-";
 
 /// The body of a response, perhaps encrypted.
-pub struct Content {
+pub struct DownloadBody {
     download: Download,
     encryptor: Option<Encryptor>,
 }
 
-impl Content {
+impl DownloadBody {
     /// The body, encrypted if there is an encryptor.
     pub fn new(download: Download, encryptor: Option<Encryptor>) -> Self {
         Self { download, encryptor }
@@ -39,7 +39,7 @@ impl Content {
 /// Writes content to a file, or to standard output without one. An incomplete file is removed.
 pub async fn save(
     invocation: &Invocation,
-    mut download: Content,
+    mut download: DownloadBody,
     what: &'static str,
     path: Option<&Path>,
 ) -> Result {

@@ -4,10 +4,10 @@ use super::whole;
 use crate::change::ChangeArgs;
 use crate::failure::Result;
 use crate::invocation::{Done, Invocation};
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment, NoBody};
-use guardian_client::{Method, Precondition};
+use guardian_client::{CallPrecondition, Method};
 
 /// `guardian env`.
 #[derive(Debug, Subcommand)]
@@ -85,7 +85,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
         EnvironmentCommand::List => {
             let call = whole(project.call(Method::GET, &["environments"]));
             let environments = call.pages::<EnvironmentBody>().all().await?;
-            let table = Table::new("environments", "NAME", |item: &EnvironmentBody| item.name.clone())
+            let table = ListTable::new("environments", "NAME", |item: &EnvironmentBody| item.name.clone())
                 .column("CREATED", |item| ago(&item.created_at));
             let is_layered = environments.iter().any(|item| item.base.is_some());
             let base = |item: &EnvironmentBody| item.base.clone().unwrap_or_default();
@@ -111,7 +111,7 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let body = EnvironmentChange { base, is_abstract, description: None };
             let call = project.call(Method::PATCH, &["environments", &name]).body(&body);
             let done = |_: &EnvironmentBody| Done::new(&name, format!("Changed the environment {name}."));
-            invocation.change(call.precondition(Precondition::Exists), &change, done).await
+            invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;

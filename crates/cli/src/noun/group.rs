@@ -3,7 +3,7 @@
 use super::{NameArg, whole};
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::Table;
+use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{GroupBody, GroupMemberBody, GroupPut};
@@ -65,7 +65,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
     let call = |method, path: &[&str]| client.call(method, &[&["groups"], path].concat());
     match command {
         GroupCommand::List => {
-            let table = Table::new("groups", "NAME", |group: &GroupBody| group.name.clone())
+            let table = ListTable::new("groups", "NAME", |group: &GroupBody| group.name.clone())
                 .column("DISPLAY NAME", |group| group.display_name.clone())
                 .column("PARENT", |group| group.parent.clone().unwrap_or_default());
             out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
@@ -86,7 +86,8 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
             out.text(&format!("Deleted the group {name}."))
         }
         GroupCommand::Users(NameArg { name }) => {
-            let table = Table::new("users in the group", "USER", |item: &GroupMemberBody| item.user.clone());
+            let table =
+                ListTable::new("users in the group", "USER", |item: &GroupMemberBody| item.user.clone());
             out.list(&whole(call(Method::GET, &[&name, USERS])).pages().all().await?, &table)
         }
         GroupCommand::Add(UserArgs { group, user }) => {

@@ -2,7 +2,7 @@
 
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{CreatedInvitationBody, InvitationBody, InvitationRole, List, NewInvitationBody};
@@ -48,7 +48,7 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
     match command {
         InvitationCommand::List => {
             let open: List<InvitationBody> = client.call(Method::GET, &["invitations"]).json().await?;
-            let table = Table::new("open invitations", "ID", |item: &InvitationBody| item.id.clone())
+            let table = ListTable::new("open invitations", "ID", |item: &InvitationBody| item.id.clone())
                 .column("EMAIL", |item| item.email.clone())
                 .column("EXPIRES", |item| ago(&item.expires_at))
                 .column("ROLE", |item| item.role.as_ref().map(|role| role.role.clone()).unwrap_or_default());

@@ -3,7 +3,7 @@
 use super::whole;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{MemberPut, RoleMemberBody};
 use guardian_client::{Call, Method};
@@ -67,7 +67,7 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
         MemberCommand::List(scope) => {
             let members =
                 whole(call(invocation, Method::GET, &scope, &[])?).pages::<RoleMemberBody>().all().await?;
-            let table = Table::new("members", "MEMBER", |member: &RoleMemberBody| {
+            let table = ListTable::new("members", "MEMBER", |member: &RoleMemberBody| {
                 member.email.clone().unwrap_or_else(|| member.subject.clone())
             })
             .column("ROLE", |member| member.role.clone())

@@ -3,7 +3,7 @@
 use super::{NameArg, whole};
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::Table;
+use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{List, OrganisationBody, OrganisationPut, OwnedProjectBody};
@@ -60,7 +60,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
     let call = |method, path: &[&str]| client.call(method, &[&["organisations"], path].concat());
     match command {
         OrganisationCommand::List => {
-            let table = Table::new("organisations", "NAME", |item: &OrganisationBody| item.name.clone())
+            let table = ListTable::new("organisations", "NAME", |item: &OrganisationBody| item.name.clone())
                 .column("DISPLAY NAME", |item| item.display_name.clone())
                 .column("SECOND FACTOR", |item| {
                     if item.second_factor_required { "required" } else { "" }.to_owned()
@@ -85,7 +85,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
         }
         OrganisationCommand::Projects(NameArg { name }) => {
             let projects: List<OwnedProjectBody> = call(Method::GET, &[&name, "projects"]).json().await?;
-            let table = Table::new("projects", "PROJECT", |item: &OwnedProjectBody| item.project.clone());
+            let table = ListTable::new("projects", "PROJECT", |item: &OwnedProjectBody| item.project.clone());
             out.list(&projects.items, &table)
         }
         OrganisationCommand::AddProject(ProjectArgs { organisation, project }) => {

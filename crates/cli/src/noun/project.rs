@@ -4,7 +4,7 @@ use super::{NameArg, whole};
 use crate::change::ChangeArgs;
 use crate::failure::{Failure, Result};
 use crate::invocation::{Done, Invocation};
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
@@ -99,7 +99,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::List => {
             let projects =
                 whole(invocation.call(Method::GET, &["projects"])?).pages::<ProjectBody>().all().await?;
-            let table = Table::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
+            let table = ListTable::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
                 .column("DISPLAY NAME", |project| project.display_name.clone())
                 .column("CREATED", |project| ago(&project.created_at));
             invocation.out.list(&projects, &table)

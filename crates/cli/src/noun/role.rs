@@ -4,7 +4,7 @@ use super::NameArg;
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::Table;
+use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{AccessRoleBody, AccessRolePut, Code, List};
@@ -47,7 +47,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
     match command {
         RoleCommand::List => {
             let roles: List<AccessRoleBody> = client.call(Method::GET, &["roles"]).json().await?;
-            let table = Table::new("roles", "NAME", |role: &AccessRoleBody| role.name.clone())
+            let table = ListTable::new("roles", "NAME", |role: &AccessRoleBody| role.name.clone())
                 .column("BUILT IN", |role| if role.built_in { "yes" } else { "" }.to_owned())
                 .column("DESCRIPTION", |role| role.description.clone());
             invocation.out.list(&roles.items, &table)

@@ -7,13 +7,13 @@ use crate::config::binding;
 use crate::document;
 use crate::failure::{Result, failing};
 use crate::invocation::{Done, Invocation};
-use crate::output::{Table, ago, counted};
+use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
     BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, NewSchema, NoBody,
     SchemaChange, SchemaItem, SchemaModeBody, SchemaVersionBody, TransactionAnswer,
 };
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 
 /// `guardian schema`.
 #[derive(Debug, Subcommand)]
@@ -143,7 +143,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         SchemaCommand::Unbind(configs) => bind(invocation, BindingField::Null, configs).await,
         SchemaCommand::Configs(schema) => {
             let call = whole(project.call(Method::GET, &["schemas", schema.parts().0, "configs"]));
-            let table = Table::new("configs", "CONFIG", |item: &BoundConfigBody| {
+            let table = ListTable::new("configs", "CONFIG", |item: &BoundConfigBody| {
                 format!("{}/{}", item.environment, item.key)
             })
             .column("VERSION", |item| item.version.to_string())
@@ -154,7 +154,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         }
         SchemaCommand::Failures(schema) => {
             let call = whole(project.call(Method::GET, &["schemas", schema.parts().0, "failures"]));
-            let table = Table::new("failing documents", "CONFIG", |item: &DocumentFailureBody| {
+            let table = ListTable::new("failing documents", "CONFIG", |item: &DocumentFailureBody| {
                 format!("{}/{}", item.environment, item.key)
             })
             .column("VIOLATIONS", failing);
@@ -168,15 +168,19 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
     }
 }
 
-fn versions(what: &'static str, heading: &'static str, name: fn(&SchemaItem) -> String) -> Table<SchemaItem> {
-    Table::new(what, heading, name)
+fn versions(
+    what: &'static str,
+    heading: &'static str,
+    name: fn(&SchemaItem) -> String,
+) -> ListTable<SchemaItem> {
+    ListTable::new(what, heading, name)
         .column("VERSION", |schema| schema.version.to_string())
         .column("CONFIGS", |schema| schema.bound_documents.to_string())
         .column("CREATED", |schema| ago(&schema.created_at))
         .column("BY", |schema| schema.actor_email.clone().unwrap_or_else(|| schema.created_by.clone()))
 }
 
-async fn get(invocation: &Invocation, project: &Project, schema: &SchemaName) -> Result {
+async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaName) -> Result {
     let (name, version) = schema.parts();
     let call = match version {
         Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),
@@ -192,7 +196,7 @@ async fn get(invocation: &Invocation, project: &Project, schema: &SchemaName) ->
 }
 
 /// Creates the schema, or a version after the newest one.
-async fn set(invocation: &Invocation, project: &Project, args: SetArgs) -> Result {
+async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) -> Result {
     let schema: Document = document::argument(&args.schema)?;
     let mode = args.mode.map(|mode| match mode {
         Mode::Strict => SchemaModeBody::Strict,

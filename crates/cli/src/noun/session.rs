@@ -2,7 +2,7 @@
 
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Table, ago, counted};
+use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand};
 use guardian_client::api::{List, RevokedSessionsBody, SessionBody};
 use guardian_client::{Call, Method};
@@ -47,7 +47,7 @@ pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
     match command {
         SessionCommand::List(user) => {
             let sessions: List<SessionBody> = call(invocation, Method::GET, &user, &[]).await?.json().await?;
-            let table = Table::new("sessions", "ID", |session: &SessionBody| session.id.clone())
+            let table = ListTable::new("sessions", "ID", |session: &SessionBody| session.id.clone())
                 .column("CURRENT", |session| if session.current { "yes" } else { "" }.to_owned())
                 .column("USED", |session| ago(&session.last_used_at))
                 .column("DEVICE", |session| session.device.clone())

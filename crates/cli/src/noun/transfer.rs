@@ -1,6 +1,6 @@
 //! `guardian export` and `guardian import`: projects and environments as files.
 
-use super::download::{Content, STANDARD_OUTPUT, save};
+use super::download::{DownloadBody, STANDARD_OUTPUT, save};
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, System};
@@ -94,7 +94,7 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
         call.query_if("layer", args.own.then_some("own"))
     };
     let file = args.file.as_deref().filter(|file| *file != Path::new(STANDARD_OUTPUT));
-    save(invocation, Content::new(call.download().await?, None), "Exporting", file).await
+    save(invocation, DownloadBody::new(call.download().await?, None), "Exporting", file).await
 }
 
 /// Reads a file into the project.

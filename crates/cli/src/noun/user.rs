@@ -4,7 +4,7 @@ use super::whole;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Table, ago};
+use crate::output::{ListTable, ago};
 use crate::prompt;
 use crate::suggest::similar;
 use clap::{Args, Subcommand};
@@ -102,7 +102,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
     let call = |method, path: &[&str]| client.call(method, &[&["users"], path].concat());
     match command {
         UserCommand::List => {
-            let table = Table::new("users", "EMAIL", |user: &UserBody| user.email.clone())
+            let table = ListTable::new("users", "EMAIL", |user: &UserBody| user.email.clone())
                 .column("NAME", |user| user.name.clone())
                 .column("STATUS", |user| user.status.clone())
                 .column("CREATED", |user| ago(&user.created_at))
@@ -166,11 +166,12 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
 }
 
 fn made_keys(invocation: &Invocation, keys: &UserApiKeysBody) -> Result {
-    let table = Table::new("valid API keys of the user", "ID", |key: &guardian_client::api::ApiKeyBody| {
-        key.id.clone()
-    })
-    .column("PROJECT", |key| key.project.clone().unwrap_or_default())
-    .column("NAME", |key| key.name.clone());
+    let table =
+        ListTable::new("valid API keys of the user", "ID", |key: &guardian_client::api::ApiKeyBody| {
+            key.id.clone()
+        })
+        .column("PROJECT", |key| key.project.clone().unwrap_or_default())
+        .column("NAME", |key| key.name.clone());
     invocation.out.list(&keys.active, &table)
 }
 

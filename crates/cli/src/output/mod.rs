@@ -19,7 +19,7 @@ use std::io::{self, Write as _};
 pub use diff::{coloured, unified};
 pub use json::{compact, pretty};
 pub use progress::Progress;
-pub use table::Table;
+pub use table::ListTable;
 pub use when::{ago, parse_time};
 
 /// A number with its noun, such as `1 config` or `3 configs`.
@@ -115,7 +115,7 @@ impl Output {
     }
 
     /// Prints a list in the format for programs, or a table for users.
-    pub fn list<T: Serialize>(&self, items: &[T], table: &Table<T>) -> Result {
+    pub fn list<T: Serialize>(&self, items: &[T], table: &ListTable<T>) -> Result {
         match self.format.unwrap_or(Format::Table) {
             Format::Table if items.is_empty() => {
                 note(&format!("No {}.", table.what()));

@@ -8,12 +8,12 @@ type Cell<T> = fn(&T) -> String;
 
 /// The columns of a list of `T`. The first one is the name of an item.
 #[derive(Debug)]
-pub struct Table<T> {
+pub struct ListTable<T> {
     what: &'static str,
     columns: Vec<(&'static str, Cell<T>)>,
 }
 
-impl<T> Table<T> {
+impl<T> ListTable<T> {
     /// A table of, for example, `projects`. The first column has the names.
     pub fn new(what: &'static str, heading: &'static str, name: Cell<T>) -> Self {
         Self { what, columns: vec![(heading, name)] }
@@ -95,7 +95,7 @@ mod tests {
 
     fn check(width: Option<usize>, expected: &[&str]) {
         let items = [("web", "a long message\nin two lines"), ("größe", "b")];
-        let table = Table::new("things", "KEY", |item: &(&str, &str)| item.0.to_owned())
+        let table = ListTable::new("things", "KEY", |item: &(&str, &str)| item.0.to_owned())
             .column("SIZE", |_| "12".to_owned())
             .column("MESSAGE", |item| item.1.to_owned());
         let text = console::strip_ansi_codes(&table.render(&items, width)).into_owned();

@@ -2,7 +2,7 @@
 
 use super::RunArgs;
 use crate::failure::{Failure, Result};
-use crate::follow::{Configs, Follower, Pattern, Replica, State, StateFolder, selection};
+use crate::follow::{Configs, Follower, Pattern, Replica, ReplicaState, StateFolder, selection};
 use crate::invocation::Invocation;
 use crate::output::note;
 use std::path::Path;
@@ -31,7 +31,7 @@ impl FollowedValues {
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
         let folder = args.state_dir.as_deref().map(open).transpose()?;
         let copy = folder.as_ref().and_then(|folder| {
-            folder.read::<(Vec<String>, State)>(COPY).unwrap_or_else(|error| {
+            folder.read::<(Vec<String>, ReplicaState)>(COPY).unwrap_or_else(|error| {
                 note(&format!("the last known good values are not used: {error}"));
                 None
             })
@@ -60,7 +60,7 @@ impl FollowedValues {
     }
 
     /// The newest configs.
-    pub fn state(&self) -> Arc<State> {
+    pub fn state(&self) -> Arc<ReplicaState> {
         self.replica.borrow().state.clone().unwrap_or_default()
     }
 

@@ -7,7 +7,7 @@ use super::variables::Variables;
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
-use crate::follow::State;
+use crate::follow::ReplicaState;
 use crate::invocation::Invocation;
 use crate::output::note;
 use clap::Args;
@@ -119,7 +119,7 @@ async fn supervise(invocation: &Invocation, args: RunArgs) -> Result<u8> {
     }
 }
 
-fn variables(state: &State, args: &RunArgs) -> Result<Variables> {
+fn variables(state: &ReplicaState, args: &RunArgs) -> Result<Variables> {
     if let Some(missing) = args.keys.iter().find(|key| !state.configs.contains_key(*key)) {
         return Err(Failure::new(exit::NOT_FOUND, format!("there is no config {missing}")));
     }

@@ -10,7 +10,7 @@ use crate::output::{Format, compact, json_text, note};
 use clap::Args;
 use futures_util::{Stream, StreamExt as _};
 use guardian_client::api::Document;
-use guardian_client::{Environment, Error, Event, Selection, Watch};
+use guardian_client::{EnvironmentClient, Error, Selection, Watch, WatchUpdate};
 use rustix::process::Signal;
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -94,7 +94,7 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
         }
         for event in newest(batch, &mut journal) {
             let event = event?;
-            let is_end = matches!(event, Event::Synced { .. });
+            let is_end = matches!(event, WatchUpdate::Synced { .. });
             for change in Change::of(event, &mut journal) {
                 if present && !is_end && args.changes {
                     continue;
@@ -124,9 +124,9 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
 }
 
 /// Waits for an event, and collects further ones until a time. The result is empty at the end of the watch.
-async fn batch<S>(events: &mut S, until: Instant) -> Vec<std::result::Result<Event, Error>>
+async fn batch<S>(events: &mut S, until: Instant) -> Vec<std::result::Result<WatchUpdate, Error>>
 where
-    S: Stream<Item = std::result::Result<Event, Error>> + Unpin,
+    S: Stream<Item = std::result::Result<WatchUpdate, Error>> + Unpin,
 {
     let mut batch: Vec<_> = events.next().await.into_iter().collect();
     while !batch.is_empty()
@@ -141,16 +141,16 @@ where
 
 /// Leaves only the last event of each config.
 fn newest(
-    mut batch: Vec<std::result::Result<Event, Error>>,
+    mut batch: Vec<std::result::Result<WatchUpdate, Error>>,
     journal: &mut Option<Journal>,
-) -> Vec<std::result::Result<Event, Error>> {
+) -> Vec<std::result::Result<WatchUpdate, Error>> {
     let mut later = BTreeSet::new();
     batch.reverse();
     batch.retain(|event| {
         let key = match event {
-            Ok(Event::Put(put)) => &put.meta.key,
-            Ok(Event::Deleted(deleted)) => &deleted.key,
-            Ok(Event::Synced { .. }) | Err(_) => return true,
+            Ok(WatchUpdate::Put(put)) => &put.meta.key,
+            Ok(WatchUpdate::Deleted(deleted)) => &deleted.key,
+            Ok(WatchUpdate::Synced { .. }) | Err(_) => return true,
         };
         // The last event may follow the first snapshot, which would otherwise seem to lack the config.
         if let Some(journal) = journal {
@@ -163,7 +163,7 @@ fn newest(
 }
 
 /// Opens the watch. With `is_patient`, waits while no node can be reached.
-async fn open(environment: &Environment, selection: &Selection, is_patient: bool) -> Result<Watch> {
+async fn open(environment: &EnvironmentClient, selection: &Selection, is_patient: bool) -> Result<Watch> {
     loop {
         match environment.watch(selection.clone()).await {
             Err(error) if is_patient && error.is_temporary() => {
@@ -185,7 +185,7 @@ async fn next(signals: &mut Option<Signals>) -> Signal {
 impl Change {
     /// The changes in an event that the command has not handled yet. The end of the first snapshot reveals the configs
     /// that were deleted since the previous run.
-    fn of(event: Event, journal: &mut Option<Journal>) -> Vec<Self> {
+    fn of(event: WatchUpdate, journal: &mut Option<Journal>) -> Vec<Self> {
         let deletion = |key, revision, by| Self {
             event: "delete",
             key,
@@ -196,8 +196,10 @@ impl Change {
             at: None,
         };
         match event {
-            Event::Put(put) if journal.as_ref().is_some_and(|journal| journal.has(&put.meta)) => Vec::new(),
-            Event::Put(put) => vec![Self {
+            WatchUpdate::Put(put) if journal.as_ref().is_some_and(|journal| journal.has(&put.meta)) => {
+                Vec::new()
+            }
+            WatchUpdate::Put(put) => vec![Self {
                 event: "put",
                 key: put.meta.key,
                 version: Some(put.meta.version),
@@ -206,8 +208,10 @@ impl Change {
                 content: Some(put.content),
                 at: Some(put.meta.updated_at),
             }],
-            Event::Deleted(deleted) => vec![deletion(deleted.key, deleted.revision, deleted.deleted_by)],
-            Event::Synced { revision, .. } => {
+            WatchUpdate::Deleted(deleted) => {
+                vec![deletion(deleted.key, deleted.revision, deleted.deleted_by)]
+            }
+            WatchUpdate::Synced { revision, .. } => {
                 let missing = journal.as_mut().map(Journal::missing).unwrap_or_default();
                 missing.into_iter().map(|key| deletion(key, revision, None)).collect()
             }
@@ -274,7 +278,7 @@ mod tests {
         const SECOND: Duration = Duration::from_secs(1);
         let events = stream::unfold(1, async |revision| {
             sleep(SECOND).await;
-            Some((Ok(Event::Put(Box::new(config("web", revision)))), revision + 1))
+            Some((Ok(WatchUpdate::Put(Box::new(config("web", revision)))), revision + 1))
         });
         let (mut events, began) = (events.boxed(), Instant::now());
         assert_eq!(batch(&mut events, began).await.len(), 1, "the first change is not delayed");
@@ -289,8 +293,8 @@ mod tests {
         earlier.note("web", Some((1, String::new()))).expect("it can be written");
         drop(earlier);
         let mut journal = Some(Journal::open(folder.path()).expect("a journal"));
-        let put = |revision| Ok(Event::Put(Box::new(config("web", revision))));
-        let batch = vec![put(1), Ok(Event::Synced { revision: 1, origin: Arc::default() }), put(2)];
+        let put = |revision| Ok(WatchUpdate::Put(Box::new(config("web", revision))));
+        let batch = vec![put(1), Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() }), put(2)];
         let mut events = Vec::new();
         for event in newest(batch, &mut journal) {
             let changes = Change::of(event.expect("an event"), &mut journal);

@@ -2,7 +2,7 @@
 
 use super::delivered::DeliveredConfigs;
 use super::silence::Silence;
-use super::{Event, Origin};
+use super::{ConfigOrigin, WatchUpdate};
 use crate::answer::Download;
 use crate::call::Call;
 use crate::error::Error;
@@ -22,7 +22,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(5);
 pub(super) struct Connection {
     call: Call,
     delivered: DeliveredConfigs,
-    ready: VecDeque<Event>,
+    ready: VecDeque<WatchUpdate>,
     stream: Option<BoxStream<'static, Result<Sse, sse_stream::Error>>>,
     silence: Silence,
     pauses: ExponentialBackoff,
@@ -50,11 +50,11 @@ impl Connection {
             answer = self.open().await;
         }
         let mut response = answer?.response;
-        let mut origin = Origin::of(response.headers());
+        let mut origin = ConfigOrigin::of(response.headers());
         if self.delivered.is_from_other_cluster(&origin) {
             self.delivered.forget_revisions();
             response = self.open().await?.response;
-            origin = Origin::of(response.headers());
+            origin = ConfigOrigin::of(response.headers());
         }
         self.delivered.set_origin(origin);
         self.stream = Some(SseByteStream::new(response.bytes_stream()).boxed());
@@ -72,7 +72,7 @@ impl Connection {
 
     /// The next event. Reconnects as often as necessary. Fails only if the server refuses the watch
     /// permanently.
-    pub(super) async fn next(&mut self) -> Result<Event, Error> {
+    pub(super) async fn next(&mut self) -> Result<WatchUpdate, Error> {
         loop {
             if let Some(event) = self.ready.pop_front() {
                 return Ok(event);

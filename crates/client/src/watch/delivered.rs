@@ -1,7 +1,7 @@
 //! The configs that a watch has delivered. With them, it drops repeated events and converts a new snapshot to
 //! changes.
 
-use super::{Deleted, Event, Origin};
+use super::{ConfigOrigin, Deleted, WatchUpdate};
 use guardian_api::{WatchEvent, WatchMeta, WatchPut};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub(super) struct DeliveredConfigs {
     /// The last revision that is complete.
     synced: Option<u64>,
     /// The cluster that sent the configs.
-    origin: Arc<Origin>,
+    origin: Arc<ConfigOrigin>,
 }
 
 impl DeliveredConfigs {
@@ -26,12 +26,12 @@ impl DeliveredConfigs {
     }
 
     /// Returns whether a response is from another cluster than the delivered configs.
-    pub(super) fn is_from_other_cluster(&self, origin: &Origin) -> bool {
+    pub(super) fn is_from_other_cluster(&self, origin: &ConfigOrigin) -> bool {
         self.synced.is_some() && self.origin.cluster_id != origin.cluster_id
     }
 
     /// Sets the cluster of the next events.
-    pub(super) fn set_origin(&mut self, origin: Origin) {
+    pub(super) fn set_origin(&mut self, origin: ConfigOrigin) {
         if *self.origin != origin {
             self.origin = Arc::new(origin);
         }
@@ -50,7 +50,7 @@ impl DeliveredConfigs {
     }
 
     /// Adds the events that result from an event of the server. `id` is the revision that it completes.
-    pub(super) fn receive(&mut self, event: WatchEvent, id: Option<u64>, out: &mut VecDeque<Event>) {
+    pub(super) fn receive(&mut self, event: WatchEvent, id: Option<u64>, out: &mut VecDeque<WatchUpdate>) {
         match event {
             WatchEvent::Put(put) => self.put(put, out),
             WatchEvent::Delete(deletion) => self.delete(deletion.meta, out),
@@ -70,7 +70,7 @@ impl DeliveredConfigs {
         self.snapshot = Some(BTreeSet::new());
     }
 
-    fn put(&mut self, put: WatchPut, out: &mut VecDeque<Event>) {
+    fn put(&mut self, put: WatchPut, out: &mut VecDeque<WatchUpdate>) {
         let (key, revision) = (&put.meta.key, put.meta.revision);
         let known = self.revisions.insert(key.clone(), revision);
         let is_new = match &mut self.snapshot {
@@ -81,14 +81,14 @@ impl DeliveredConfigs {
             None => known.is_none_or(|known| known < revision),
         };
         if is_new {
-            out.push_back(Event::Put(Box::new(put)));
+            out.push_back(WatchUpdate::Put(Box::new(put)));
         }
     }
 
-    fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<Event>) {
+    fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<WatchUpdate>) {
         // An unknown config was deleted before, so the event is repeated.
         if self.revisions.remove(&meta.key).is_some() {
-            out.push_back(Event::Deleted(Deleted {
+            out.push_back(WatchUpdate::Deleted(Deleted {
                 key: meta.key,
                 revision: meta.revision,
                 deleted_by: Some(meta.updated_by),
@@ -97,17 +97,22 @@ impl DeliveredConfigs {
         }
     }
 
-    fn complete(&mut self, revision: u64, out: &mut VecDeque<Event>) {
+    fn complete(&mut self, revision: u64, out: &mut VecDeque<WatchUpdate>) {
         if let Some(keys) = self.snapshot.take() {
             let gone: Vec<String> =
                 self.revisions.keys().filter(|key| !keys.contains(*key)).cloned().collect();
             for key in gone {
                 self.revisions.remove(&key);
-                out.push_back(Event::Deleted(Deleted { key, revision, deleted_by: None, deleted_at: None }));
+                out.push_back(WatchUpdate::Deleted(Deleted {
+                    key,
+                    revision,
+                    deleted_by: None,
+                    deleted_at: None,
+                }));
             }
         }
         self.synced = Some(revision);
-        out.push_back(Event::Synced { revision, origin: self.origin.clone() });
+        out.push_back(WatchUpdate::Synced { revision, origin: self.origin.clone() });
     }
 }
 
@@ -137,11 +142,11 @@ mod tests {
         (WatchEvent::parse(kind, &data).expect("valid data"), id)
     }
 
-    fn show(event: &Event) -> String {
+    fn show(event: &WatchUpdate) -> String {
         match event {
-            Event::Put(put) => format!("+{}@{}", put.meta.key, put.meta.revision),
-            Event::Deleted(deleted) => format!("-{}@{}", deleted.key, deleted.revision),
-            Event::Synced { revision, .. } => format!("={revision}"),
+            WatchUpdate::Put(put) => format!("+{}@{}", put.meta.key, put.meta.revision),
+            WatchUpdate::Deleted(deleted) => format!("-{}@{}", deleted.key, deleted.revision),
+            WatchUpdate::Synced { revision, .. } => format!("={revision}"),
         }
     }
 

@@ -16,7 +16,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-pub use origin::Origin;
+pub use origin::ConfigOrigin;
 
 /// The configs of an environment that a watch follows: all that match one of the keys or prefixes, at most 100 in
 /// total. The default is every config.
@@ -51,7 +51,7 @@ impl Selection {
 
 /// One event of a watch.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Event {
+pub enum WatchUpdate {
     /// A config existed at the start, or was written.
     Put(Box<WatchPut>),
     /// A config was deleted.
@@ -61,7 +61,7 @@ pub enum Event {
         /// The revision.
         revision: u64,
         /// The cluster. It changes if another cluster responds at the same address.
-        origin: Arc<Origin>,
+        origin: Arc<ConfigOrigin>,
     },
 }
 
@@ -80,13 +80,13 @@ pub struct Deleted {
 
 /// The changes in an environment as a stream.
 ///
-/// - It begins with the current state: one [`Event::Put`] for each config, then [`Event::Synced`].
+/// - It begins with the current state: one [`WatchUpdate::Put`] for each config, then [`WatchUpdate::Synced`].
 /// - Each later change is delivered once, in the order of the revisions. If the connection fails, the watch
 ///   continues at the next node. If the server no longer has all changes since then, the watch compares the
-///   states: changed configs are delivered as [`Event::Put`] with their newest document, and missing ones as
-///   [`Event::Deleted`].
+///   states: changed configs are delivered as [`WatchUpdate::Put`] with their newest document, and missing ones as
+///   [`WatchUpdate::Deleted`].
 /// - An error ends the stream, for example when the API key was revoked or the project deleted.
-pub struct Watch(BoxStream<'static, Result<Event, Error>>);
+pub struct Watch(BoxStream<'static, Result<WatchUpdate, Error>>);
 
 impl Watch {
     pub(crate) async fn start(call: Call) -> Result<Self, Error> {
@@ -104,7 +104,7 @@ impl Watch {
 }
 
 impl Stream for Watch {
-    type Item = Result<Event, Error>;
+    type Item = Result<WatchUpdate, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         self.0.poll_next_unpin(context)

@@ -6,14 +6,14 @@ use serde::{Deserialize, Serialize};
 /// The cluster that sent configs, and the creation of their environment. Revisions with different origins cannot be
 /// compared.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Origin {
+pub struct ConfigOrigin {
     /// The id of the cluster; empty if the server does not name it.
     pub cluster_id: String,
     /// The revision that created the environment; 0 if the server does not name it.
     pub environment_revision: u64,
 }
 
-impl Origin {
+impl ConfigOrigin {
     /// Reads the origin from the headers of a response.
     pub(super) fn of(headers: &HeaderMap) -> Self {
         let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();

@@ -3,10 +3,10 @@
 use super::State;
 use super::usage::ConfigUsage;
 use crate::{
-    Answer, AuditEntry, BaseLink, Commit, Config, ConfigId, DeletedConfig, DisplayName, Environment,
-    EnvironmentName, Event, KeyRef, LayersHold, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion,
-    NumberGaps, PreviousSecret, Project, ProjectName, Quotas, Retention, Schema, SchemaId, SchemaName,
-    SchemaVersion, Version,
+    AuditEntry, BaseLink, Commit, Config, ConfigId, DeletedConfig, DisplayName, Environment, EnvironmentName,
+    Event, KeyRef, LayersHold, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, NumberGaps,
+    PreviousSecret, Project, ProjectName, Quotas, Retention, Schema, SchemaId, SchemaName, SchemaVersion,
+    StoredReceipt, Version,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -105,7 +105,7 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
             state.forget_answer(key);
             state.insert_answer(
                 *key,
-                Answer { request: *request, revision, at, receipt, project: project.clone() },
+                StoredReceipt { request: *request, revision, at, receipt, project: project.clone() },
             );
         }
         Event::AnswerForgotten { key } => state.forget_answer(key),

@@ -27,9 +27,10 @@ pub use rows::{Row, RowKey};
 use crate::layer::LayerTotals;
 use crate::limits::ANSWER_KEPT_MS;
 use crate::{
-    Actor, Answer, ApiKey, AuditAnchor, ClusterId, Config, ConfigId, DeletedConfig, Digest, Environment,
+    Actor, ApiKey, AuditAnchor, ClusterId, Config, ConfigId, DeletedConfig, Digest, Environment,
     EnvironmentId, EnvironmentName, Epoch, FORMAT_VERSION_MIN, KeyRef, MemberId, NumberGaps, Project,
-    ProjectName, Revision, Schema, SchemaId, SchemaName, SchemaVersion, Timestamp, Usage, UserId, Version,
+    ProjectName, Revision, Schema, SchemaId, SchemaName, SchemaVersion, StoredReceipt, Timestamp, Usage,
+    UserId, Version,
 };
 use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
@@ -75,7 +76,7 @@ pub struct State {
     retired_configs: OrdMap<ConfigId, DeletedConfig>,
     retired_schemas: OrdMap<SchemaId, SchemaVersion>,
     api_keys: OrdMap<KeyRef, ApiKey>,
-    answers: OrdMap<Digest, Answer>,
+    answers: OrdMap<Digest, StoredReceipt>,
     retired_members: OrdMap<MemberId, Revision>,
     epochs: OrdMap<UserId, Epoch>,
     /// Derived: API keys by the digest of their secrets.
@@ -362,7 +363,7 @@ impl State {
     }
 
     /// The stored receipt for an idempotency key, unless it has expired at the time `at`.
-    pub fn answer(&self, key: &Digest, at: Timestamp) -> Option<&Answer> {
+    pub fn answer(&self, key: &Digest, at: Timestamp) -> Option<&StoredReceipt> {
         self.answers.get(key).filter(|answer| answer.at.0.saturating_add(ANSWER_KEPT_MS) > at.0)
     }
 

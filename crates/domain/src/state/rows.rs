@@ -4,9 +4,9 @@
 
 use super::{Header, State};
 use crate::{
-    Answer, ApiKey, ChangeKind, Commit, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId,
-    Epoch, Event, KeyRef, MemberId, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Project,
-    ProjectName, Revision, Schema, SchemaId, SchemaVersion, UserId,
+    ApiKey, ChangeKind, Commit, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId, Epoch,
+    Event, KeyRef, MemberId, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Project, ProjectName,
+    Revision, Schema, SchemaId, SchemaVersion, StoredReceipt, UserId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +27,7 @@ pub enum Row {
     RetiredSchema(SchemaId, SchemaVersion),
     ApiKey(ApiKey),
     /// The stored receipt of an idempotency key.
-    Answer(Digest, Answer),
+    Answer(Digest, StoredReceipt),
     /// A removed member, and the revision of its removal.
     RetiredMember(MemberId, Revision),
     /// The current epoch of a user.

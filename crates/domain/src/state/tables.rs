@@ -3,7 +3,7 @@
 use super::State;
 use super::share::share_names;
 use super::usage::ConfigUsage;
-use crate::{Answer, ApiKey, Config, ConfigId, DeletedConfig, Digest, KeyRef, Schema, SchemaName};
+use crate::{ApiKey, Config, ConfigId, DeletedConfig, Digest, KeyRef, Schema, SchemaName, StoredReceipt};
 use std::sync::Arc;
 
 impl State {
@@ -75,7 +75,7 @@ impl State {
         self.api_keys.insert(key.key.clone(), key);
     }
 
-    pub(super) fn insert_answer(&mut self, key: Digest, answer: Answer) {
+    pub(super) fn insert_answer(&mut self, key: Digest, answer: StoredReceipt) {
         self.answers_by_age.insert(answer.revision, key);
         let own = self.answers_by_project.entry(answer.project.clone()).or_default();
         own.insert(answer.revision, key);

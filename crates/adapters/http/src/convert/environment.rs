@@ -11,8 +11,8 @@ use guardian_api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment
 pub(crate) fn new_environment(
     body: &NewEnvironment,
     project: ProjectName,
-) -> Result<application::NewEnvironment, Problem> {
-    Ok(application::NewEnvironment {
+) -> Result<application::CreateEnvironment, Problem> {
+    Ok(application::CreateEnvironment {
         id: EnvironmentId { project, name: EnvironmentName::parse(&body.name)? },
         base: body.base.as_deref().map(EnvironmentName::parse).transpose()?,
         is_abstract: body.is_abstract.unwrap_or_default(),

@@ -3,7 +3,7 @@
 use crate::problem::Code;
 use crate::request_info::RequestInfo;
 use crate::state::Api;
-use application::identity::Refusal;
+use application::identity::RefusedRequest;
 use axum::extract::Request;
 use domain::ProjectName;
 use http::{Method, Uri};
@@ -44,7 +44,7 @@ impl AuditedRequest {
         }
         let operation = info.operation.map(|known| known.id.clone());
         let path = self.uri.path();
-        let refusal = Refusal {
+        let refusal = RefusedRequest {
             operation: operation.unwrap_or_else(|| self.method.to_string()),
             resource: path[..path.floor_char_boundary(PATH_BYTES_MAX)].to_owned(),
             project: project(path),

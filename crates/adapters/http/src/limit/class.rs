@@ -1,6 +1,6 @@
 //! The classes of requests, each with a separate rate limit.
 
-use super::{Limit, LimitRules};
+use super::{LimitRules, RateLimit};
 use crate::openapi::Handling;
 use http::Method;
 
@@ -45,7 +45,7 @@ impl Class {
         }
     }
 
-    pub(super) fn limit(self, rules: &LimitRules) -> Option<Limit> {
+    pub(super) fn limit(self, rules: &LimitRules) -> Option<RateLimit> {
         let limit = match self {
             Self::Read => rules.read,
             Self::Write => rules.write,

@@ -1,6 +1,6 @@
 //! Rate limit headers of draft-ietf-httpapi-ratelimit-headers-11. Everything specific to the draft is here.
 
-use super::{Class, Limit};
+use super::{Class, RateLimit};
 use http::{HeaderMap, HeaderName, HeaderValue};
 
 /// The header with the limit.
@@ -12,14 +12,14 @@ const LIMIT: HeaderName = HeaderName::from_static("ratelimit");
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LimitState {
     class: Class,
-    limit: Limit,
+    limit: RateLimit,
     remaining: u32,
     seconds: u64,
 }
 
 impl LimitState {
     /// A state with `remaining` requests.
-    pub(super) fn left(class: Class, limit: Limit, remaining: u32) -> Self {
+    pub(super) fn left(class: Class, limit: RateLimit, remaining: u32) -> Self {
         // The time until the full limit is available again, rounded up.
         let used = u64::from(limit.requests.saturating_sub(remaining));
         let seconds = (used * u64::from(limit.window_seconds)).div_ceil(u64::from(limit.requests));
@@ -27,7 +27,7 @@ impl LimitState {
     }
 
     /// A state without remaining requests for `seconds`.
-    pub(super) fn spent(class: Class, limit: Limit, seconds: u64) -> Self {
+    pub(super) fn spent(class: Class, limit: RateLimit, seconds: u64) -> Self {
         Self { class, limit, remaining: 0, seconds }
     }
 
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn headers_are_structured_fields() {
         let mut headers = HeaderMap::new();
-        let limit = Limit { requests: 100, window_seconds: 60 };
+        let limit = RateLimit { requests: 100, window_seconds: 60 };
         LimitState::left(Class::Read, limit, 80).write(&mut headers);
         assert_eq!(headers[POLICY], "\"read\";q=100;w=60");
         assert_eq!(headers[LIMIT], "\"read\";r=80;t=12");

@@ -8,7 +8,7 @@ mod rules;
 
 pub(crate) use class::Class;
 pub(crate) use header::LimitState;
-pub use rules::{Limit, LimitRules};
+pub use rules::{LimitRules, RateLimit};
 
 use crate::problem::{Code, Problem};
 use clock::TokioClock;
@@ -91,7 +91,7 @@ pub(crate) fn network(address: IpAddr) -> IpAddr {
 /// The limiter of one class.
 struct Limiter {
     class: Class,
-    limit: Limit,
+    limit: RateLimit,
     keyed: Keyed,
     clock: TokioClock,
     /// Requests since the last removal of idle keys.
@@ -101,7 +101,7 @@ struct Limiter {
 }
 
 impl Limiter {
-    fn new(class: Class, limit: Limit) -> Option<Self> {
+    fn new(class: Class, limit: RateLimit) -> Option<Self> {
         let per_one = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
         let quota = Quota::with_period(per_one)?.allow_burst(limit.requests.try_into().ok()?);
         let clock = TokioClock::new();
@@ -137,7 +137,7 @@ mod tests {
     use std::net::{Ipv4Addr, Ipv6Addr};
 
     fn limits(requests: u32, window_seconds: u32) -> RateLimits {
-        let limit = Some(Limit { requests, window_seconds });
+        let limit = Some(RateLimit { requests, window_seconds });
         RateLimits::new(&LimitRules { read: limit, anonymous: limit, ..LimitRules::default() })
     }
 

@@ -2,7 +2,7 @@
 
 /// A number of requests per window; the same number is the maximum burst.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct Limit {
+pub struct RateLimit {
     /// The number of requests.
     pub requests: u32,
     /// The window, in seconds.
@@ -13,13 +13,13 @@ pub struct Limit {
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct LimitRules {
     /// Reads, per principal.
-    pub read: Option<Limit>,
+    pub read: Option<RateLimit>,
     /// Changes, per principal.
-    pub write: Option<Limit>,
+    pub write: Option<RateLimit>,
     /// Opened watches, per principal.
-    pub watch_open: Option<Limit>,
+    pub watch_open: Option<RateLimit>,
     /// Sign-ins, refreshes and registrations, per address.
-    pub sign_in: Option<Limit>,
+    pub sign_in: Option<RateLimit>,
     /// Requests without a credential or with an invalid one, per address.
-    pub anonymous: Option<Limit>,
+    pub anonymous: Option<RateLimit>,
 }

@@ -8,7 +8,7 @@ use crate::reply::Reply;
 use crate::state::Api;
 use crate::watchers::{WatchSlot, event_text};
 use application::ports::{Consistency, Freshness};
-use application::{OpenWatch, Watch, WatchPart};
+use application::{ActiveWatch, OpenWatch, WatchPart};
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
@@ -98,7 +98,7 @@ pub(super) async fn enter(api: &Api, actor: &Actor, project: &ProjectName) -> Re
 /// The event stream of one watch.
 struct Events {
     api: Api,
-    watch: Watch,
+    watch: ActiveWatch,
     watching: WatchSlot,
     /// The form of the initial state.
     snapshot: Snapshot,

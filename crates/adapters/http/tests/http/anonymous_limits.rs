@@ -1,7 +1,7 @@
 //! Rate limits by address for requests that are not authenticated, with or without an invalid credential.
 
 use crate::support::{Answer, PASSWORD, PROJECT, Server};
-use adapter_http::{EdgeRules, Limit, LimitRules};
+use adapter_http::{EdgeRules, LimitRules, RateLimit};
 use application::identity::IdentityRules;
 use axum::body::Body;
 use serde_json::Value;
@@ -14,7 +14,7 @@ const PROBES: [&str; 4] = ["/livez", "/metrics", "/readyz", "/startupz"];
 
 /// A server that permits one anonymous request and one sign-in per hour and address.
 async fn strict() -> Server {
-    let limit = Some(Limit { requests: 1, window_seconds: 3600 });
+    let limit = Some(RateLimit { requests: 1, window_seconds: 3600 });
     let limits = LimitRules { anonymous: limit, sign_in: limit, ..LimitRules::default() };
     let edge = EdgeRules { trusted_proxies: 1, limits, ..EdgeRules::default() };
     let mut server = Server::with_users_by(IdentityRules::default(), edge).await;
@@ -94,7 +94,7 @@ async fn every_operation_limits_anonymous_requests() {
 
 #[tokio::test]
 async fn invalid_requests_of_an_address_do_not_block_recent_users() {
-    let sign_in = Some(Limit { requests: 5, window_seconds: 3600 });
+    let sign_in = Some(RateLimit { requests: 5, window_seconds: 3600 });
     let edge = EdgeRules {
         trusted_proxies: 1,
         limits: LimitRules { sign_in, ..LimitRules::default() },

@@ -1,7 +1,7 @@
 //! Behaviour of every request: ids, limits, unknown routes, panics, metrics, probes.
 
 use crate::support::{CONFIGS, PROJECT, Server};
-use adapter_http::{EdgeRules, Limit, LimitRules};
+use adapter_http::{EdgeRules, LimitRules, RateLimit};
 use axum::body::Body;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
@@ -92,7 +92,7 @@ async fn metrics_have_the_format_that_the_client_prefers() {
 #[tokio::test]
 async fn the_observer_receives_reached_limits_and_dry_runs() {
     let limits =
-        LimitRules { read: Some(Limit { requests: 1, window_seconds: 60 }), ..LimitRules::default() };
+        LimitRules { read: Some(RateLimit { requests: 1, window_seconds: 60 }), ..LimitRules::default() };
     let server = Server::behind(EdgeRules { limits, ..EdgeRules::default() }).await;
     server.world.marks.lock().expect("no panics").clear();
     server.post("/api/v1/projects?dry_run=true", r#"{"name":"other"}"#).await;

@@ -1,7 +1,7 @@
 //! The edge: common headers, origins, proxies and rate limits.
 
 use crate::support::{CONFIGS, PROJECT, Server};
-use adapter_http::{EdgeRules, Limit, LimitRules};
+use adapter_http::{EdgeRules, LimitRules, RateLimit};
 use axum::body::Body;
 use std::time::Duration;
 
@@ -71,7 +71,7 @@ fn limits(change: impl FnOnce(&mut LimitRules)) -> EdgeRules {
 
 #[tokio::test(start_paused = true)]
 async fn requests_of_a_principal_are_limited() {
-    let limit = Limit { requests: 2, window_seconds: 10 };
+    let limit = RateLimit { requests: 2, window_seconds: 10 };
     let server = Server::behind(limits(|rules| rules.read = Some(limit))).await;
     let first = server.get(PROJECT).await.is(200);
     assert_eq!(first.header("ratelimit-policy"), "\"read\";q=2;w=10");
@@ -90,7 +90,7 @@ async fn requests_of_a_principal_are_limited() {
 
 #[tokio::test(start_paused = true)]
 async fn anonymous_requests_are_limited_by_address() {
-    let limit = Limit { requests: 1, window_seconds: 60 };
+    let limit = RateLimit { requests: 1, window_seconds: 60 };
     let server = Server::behind(limits(|rules| rules.anonymous = Some(limit))).await;
     let ask = async |headers: &[(&str, &str)]| server.raw("GET", PROJECT, headers, Body::empty()).await;
     ask(&[("x-forwarded-for", "192.0.2.1")]).await.is_problem(401, "unauthenticated");

@@ -1,7 +1,7 @@
 //! Cross-origin requests from listed origins. Preflight requests do not count against rate limits.
 
 use crate::support::{Answer, CONFIGS, PROJECT, Server};
-use adapter_http::{EdgeRules, Limit, LimitRules};
+use adapter_http::{EdgeRules, LimitRules, RateLimit};
 use axum::body::Body;
 use std::sync::atomic::Ordering;
 
@@ -9,7 +9,7 @@ const CONSOLE: &str = "https://console.example";
 
 /// A server that permits one anonymous request, one sign-in and three reads per hour.
 async fn strict() -> Server {
-    let limit = |requests| Some(Limit { requests, window_seconds: 3600 });
+    let limit = |requests| Some(RateLimit { requests, window_seconds: 3600 });
     let limits =
         LimitRules { read: limit(3), anonymous: limit(1), sign_in: limit(1), ..LimitRules::default() };
     Server::behind(EdgeRules { cors_origins: vec![CONSOLE.to_owned()], limits, ..EdgeRules::default() }).await

@@ -34,7 +34,7 @@ pub type Observed = (String, String, u16, Option<&'static str>);
 
 /// Health and metrics controlled by the test.
 #[derive(Default)]
-pub struct World {
+pub struct FakeMonitoring {
     pub unhealthy: AtomicBool,
     pub panics: AtomicBool,
     pub in_flight: AtomicI64,
@@ -45,7 +45,7 @@ pub struct World {
     pub sent: Mutex<Vec<&'static str>>,
 }
 
-impl Probes for World {
+impl Probes for FakeMonitoring {
     fn live(&self) -> Result<(), String> {
         if self.unhealthy.load(Ordering::SeqCst) { Err("the disk hangs".to_owned()) } else { Ok(()) }
     }
@@ -62,7 +62,7 @@ impl Probes for World {
     }
 }
 
-impl HttpObserver for World {
+impl HttpObserver for FakeMonitoring {
     fn started(&self) {
         self.in_flight.fetch_add(1, Ordering::SeqCst);
     }
@@ -103,7 +103,7 @@ pub async fn until(holds: impl Fn() -> bool) {
 pub struct Server {
     pub router: Router,
     pub test: TestApplication,
-    pub world: Arc<World>,
+    pub world: Arc<FakeMonitoring>,
     identity: Option<TestIdentity>,
     /// Disables the check of responses against the API document, which is slow.
     pub unchecked: bool,
@@ -113,7 +113,7 @@ pub struct Server {
 pub const PASSWORD: &str = "correct horse battery";
 
 fn http_ports(
-    world: &Arc<World>,
+    world: &Arc<FakeMonitoring>,
     request_timeout: Duration,
     watch: WatchRules,
     edge: EdgeRules,
@@ -297,7 +297,7 @@ impl Server {
         let mut test = application();
         change(&mut test.ports);
         test.application = Application::new(&test.ports);
-        let world = Arc::new(World::default());
+        let world = Arc::new(FakeMonitoring::default());
         let ports = http_ports(&world, request_timeout, watch, edge);
         Self {
             router: router(test.application.clone(), ports),

@@ -6,7 +6,7 @@ use super::identity::DataFolder;
 use super::start::{NodeError, SNAPSHOTS_FOLDER};
 use crate::codec::proto;
 use crate::state_machine::{BUILDING, CURRENT, replace};
-use crate::store::backup::Backup;
+use crate::store::backup::VerifiedBackup;
 use crate::store::marker::Marker;
 use crate::type_config::{LogId, NodeId, RaftMembership, StoredMembership};
 use domain::{Restore, Revision};
@@ -28,7 +28,7 @@ pub struct RestoredMember {
 /// Writes the state of a backup into the data folder of a member of a new cluster. Returns the revision at which the
 /// cluster continues. Blocks for the disk.
 pub fn restore_member(
-    backup: &Backup,
+    backup: &VerifiedBackup,
     restore: &Restore,
     member: &RestoredMember,
 ) -> Result<Revision, NodeError> {

@@ -5,7 +5,7 @@ use super::backlog::Backlog;
 use super::published::Published;
 use super::tables::{ChangeRow, audit_key, change_key, change_place, changes_from, config_key, schema_key};
 use crate::codec::row;
-use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, Changes, Selection};
+use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{
     AuditEntry, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
 };
@@ -66,7 +66,7 @@ impl LiveArchive {
         if wanted.after.revision.next() < changes_from(self.0.state.revision()) {
             return Ok(Changes::Gone);
         }
-        let mut selection = Selection::new(wanted);
+        let mut selection = ChangeSelector::new(wanted);
         let (low, high) = (change_key(wanted.after), change_key(ChangePosition::end_of(wanted.through)));
         let range = (Bound::Excluded(low.as_slice()), Bound::Included(high.as_slice()));
         let mut go_on = true;

@@ -149,9 +149,9 @@ impl BackupReader {
     }
 
     /// Verifies the rest of the backup.
-    pub fn finish(mut self) -> io::Result<Backup> {
+    pub fn finish(mut self) -> io::Result<VerifiedBackup> {
         while self.next_documents()?.is_some() {}
-        Ok(Backup { path: self.path, origin: self.origin, state: self.state })
+        Ok(VerifiedBackup { path: self.path, origin: self.origin, state: self.state })
     }
 
     /// Verifies a record. Returns the current document of a config.
@@ -204,13 +204,13 @@ impl BackupReader {
 
 /// A verified backup.
 #[derive(Debug)]
-pub struct Backup {
+pub struct VerifiedBackup {
     path: PathBuf,
     origin: BackupOrigin,
     state: State,
 }
 
-impl Backup {
+impl VerifiedBackup {
     /// Where and when it was made.
     pub fn origin(&self) -> &BackupOrigin {
         &self.origin

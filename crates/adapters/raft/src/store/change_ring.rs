@@ -3,7 +3,7 @@
 //! A watcher has no queue here, only its position. One ring serves all published states: it may contain
 //! changes newer than a reader's state, which the reader does not request.
 
-use application::ports::{ChangePosition, ChangeQuery, Changes, Selection};
+use application::ports::{ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{ConfigRevision, Revision};
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -55,7 +55,7 @@ impl ChangeRing {
         if wanted.after < ChangePosition::end_of(ring.complete_after) {
             return None;
         }
-        let mut selection = Selection::new(wanted);
+        let mut selection = ChangeSelector::new(wanted);
         let first = ring.changes.partition_point(|(place, _)| *place <= wanted.after);
         for (place, shown) in ring.changes.range(first..) {
             let found = || Ok::<_, Infallible>(Some(shown.clone()));

@@ -69,7 +69,7 @@ const CHECKPOINT_DUE_BYTES: usize = 128 * 1024 * 1024;
 
 /// What this node has applied, for waiting readers.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct Progress {
+pub struct ApplyProgress {
     /// The index of the last applied log entry; 0 before the first.
     pub applied_index: u64,
     /// The revision of the state.
@@ -88,7 +88,7 @@ pub struct Store {
     checkpoint_due: Notify,
     /// Whether a snapshot is being installed.
     installing: AtomicBool,
-    progress: watch::Sender<Progress>,
+    progress: watch::Sender<ApplyProgress>,
     signals: Signals,
 }
 
@@ -151,7 +151,7 @@ impl Store {
     }
 
     /// A receiver for the progress of applying.
-    pub fn progress(&self) -> watch::Receiver<Progress> {
+    pub fn progress(&self) -> watch::Receiver<ApplyProgress> {
         self.progress.subscribe()
     }
 

@@ -4,7 +4,7 @@ use super::backlog::Backlog;
 use super::change_ring::ChangeRing;
 use super::log_position::LogPosition;
 use super::marker::Marker;
-use super::{Engine, Progress};
+use super::{ApplyProgress, Engine};
 use crate::type_config::LogId;
 use domain::State;
 use std::sync::Arc;
@@ -54,8 +54,8 @@ impl Published {
         LogPosition::new(&self.marker, self.state.header())
     }
 
-    pub(super) fn progress(&self) -> Progress {
-        Progress {
+    pub(super) fn progress(&self) -> ApplyProgress {
+        ApplyProgress {
             applied_index: self.marker.applied.map_or(0, |log_id| log_id.index),
             revision: self.state.revision().0,
         }

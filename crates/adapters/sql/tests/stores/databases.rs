@@ -1,6 +1,6 @@
 //! Databases for tests.
 
-use adapter_sql::{Database, Settings, migrate};
+use adapter_sql::{Database, DatabaseSettings, migrate};
 use application::testing::identity_contract::Stores;
 use postgres_fixture::Server;
 use std::path::Path;
@@ -35,7 +35,7 @@ impl<'a> TestDatabases<'a> {
     }
 
     /// Settings of a new database without a schema.
-    pub fn empty(&self) -> Settings {
+    pub fn empty(&self) -> DatabaseSettings {
         match self.kind {
             DatabaseKind::Postgres(server) => patient(server.empty()),
             DatabaseKind::Sqlite => {
@@ -48,7 +48,7 @@ impl<'a> TestDatabases<'a> {
     }
 
     /// Settings of a new database with the newest schema.
-    pub async fn migrated(&self) -> Settings {
+    pub async fn migrated(&self) -> DatabaseSettings {
         match self.kind {
             DatabaseKind::Postgres(server) => patient(server.copy_of("identity", migrate_elsewhere)),
             DatabaseKind::Sqlite => {
@@ -87,14 +87,14 @@ pub fn stores(database: &Database) -> Stores {
 }
 
 /// Settings of an SQLite file in a folder.
-pub fn file(folder: &Path) -> Settings {
+pub fn file(folder: &Path) -> DatabaseSettings {
     patient(format!("sqlite:{}", folder.join("identity.db").display()))
 }
 
 /// Settings with longer timeouts, for slow test machines, and several connections.
-fn patient(url: String) -> Settings {
+fn patient(url: String) -> DatabaseSettings {
     let waits = Duration::from_secs(20);
-    Settings { acquire_timeout: waits, statement_timeout: waits, ..Settings::new(url.into()) }
+    DatabaseSettings { acquire_timeout: waits, statement_timeout: waits, ..DatabaseSettings::new(url.into()) }
 }
 
 /// Migrates on a separate thread, outside the test's runtime.

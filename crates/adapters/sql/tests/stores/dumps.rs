@@ -2,7 +2,7 @@
 
 use crate::databases::{DatabaseKind, TestDatabases};
 use crate::sharing::record;
-use adapter_sql::{Database, Settings};
+use adapter_sql::{Database, DatabaseSettings};
 use application::identity::verify_audit;
 use application::ports::identity::AuditLog;
 use secrecy::ExposeSecret as _;
@@ -14,7 +14,7 @@ fn run(program: &str, arguments: &[&str]) {
     assert!(output.status.success(), "{program}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
-fn url(settings: &Settings) -> &str {
+fn url(settings: &DatabaseSettings) -> &str {
     settings.url.expose_secret()
 }
 

@@ -1,7 +1,7 @@
 //! Opening a database: required schema version, committed schema, and concurrent migration.
 
 use crate::databases::{DatabaseKind, TestDatabases};
-use adapter_sql::{Database, OpenError, Settings, migrate, schema_version};
+use adapter_sql::{Database, DatabaseSettings, OpenError, migrate, schema_version};
 use application::ports::identity::UserStore;
 use domain::{Timestamp, UserId};
 use sqlx::migrate::Migrator;
@@ -37,7 +37,7 @@ const SQLITE_SCHEMA: &str = "SELECT sql || ';' FROM sqlite_master
     ORDER BY tbl_name, type DESC, name";
 
 /// Runs a statement outside of the program's own connections.
-pub async fn run(kind: DatabaseKind<'_>, settings: &Settings, statement: &'static str) {
+pub async fn run(kind: DatabaseKind<'_>, settings: &DatabaseSettings, statement: &'static str) {
     let url = secrecy::ExposeSecret::expose_secret(&settings.url);
     match kind {
         DatabaseKind::Postgres(_) => {

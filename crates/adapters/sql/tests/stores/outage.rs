@@ -1,7 +1,7 @@
 //! A server that stops and starts again.
 
 use crate::databases::stores;
-use adapter_sql::{Database, OpenError, Settings};
+use adapter_sql::{Database, DatabaseSettings, OpenError};
 use application::ports::identity::IdentityError;
 use domain::UserId;
 use postgres_fixture::Server;
@@ -9,11 +9,11 @@ use std::net::TcpListener;
 use std::time::Duration;
 use tokio::time::Instant;
 
-fn settings(url: String) -> Settings {
-    Settings {
+fn settings(url: String) -> DatabaseSettings {
+    DatabaseSettings {
         acquire_timeout: Duration::from_secs(1),
         statement_timeout: Duration::from_millis(500),
-        ..Settings::new(url.into())
+        ..DatabaseSettings::new(url.into())
     }
 }
 

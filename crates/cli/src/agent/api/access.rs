@@ -12,7 +12,7 @@ const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 /// The permitted clients of a listener.
 #[derive(Clone, Debug)]
-pub enum Access {
+pub enum ListenerAccess {
     /// Every process that can open the socket.
     Socket,
     /// Every process on this machine.
@@ -23,7 +23,7 @@ pub enum Access {
     Probes,
 }
 
-impl Access {
+impl ListenerAccess {
     /// Refuses a request for configs if it is not permitted.
     pub fn check(&self, headers: &HeaderMap) -> Result<(), Refusal> {
         let forbidden =
@@ -68,7 +68,11 @@ mod tests {
     use super::*;
     use hyper::header::HeaderValue;
 
-    fn check(access: &Access, headers: &[(&'static str, &'static str)], expected: Option<StatusCode>) {
+    fn check(
+        access: &ListenerAccess,
+        headers: &[(&'static str, &'static str)],
+        expected: Option<StatusCode>,
+    ) {
         let headers: HeaderMap = headers
             .iter()
             .map(|(name, value)| (name.parse().expect("a name"), HeaderValue::from_static(value)))
@@ -82,14 +86,14 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("token");
         fs::write(&file, "secret\n").expect("the file is writable");
-        let (token, forbidden) = (Access::Token(file), Some(StatusCode::FORBIDDEN));
-        check(&Access::Socket, &[], None);
-        check(&Access::Socket, &[("origin", "http://a")], forbidden);
-        check(&Access::Machine, &[("host", "localhost:8181")], None);
-        check(&Access::Machine, &[("host", "[::1]:8181")], None);
-        check(&Access::Machine, &[("host", "evil.example:8181")], forbidden);
-        check(&Access::Machine, &[], forbidden);
-        check(&Access::Probes, &[("host", "localhost")], Some(StatusCode::NOT_IMPLEMENTED));
+        let (token, forbidden) = (ListenerAccess::Token(file), Some(StatusCode::FORBIDDEN));
+        check(&ListenerAccess::Socket, &[], None);
+        check(&ListenerAccess::Socket, &[("origin", "http://a")], forbidden);
+        check(&ListenerAccess::Machine, &[("host", "localhost:8181")], None);
+        check(&ListenerAccess::Machine, &[("host", "[::1]:8181")], None);
+        check(&ListenerAccess::Machine, &[("host", "evil.example:8181")], forbidden);
+        check(&ListenerAccess::Machine, &[], forbidden);
+        check(&ListenerAccess::Probes, &[("host", "localhost")], Some(StatusCode::NOT_IMPLEMENTED));
         check(&token, &[("host", "localhost"), ("authorization", "Bearer secret")], None);
         check(
             &token,
@@ -97,7 +101,7 @@ mod tests {
             Some(StatusCode::UNAUTHORIZED),
         );
         check(&token, &[("host", "localhost")], Some(StatusCode::UNAUTHORIZED));
-        let missing = Access::Token(folder.path().join("missing"));
+        let missing = ListenerAccess::Token(folder.path().join("missing"));
         check(
             &missing,
             &[("host", "localhost"), ("authorization", "Bearer ")],

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 /// A successful response.
 #[derive(Debug)]
-pub struct Answer(Response<Full<Bytes>>);
+pub struct AgentResponse(Response<Full<Bytes>>);
 
 /// The refusal of a request.
 #[derive(Debug)]
@@ -21,7 +21,7 @@ pub struct Refusal {
     detail: String,
 }
 
-impl Answer {
+impl AgentResponse {
     fn new(status: StatusCode, media_type: &'static str, body: impl Into<Bytes>) -> Self {
         let mut response = Response::new(Full::new(body.into()));
         *response.status_mut() = status;
@@ -124,7 +124,7 @@ struct Problem<'a> {
     code: &'a str,
 }
 
-impl From<Refusal> for Answer {
+impl From<Refusal> for AgentResponse {
     fn from(refusal: Refusal) -> Self {
         let Refusal { status, code, title, detail } = &refusal;
         let instance = Uuid::now_v7().to_string();

@@ -1,7 +1,7 @@
 //! Reads of configs, with the paths and parameters of Guardian's API.
 
 use super::Source;
-use super::answer::{Answer, Refusal};
+use super::answer::{AgentResponse, Refusal};
 use super::query::Query;
 use crate::agent::core::Followed;
 use crate::follow::Pattern;
@@ -21,7 +21,7 @@ pub async fn answer(
     path: &str,
     query: &str,
     headers: &HeaderMap,
-) -> Result<Answer, Refusal> {
+) -> Result<AgentResponse, Refusal> {
     let unknown =
         || Refusal::not_served("the agent has only /status, and configs at the paths of Guardian's API");
     let segments = path.strip_prefix(ROOT).ok_or_else(unknown)?.split('/');
@@ -36,9 +36,11 @@ pub async fn answer(
     let query = Query::parse(query)?;
     match rest {
         [] => list(source, followed, &query),
-        [key] => get(source, followed, key, &query, headers, |config| Answer::json(&body(config))).await,
+        [key] => {
+            get(source, followed, key, &query, headers, |config| AgentResponse::json(&body(config))).await
+        }
         [key, "content"] => {
-            let document = |config: &WatchPut| Ok(Answer::document(config.content.as_str()));
+            let document = |config: &WatchPut| Ok(AgentResponse::document(config.content.as_str()));
             get(source, followed, key, &query, headers, document).await
         }
         _ => Err(unknown()),
@@ -52,8 +54,8 @@ async fn get(
     key: &str,
     query: &Query,
     headers: &HeaderMap,
-    show: impl Fn(&WatchPut) -> Result<Answer, Refusal>,
-) -> Result<Answer, Refusal> {
+    show: impl Fn(&WatchPut) -> Result<AgentResponse, Refusal>,
+) -> Result<AgentResponse, Refusal> {
     if !followed.patterns.iter().any(|pattern| pattern.matches(key)) {
         return Err(Refusal::not_served(format!("{key} is not among the configs of the agent")));
     }
@@ -72,7 +74,7 @@ async fn get(
             Refusal::new(StatusCode::NOT_FOUND, "config_not_found", "Config not found", detail)
         };
         let config = config.ok_or_else(missing)?;
-        let answer = if is_known { Answer::not_modified() } else { show(config)? };
+        let answer = if is_known { AgentResponse::not_modified() } else { show(config)? };
         return Ok(answer.header(ETAG, tag).seen(state.revision, age));
     }
 }
@@ -85,7 +87,7 @@ fn entity_tag(config: Option<&Arc<WatchPut>>) -> String {
 }
 
 /// Lists the configs with a prefix, page by page.
-fn list(source: &Source, followed: &Followed, query: &Query) -> Result<Answer, Refusal> {
+fn list(source: &Source, followed: &Followed, query: &Query) -> Result<AgentResponse, Refusal> {
     let has_all =
         |pattern: &Pattern| matches!(pattern, Pattern::Prefix(own) if query.prefix.starts_with(own));
     if !followed.patterns.iter().any(has_all) {
@@ -100,7 +102,7 @@ fn list(source: &Source, followed: &Followed, query: &Query) -> Result<Answer, R
         found.by_ref().take(query.page_size).map(|(_, config)| item(config, query)).collect();
     let last = items.last().map(|item| item.meta.key.clone());
     let next_page_token = last.filter(|_| found.peek().is_some()).unwrap_or_default();
-    Ok(Answer::json(&List { items, next_page_token })?.seen(state.revision, age))
+    Ok(AgentResponse::json(&List { items, next_page_token })?.seen(state.revision, age))
 }
 
 fn item(config: &Arc<WatchPut>, query: &Query) -> ConfigItem {
@@ -135,7 +137,7 @@ fn meta(config: &WatchPut) -> ConfigMeta {
 mod tests {
     use super::*;
     use crate::agent::board::Board;
-    use crate::follow::{Replica, State, config};
+    use crate::follow::{Replica, ReplicaState, config};
     use hyper::header::HeaderValue;
     use std::time::Duration;
     use tokio::sync::watch;
@@ -143,7 +145,7 @@ mod tests {
     /// Reads a config that has version 1 and this revision. Returns the status and the entity tag.
     async fn read(revision: u64, known: Option<HeaderValue>) -> (StatusCode, HeaderValue) {
         let configs = [("web".to_owned(), Arc::new(config("web", revision)))].into();
-        let state = State { revision, configs, ..State::default() };
+        let state = ReplicaState { revision, configs, ..ReplicaState::default() };
         let (_sender, replica) = watch::channel(Replica::from_copy(state, Duration::ZERO));
         let patterns = vec![Pattern::Key("web".to_owned())];
         let followed = Followed { name: "e".to_owned(), patterns, targets: Vec::new(), replica };

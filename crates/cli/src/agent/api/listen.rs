@@ -1,6 +1,6 @@
 //! The listeners of the local API: a Unix socket, and TCP addresses.
 
-use super::access::Access;
+use super::access::ListenerAccess;
 use super::{Source, answer};
 use crate::agent::disk::{Attributes, beside};
 use crate::agent::settings::ApiSettings;
@@ -35,7 +35,7 @@ const SOCKET_MODE: u32 = 0o660;
 #[derive(Debug)]
 pub struct Listener {
     socket: Socket,
-    access: Access,
+    access: ListenerAccess,
 }
 
 #[derive(Debug)]
@@ -56,21 +56,21 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
         let socket = unix(&path, attributes);
         let socket =
             socket.map_err(|error| Failure::io(format_args!("cannot open {}", path.display()), &error))?;
-        listeners.push(Listener { socket: Socket::Unix(socket), access: Access::Socket });
+        listeners.push(Listener { socket: Socket::Unix(socket), access: ListenerAccess::Socket });
     }
     if let Some(address) = settings.listen {
         if !address.ip().is_loopback() {
             return invalid("`listen` must be an address of this machine alone, such as 127.0.0.1:8181");
         }
         let access = match (&settings.token_file, settings.unauthenticated) {
-            (Some(file), false) => Access::Token(private(&folder.join(file))?.to_owned()),
-            (None, true) => Access::Machine,
+            (Some(file), false) => ListenerAccess::Token(private(&folder.join(file))?.to_owned()),
+            (None, true) => ListenerAccess::Machine,
             _ => return invalid("`listen` needs either `token_file` or `unauthenticated = true`"),
         };
         listeners.push(Listener { socket: tcp(address).await?, access });
     }
     if let Some(address) = settings.metrics_listen {
-        listeners.push(Listener { socket: tcp(address).await?, access: Access::Probes });
+        listeners.push(Listener { socket: tcp(address).await?, access: ListenerAccess::Probes });
     }
     if listeners.is_empty() {
         return invalid("`socket`, `listen` or `metrics_listen` is needed");
@@ -144,7 +144,7 @@ pub async fn serve(listener: Listener, source: Arc<Source>) {
     }
 }
 
-async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, source: &Source, access: &Access) {
+async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, source: &Source, access: &ListenerAccess) {
     let service = service_fn(async |request| {
         let answer = answer(source, access, &request).await.unwrap_or_else(Into::into);
         Ok::<_, Infallible>(answer.into_response())

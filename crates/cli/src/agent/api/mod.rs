@@ -10,9 +10,9 @@ mod status;
 
 use super::board::Board;
 use super::core::Followed;
-use crate::follow::{Replica, State};
-use access::Access;
-use answer::{Answer, Refusal};
+use crate::follow::{Replica, ReplicaState};
+use access::ListenerAccess;
+use answer::{AgentResponse, Refusal};
 use hyper::{Method, Request};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ pub struct Source {
 
 impl Source {
     /// The configs of an environment and their age, unless they are too old.
-    fn current(&self, replica: &Replica) -> Result<(Arc<State>, Duration), Refusal> {
+    fn current(&self, replica: &Replica) -> Result<(Arc<ReplicaState>, Duration), Refusal> {
         let Some((state, age)) = replica.state.clone().zip(replica.age()) else {
             let reason =
                 replica.trouble.as_ref().map_or("no node has answered yet", |trouble| trouble.message());
@@ -57,23 +57,27 @@ impl Source {
 }
 
 /// Responds to a request.
-async fn answer<B>(source: &Source, access: &Access, request: &Request<B>) -> Result<Answer, Refusal> {
+async fn answer<B>(
+    source: &Source,
+    access: &ListenerAccess,
+    request: &Request<B>,
+) -> Result<AgentResponse, Refusal> {
     let path = request.uri().path();
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         return Err(Refusal::not_served("the agent only reads; send changes to a node"));
     }
     match path {
-        "/livez" => return Ok(Answer::text("ok\n")),
+        "/livez" => return Ok(AgentResponse::text("ok\n")),
         "/readyz" => return status::ready(source),
         "/metrics" => {
             let text = metrics::text(source).map_err(|error| Refusal::internal(error.to_string()))?;
-            return Ok(Answer::text(&text));
+            return Ok(AgentResponse::text(&text));
         }
         _ => {}
     }
     access.check(request.headers())?;
     if path == "/status" {
-        return Answer::json(&status::Status::of(source));
+        return AgentResponse::json(&status::Status::of(source));
     }
     configs::answer(source, path, request.uri().query().unwrap_or_default(), request.headers()).await
 }

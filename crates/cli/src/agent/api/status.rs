@@ -1,7 +1,7 @@
 //! The status of the agent: the followed environments, and the state of each target.
 
 use super::Source;
-use super::answer::{Answer, Refusal};
+use super::answer::{AgentResponse, Refusal};
 use crate::agent::board::{TargetState, TargetStatus};
 use crate::exit;
 use crate::failure::Failure;
@@ -84,7 +84,7 @@ pub fn targets(source: &Source) -> Vec<TargetStatus> {
 }
 
 /// Succeeds if every target was written at least once, and the configs of every environment are known.
-pub fn ready(source: &Source) -> Result<Answer, Refusal> {
+pub fn ready(source: &Source) -> Result<AgentResponse, Refusal> {
     let unknown = source.followed.iter().find(|(_, followed)| followed.replica.borrow().state.is_none());
     let unknown = unknown.map(|(name, _)| format!("the environment {name} is not known yet"));
     let entries = source.board.subscribe();
@@ -94,7 +94,7 @@ pub fn ready(source: &Source) -> Result<Answer, Refusal> {
         format!("{}: {reason}", entry.status.path)
     });
     match unwritten.or(unknown) {
-        None => Ok(Answer::text("ok\n")),
+        None => Ok(AgentResponse::text("ok\n")),
         Some(detail) => {
             Err(Refusal::new(StatusCode::SERVICE_UNAVAILABLE, "not_ready", "Agent is not ready", detail))
         }

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 /// The content of a path.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Content {
+pub enum PathContent {
     /// Nothing: no file.
     Nothing,
     /// A file.
@@ -36,7 +36,7 @@ pub enum Staged {
     Tree(NewTree),
 }
 
-impl Content {
+impl PathContent {
     /// Whether a path already has this content.
     pub fn is_at(&self, path: &Path, attributes: Attributes) -> bool {
         match self {
@@ -99,8 +99,8 @@ mod tests {
     use super::*;
     use std::os::unix::fs::PermissionsExt as _;
 
-    fn files(names: &[&str]) -> Content {
-        Content::Tree(names.iter().map(|name| (PathBuf::from(name), name.as_bytes().to_vec())).collect())
+    fn files(names: &[&str]) -> PathContent {
+        PathContent::Tree(names.iter().map(|name| (PathBuf::from(name), name.as_bytes().to_vec())).collect())
     }
 
     fn attributes(mode: &str) -> Attributes {

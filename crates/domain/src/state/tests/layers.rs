@@ -1,6 +1,6 @@
 //! Environments with a base: accepted trees and layers, and changes whose check is outdated.
 
-use super::steps::{Step, layered_steps};
+use super::steps::{CommandRecipe, layered_steps};
 use super::*;
 use crate::limits::{ENVIRONMENTS_PER_CHAIN_MAX, ENVIRONMENTS_PER_TREE_MAX};
 use crate::{Binding, EnvironmentDefinition, LayerMode, LayerTag, Limit, Quotas, Receipt, Version};
@@ -282,7 +282,7 @@ fn naive(state: &State, id: &ConfigId) -> Vec<ConfigId> {
     }
 }
 
-fn run(steps: &[Step], mut check: impl FnMut(&State, &Stamped<Command>, &State, bool)) -> State {
+fn run(steps: &[CommandRecipe], mut check: impl FnMut(&State, &Stamped<Command>, &State, bool)) -> State {
     let mut state = State::default();
     for (number, step) in steps.iter().enumerate() {
         let (before, stamped) = (state.clone(), step.stamped(&state, number));

@@ -1,7 +1,7 @@
 //! Properties of every sequence of commands, valid or not.
 
 use super::rows;
-use super::steps::{SECRETS, Step, all_schemas, hash, steps};
+use super::steps::{CommandRecipe, SECRETS, all_schemas, hash, steps};
 use crate::state::{State, evolve};
 use crate::{
     ApplyResult, AuditEntry, ConfigWrite, Digest, Event, KeyRef, NewConfigVersion, Outcome, RowKey,
@@ -13,7 +13,7 @@ use std::ops::Bound;
 
 /// Applies the steps to an empty state and passes each result to `check`, with the states before and after.
 fn run(
-    steps: &[Step],
+    steps: &[CommandRecipe],
     mut check: impl FnMut(&State, &ApplyResult, &State) -> Result<(), TestCaseError>,
 ) -> Result<State, TestCaseError> {
     let mut state = State::default();

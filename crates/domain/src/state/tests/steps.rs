@@ -17,7 +17,7 @@ pub const SECRETS: u8 = 6;
 
 /// A recipe for a command; the command depends on the state that it is applied to.
 #[derive(Clone, Debug)]
-pub struct Step {
+pub struct CommandRecipe {
     what: u8,
     project: u8,
     environment: u8,
@@ -30,29 +30,29 @@ pub struct Step {
     actor: u8,
 }
 
-pub fn steps() -> impl Strategy<Value = Vec<Step>> {
+pub fn steps() -> impl Strategy<Value = Vec<CommandRecipe>> {
     // Without a project and a schema most commands would be rejected.
     prop::collection::vec(step(0..42_u8), 1..100).prop_map(|mut steps| {
-        steps.splice(0..0, [Step::first(1), Step::first(9)]);
+        steps.splice(0..0, [CommandRecipe::first(1), CommandRecipe::first(9)]);
         steps
     })
 }
 
 /// Changes of configs in the project `p0`, in which `prod` has the base `default`, and `top` has the base `prod`.
-pub fn layered_steps() -> impl Strategy<Value = Vec<Step>> {
+pub fn layered_steps() -> impl Strategy<Value = Vec<CommandRecipe>> {
     let of_configs = prop_oneof![8 => 16..28_u8, 1 => 37..39_u8, 1 => Just(12_u8)];
-    let step = step(of_configs).prop_map(|step| Step { project: 0, actor: 0, ..step });
+    let step = step(of_configs).prop_map(|step| CommandRecipe { project: 0, actor: 0, ..step });
     prop::collection::vec(step, 1..60).prop_map(|mut steps| {
-        let above = |environment| Step { environment, ..Step::first(37) };
-        steps.splice(0..0, [Step::first(1), Step::first(9), above(1), above(2)]);
+        let above = |environment| CommandRecipe { environment, ..CommandRecipe::first(37) };
+        steps.splice(0..0, [CommandRecipe::first(1), CommandRecipe::first(9), above(1), above(2)]);
         steps
     })
 }
 
-fn step(what: impl Strategy<Value = u8>) -> impl Strategy<Value = Step> {
+fn step(what: impl Strategy<Value = u8>) -> impl Strategy<Value = CommandRecipe> {
     let one =
         (what, 0..2_u8, 0..3_u8, 0..3_u8, 0..SECRETS, 0..8_u8, 0..6_u8, prop::bool::weighted(0.8), 0..8_u8);
-    one.prop_map(|(what, project, environment, name, secret, detail, binding, aimed, actor)| Step {
+    one.prop_map(|(what, project, environment, name, secret, detail, binding, aimed, actor)| CommandRecipe {
         what,
         project,
         environment,
@@ -74,7 +74,7 @@ pub fn all_schemas() -> impl Iterator<Item = SchemaId> {
     ["p0", "p1"].into_iter().flat_map(|owner| ["s0", "s1", "s2"].map(|name| schema(owner, name)))
 }
 
-impl Step {
+impl CommandRecipe {
     /// A command that is accepted at the beginning.
     fn first(what: u8) -> Self {
         let (project, environment, name, secret, detail, binding, actor) = (0, 0, 0, 5, 0, 0, 0);

@@ -1,7 +1,7 @@
 //! Tests of restoring a backup into a new cluster.
 
 use super::*;
-use crate::store::backup::{Backup, BackupReader};
+use crate::store::backup::{BackupReader, VerifiedBackup};
 use crate::store::replay::{Replay, RestoreTarget};
 use application::ports::BackupSource as _;
 use domain::{Restore, Revision};
@@ -9,7 +9,7 @@ use domain::{Restore, Revision};
 /// The time of the restores, in milliseconds.
 const RESTORED_AT: i64 = 1_800_000_000_000;
 
-async fn back_up(node: &RaftNode, to: &Path) -> Backup {
+async fn back_up(node: &RaftNode, to: &Path) -> VerifiedBackup {
     let mut backup = node.backup(Timestamp(5)).await.expect("a backup begins");
     let mut bytes = Vec::new();
     while let Some(chunk) = backup.content.next().await.expect("the backup continues") {
@@ -22,7 +22,7 @@ async fn back_up(node: &RaftNode, to: &Path) -> Backup {
 }
 
 /// The backup in this folder with all later changes that a node has.
-async fn continued(node: &RaftNode, backup: &Backup, dir: &Path) -> Backup {
+async fn continued(node: &RaftNode, backup: &VerifiedBackup, dir: &Path) -> VerifiedBackup {
     let position = backup.origin().position.as_ref().expect("every new backup has a position");
     let made = node.increment(position).await.expect("the log can be read");
     let mut increment = made.expect("the log has the later changes");
@@ -40,7 +40,7 @@ async fn continued(node: &RaftNode, backup: &Backup, dir: &Path) -> Backup {
 }
 
 /// Restores the backup on one member of a cluster that was not started yet.
-fn restored(trio: &Trio, n: usize, backup: &Backup) -> Result<Revision, NodeError> {
+fn restored(trio: &Trio, n: usize, backup: &VerifiedBackup) -> Result<Revision, NodeError> {
     let restore = Restore {
         cluster_id: trio.cluster.clone(),
         admin_key: NewApiKey { hash: Digest([8; 32]), ..admin_key() },
