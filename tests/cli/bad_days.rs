@@ -1,6 +1,6 @@
 //! Invalid input and failures: each has a clear message and its exit status, and nothing is lost.
 
-use crate::shell::{Printed, Shell};
+use crate::shell::{CommandOutput, Shell};
 use std::fs::{self, Permissions};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpListener;
@@ -124,7 +124,8 @@ async fn a_closed_pipe_is_not_a_failure() {
         command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("guardian can be run");
     let mut first = [0; 1];
     child.stdout.take().expect("a pipe").read_exact(&mut first).expect("the command prints output");
-    let ended = Printed::new(&child.wait_with_output().expect("it exits"), "guardian get long".to_owned());
+    let ended =
+        CommandOutput::new(&child.wait_with_output().expect("it exits"), "guardian get long".to_owned());
     assert_eq!((ended.status, ended.err.as_str()), (0, ""));
 }
 

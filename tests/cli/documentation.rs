@@ -5,7 +5,7 @@
 use crate::dev_cluster::cluster;
 use crate::operators::add_and_remove_member;
 use crate::sessions::second_factor;
-use crate::shell::{Printed, Shell};
+use crate::shell::{CommandOutput, Shell};
 use std::collections::BTreeSet;
 use std::fs;
 use testkit::{DevCluster, contract, free_ports, guardian, workspace};
@@ -118,7 +118,7 @@ fn run(page: &str, cluster: &DevCluster, shell: &Shell) -> BTreeSet<(String, Str
     }
     let script = script.join("\n");
     let mut bash = shell.command("bash".as_ref(), &["-c", &script]);
-    let ended = Printed::new(&bash.output().expect("bash can be run"), page.to_owned());
+    let ended = CommandOutput::new(&bash.output().expect("bash can be run"), page.to_owned());
     let last = fs::read_to_string(shell.path("step")).expect("a step was begun");
     let (last, mut wrong): (usize, _) = (last.trim().parse().expect("a number"), Vec::new());
     for (at, (commands, expected)) in steps.iter().enumerate().take(last + 1) {
@@ -154,7 +154,7 @@ async fn the_steps_of_the_pipeline_work() {
         let path = format!("{}:/usr/bin:/bin", guardian().parent().expect("a folder").display());
         let mut bash = shell.command("bash".as_ref(), &["-e", "-c", command]);
         bash.env("PATH", path).env("GITHUB_SHA", "d6cd1e2").env_remove("GUARDIAN_PROJECT");
-        Printed::new(&bash.output().expect("bash can be run"), command.to_owned())
+        CommandOutput::new(&bash.output().expect("bash can be run"), command.to_owned())
     };
     assert!(step(plan).ok().contains("1 to update."));
     assert_eq!(shell.run(&["get", "web"]).ok(), "1");

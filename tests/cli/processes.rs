@@ -1,7 +1,7 @@
 //! `guardian run` and `guardian watch -- COMMAND` supervise processes: values, signals, exit statuses,
 //! restarts.
 
-use crate::shell::{Printed, Shell};
+use crate::shell::{CommandOutput, Shell};
 use std::fs;
 use std::process::{Child, Stdio};
 use std::time::Duration;
@@ -25,8 +25,8 @@ fn signal(child: &Child, name: &str) {
     assert!(sent.expect("kill can be run").success());
 }
 
-fn end(child: Child) -> Printed {
-    Printed::new(&child.wait_with_output().expect("it exits"), "guardian".to_owned())
+fn end(child: Child) -> CommandOutput {
+    CommandOutput::new(&child.wait_with_output().expect("it exits"), "guardian".to_owned())
 }
 
 /// Waits until a file that a command writes has this text.

@@ -20,7 +20,7 @@ pub struct Shell {
 
 /// The output of a command, and its exit status.
 #[derive(Debug)]
-pub struct Printed {
+pub struct CommandOutput {
     /// Standard output.
     pub out: String,
     /// Standard error.
@@ -108,24 +108,24 @@ impl Shell {
 
     /// Runs `guardian` with these arguments.
     #[track_caller]
-    pub fn run(&self, arguments: &[&str]) -> Printed {
+    pub fn run(&self, arguments: &[&str]) -> CommandOutput {
         self.run_with("", arguments)
     }
 
     /// Runs `guardian` with this text on standard input.
     #[track_caller]
-    pub fn run_with(&self, input: &str, arguments: &[&str]) -> Printed {
+    pub fn run_with(&self, input: &str, arguments: &[&str]) -> CommandOutput {
         let mut command = self.command(guardian(), arguments);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().expect("guardian can be run");
         // A command that does not read its input may have ended.
         let _ = child.stdin.take().expect("standard input is a pipe").write_all(input.as_bytes());
         let output = child.wait_with_output().expect("guardian ends");
-        Printed::new(&output, format!("guardian {}", arguments.join(" ")))
+        CommandOutput::new(&output, format!("guardian {}", arguments.join(" ")))
     }
 }
 
-impl Printed {
+impl CommandOutput {
     /// The output of a process.
     pub fn new(output: &std::process::Output, command: String) -> Self {
         use std::os::unix::process::ExitStatusExt as _;

@@ -1,18 +1,18 @@
 //! Commands on a terminal: formatted documents, colours and confirmations.
 
-use crate::shell::{Printed, Shell};
+use crate::shell::{CommandOutput, Shell};
 use std::io::Write as _;
 use std::process::Stdio;
 use testkit::guardian;
 
 /// Runs a command on a terminal that `script` creates. Returns the output and the exit status.
-fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> Printed {
+fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> CommandOutput {
     let line = format!("{} {arguments}", guardian().display());
     let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
     command.env("TERM", "xterm").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("script of util-linux is installed");
     child.stdin.take().expect("a pipe").write_all(input.as_bytes()).expect("the input is read");
-    let mut printed = Printed::new(&child.wait_with_output().expect("it ends"), line);
+    let mut printed = CommandOutput::new(&child.wait_with_output().expect("it ends"), line);
     printed.out = printed.out.replace("\r\n", "\n");
     printed
 }

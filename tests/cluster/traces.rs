@@ -26,7 +26,7 @@ const STOPPED_WITHIN: Duration = Duration::from_secs(30);
 
 /// An exported span.
 #[derive(Clone, Debug)]
-struct Exported {
+struct ExportedSpan {
     /// The name of the node.
     node: String,
     trace: Vec<u8>,
@@ -37,7 +37,7 @@ struct Exported {
 
 /// An OTLP receiver that stores all spans.
 #[derive(Clone, Debug, Default)]
-struct Receiver(Arc<Mutex<Vec<Exported>>>);
+struct Receiver(Arc<Mutex<Vec<ExportedSpan>>>);
 
 impl Receiver {
     /// Serves both protocols, and returns the URL.
@@ -58,7 +58,7 @@ impl Receiver {
         let mut all = self.0.lock().expect("no panics");
         for from in request.resource_spans {
             let node = node_name(from.resource);
-            all.extend(from.scope_spans.into_iter().flat_map(|scope| scope.spans).map(|span| Exported {
+            all.extend(from.scope_spans.into_iter().flat_map(|scope| scope.spans).map(|span| ExportedSpan {
                 node: node.clone(),
                 trace: span.trace_id,
                 name: span.name,
@@ -69,7 +69,7 @@ impl Receiver {
     }
 
     /// Waits until a trace has these spans, each by node and name, and returns all of its spans.
-    async fn trace(&self, id: u128, expected: &[(&str, &str)]) -> Vec<Exported> {
+    async fn trace(&self, id: u128, expected: &[(&str, &str)]) -> Vec<ExportedSpan> {
         let (mut spans, mut missing) = (Vec::new(), Vec::new());
         let complete = within(EXPORTED_WITHIN, async || {
             spans.clone_from(&*self.0.lock().expect("no panics"));

@@ -5,7 +5,7 @@ use crate::ports::{Freshness, KeyMint};
 use crate::{
     AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResourceKind,
 };
-use domain::access::Denied;
+use domain::access::Denial;
 use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyLabel, KeyRef, NewApiKey, Permission,
@@ -175,7 +175,7 @@ impl Access {
 
     /// The API key of the request; requires no permission.
     pub async fn own(&self, ctx: &RequestContext) -> Result<AtRevision<ApiKey>, Error> {
-        let Actor::ApiKey(key) = &ctx.actor else { return Err(Error::Forbidden(Denied::OutOfScope)) };
+        let Actor::ApiKey(key) = &ctx.actor else { return Err(Error::Forbidden(Denial::OutOfScope)) };
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = self.core.state.view(freshness).await?;
             if let (Ok(()), Some(own)) =
@@ -184,7 +184,7 @@ impl Access {
                 return Ok(AtRevision::new(own.clone(), &view));
             }
         }
-        Err(Denied::UnknownKey.into())
+        Err(Denial::UnknownKey.into())
     }
 
     /// The API keys of a project without their secrets, sorted by id. With `maker` only those created by this actor,

@@ -2,7 +2,7 @@
 
 use crate::ports::View;
 use crate::{Error, KeyFilter};
-use domain::access::{Denied, Principal, authorize, identify};
+use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
     Actor, ConfigId, Digest, EnvironmentId, Idempotency, Message, Permission, Provenance, RequestId,
     Resource, SessionId, Timestamp, TraceId, UserRights,
@@ -79,7 +79,7 @@ impl RequestContext {
     /// Checks in this view that the presented credential is valid.
     pub fn known(&self, view: &View, now: Timestamp) -> Result<(), Error> {
         if self.credential.is_some_and(|hash| view.state.api_key_by_secret(&hash, now).is_none()) {
-            return Err(Denied::UnknownKey.into());
+            return Err(Denial::UnknownKey.into());
         }
         if self.expires_at.is_some_and(|expiry| expiry <= now) {
             return Err(Error::Unauthenticated("the access token has expired; refresh it".to_owned()));
@@ -123,13 +123,13 @@ impl RequestContext {
     }
 }
 
-impl From<Denied> for Error {
-    fn from(denied: Denied) -> Self {
+impl From<Denial> for Error {
+    fn from(denied: Denial) -> Self {
         match denied {
-            Denied::UnknownKey | Denied::ExpiredKey | Denied::Outdated => {
+            Denial::UnknownKey | Denial::ExpiredKey | Denial::Outdated => {
                 Self::Unauthenticated(denied.to_string())
             }
-            Denied::MissingPermission(_) | Denied::OutOfScope => Self::Forbidden(denied),
+            Denial::MissingPermission(_) | Denial::OutOfScope => Self::Forbidden(denied),
         }
     }
 }

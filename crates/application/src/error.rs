@@ -5,7 +5,7 @@ mod from;
 use crate::document::DocumentFault;
 use crate::ports::{MemberRefusal, Violation};
 use crate::{BrokenDocuments, IdentityLimit, PromotionConflicts, ResourceKind, StepFailure, UniqueField};
-use domain::access::Denied;
+use domain::access::Denial;
 use domain::{
     ApiKeyId, ConfigId, EnvironmentId, EnvironmentName, Rejection, Revision, SchemaId, SchemaVersion,
     Timestamp, Version,
@@ -19,7 +19,7 @@ pub enum Error {
     Unauthenticated(String),
     /// The caller lacks a permission.
     #[error("{0}")]
-    Forbidden(Denied),
+    Forbidden(Denial),
     /// A named entity does not exist.
     #[error("{what} {name} does not exist")]
     NotFound {

@@ -8,7 +8,8 @@ use crate::yield_now;
 use crate::{Core, Error, RequestContext};
 use domain::limits::{HISTORY_FULL_PERCENT, HISTORY_TRIMMED_PERCENT, PRUNED_VERSIONS_MAX};
 use domain::{
-    Actor, Command, ConfigId, NumberGaps, Project, Pruned, Rejection, Retention, Timestamp, Usage, Version,
+    Actor, Command, ConfigId, NumberGaps, Project, PruneRange, Rejection, Retention, Timestamp, Usage,
+    Version,
 };
 
 /// Maximum number of configs that one command prunes.
@@ -61,7 +62,7 @@ impl Housekeeping {
                     let part = oldest.min(Version(gaps.after(from.0, plan.room())));
                     let bytes = documents(&view, id, from, part).await?;
                     let versions = gaps.count(from.0, part.0);
-                    plan.add(Pruned { id: id.clone(), oldest: part, from, bytes: Some(bytes) }, versions);
+                    plan.add(PruneRange { id: id.clone(), oldest: part, from, bytes: Some(bytes) }, versions);
                     from = part;
                     if plan.is_full() {
                         gone += self.commit(std::mem::take(&mut plan)).await?;
@@ -90,13 +91,13 @@ impl Housekeeping {
 /// The content of one prune command.
 #[derive(Default)]
 struct PrunePlan {
-    pruned: Vec<Pruned>,
+    pruned: Vec<PruneRange>,
     versions: u64,
     bytes: u64,
 }
 
 impl PrunePlan {
-    fn add(&mut self, one: Pruned, versions: u64) {
+    fn add(&mut self, one: PruneRange, versions: u64) {
         self.versions += versions;
         self.bytes += one.bytes.unwrap_or(0);
         self.pruned.push(one);

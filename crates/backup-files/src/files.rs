@@ -19,12 +19,12 @@ const BEGINNING_BYTES_MAX: u64 = 128 * 1024;
 /// are read.
 #[derive(Clone, Debug)]
 pub struct BackupFiles {
-    place: Place,
+    backend: Backend,
     keys: Option<Arc<Keys>>,
 }
 
 #[derive(Clone, Debug)]
-enum Place {
+enum Backend {
     Folder(Folder),
     Bucket(Bucket),
 }
@@ -34,16 +34,16 @@ impl BackupFiles {
     /// A relative path is relative to `base`. The credentials, the region and the endpoint of a bucket are in the
     /// environment (`AWS_…`).
     pub fn open(location: &str, base: &Path, keys: Option<Arc<Keys>>) -> io::Result<Self> {
-        let place = if Self::is_bucket(location) {
-            Place::Bucket(Bucket::open(location)?)
+        let backend = if Self::is_bucket(location) {
+            Backend::Bucket(Bucket::open(location)?)
         } else if location.contains("://") {
             // It would be a folder with this name.
             let why = "expected a folder, or a bucket as s3://BUCKET/PREFIX";
             return Err(io::Error::new(ErrorKind::InvalidInput, why));
         } else {
-            Place::Folder(Folder { path: base.join(location) })
+            Backend::Folder(Folder { path: base.join(location) })
         };
-        Ok(Self { place, keys })
+        Ok(Self { backend, keys })
     }
 
     /// Whether a location is a bucket.
@@ -53,25 +53,25 @@ impl BackupFiles {
 
     /// The folder; `None` for a bucket.
     pub fn folder(&self) -> Option<&Path> {
-        match &self.place {
-            Place::Folder(folder) => Some(&folder.path),
-            Place::Bucket(_) => None,
+        match &self.backend {
+            Backend::Folder(folder) => Some(&folder.path),
+            Backend::Bucket(_) => None,
         }
     }
 
     /// The path or the URL of a file, for messages.
     pub fn shown(&self, name: &BackupName) -> PathBuf {
-        match &self.place {
-            Place::Folder(folder) => folder.file(name),
-            Place::Bucket(bucket) => bucket.url(name).into(),
+        match &self.backend {
+            Backend::Folder(folder) => folder.file(name),
+            Backend::Bucket(bucket) => bucket.url(name).into(),
         }
     }
 
     /// The names of all backups and increments, sorted. Ignores other files.
     pub async fn list(&self) -> io::Result<Vec<BackupName>> {
-        let mut names = match &self.place {
-            Place::Folder(folder) => folder.list().await?,
-            Place::Bucket(bucket) => bucket.list().await?,
+        let mut names = match &self.backend {
+            Backend::Folder(folder) => folder.list().await?,
+            Backend::Bucket(bucket) => bucket.list().await?,
         };
         names.sort_unstable();
         Ok(names)
@@ -80,9 +80,9 @@ impl BackupFiles {
     /// The first bytes of a file, which say what it contains: at most 128 KiB. Fails with
     /// [`InvalidData`](io::ErrorKind::InvalidData) if it cannot be decrypted.
     pub async fn beginning(&self, name: &BackupName) -> io::Result<Vec<u8>> {
-        let bytes = match &self.place {
-            Place::Folder(folder) => folder.beginning(name, BEGINNING_BYTES_MAX).await?,
-            Place::Bucket(bucket) => bucket.beginning(name, BEGINNING_BYTES_MAX).await?,
+        let bytes = match &self.backend {
+            Backend::Folder(folder) => folder.beginning(name, BEGINNING_BYTES_MAX).await?,
+            Backend::Bucket(bucket) => bucket.beginning(name, BEGINNING_BYTES_MAX).await?,
         };
         if !is_encrypted(&bytes) {
             return Ok(bytes);
@@ -95,9 +95,9 @@ impl BackupFiles {
     /// Local paths of files. Those in a bucket are copied to `work`, all at the same time, and encrypted ones are
     /// decrypted there.
     pub async fn fetch(&self, names: &[&BackupName], work: &Path) -> io::Result<Vec<PathBuf>> {
-        let paths: Vec<PathBuf> = match &self.place {
-            Place::Folder(folder) => names.iter().map(|name| folder.file(name)).collect(),
-            Place::Bucket(bucket) => try_join_all(names.iter().map(|name| bucket.copy(name, work))).await?,
+        let paths: Vec<PathBuf> = match &self.backend {
+            Backend::Folder(folder) => names.iter().map(|name| folder.file(name)).collect(),
+            Backend::Bucket(bucket) => try_join_all(names.iter().map(|name| bucket.copy(name, work))).await?,
         };
         paths.iter().map(|path| decrypted(path, self.keys.as_deref(), work)).collect()
     }
@@ -106,18 +106,18 @@ impl BackupFiles {
     /// to the same place.
     pub async fn begin(&self, name: &BackupName, writer: &str) -> io::Result<Upload> {
         let encryptor = self.keys.as_deref().map(Encryptor::new).transpose()?;
-        let target = match &self.place {
-            Place::Folder(folder) => folder.begin(name, writer).await?,
-            Place::Bucket(bucket) => bucket.begin(name),
+        let target = match &self.backend {
+            Backend::Folder(folder) => folder.begin(name, writer).await?,
+            Backend::Bucket(bucket) => bucket.begin(name),
         };
         Ok(Upload::new(target, encryptor))
     }
 
     /// Deletes a file, if it exists.
     pub async fn remove(&self, name: &BackupName) -> io::Result<()> {
-        match &self.place {
-            Place::Folder(folder) => folder.remove(name).await,
-            Place::Bucket(bucket) => bucket.remove(name).await,
+        match &self.backend {
+            Backend::Folder(folder) => folder.remove(name).await,
+            Backend::Bucket(bucket) => bucket.remove(name).await,
         }
     }
 }
@@ -210,7 +210,7 @@ mod tests {
     async fn files_are_written_to_a_bucket() {
         for keys in [None, Some(keys())] {
             let bucket = Bucket::new("s3://bucket/some/prefix", Arc::new(InMemory::new()));
-            check(&BackupFiles { place: Place::Bucket(bucket), keys }).await;
+            check(&BackupFiles { backend: Backend::Bucket(bucket), keys }).await;
         }
     }
 }

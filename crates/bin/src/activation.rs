@@ -14,12 +14,12 @@ const INTERVAL: Duration = Duration::from_secs(10);
 /// Returns at once without `soak`, otherwise never.
 pub(crate) async fn run(node: Arc<RaftNode>, cluster: Cluster, soak: Option<Duration>) {
     let Some(soak) = soak else { return };
-    let mut upgraded = Upgraded::default();
+    let mut upgraded = UpgradeTime::default();
     loop {
         sleep(INTERVAL).await;
         let stats = node.stats();
         if !stats.leads() || stats.active_version >= FORMAT_VERSION_MAX {
-            upgraded = Upgraded::default();
+            upgraded = UpgradeTime::default();
             continue;
         }
         let now = cluster.is_upgraded().await;
@@ -31,9 +31,9 @@ pub(crate) async fn run(node: Arc<RaftNode>, cluster: Cluster, soak: Option<Dura
 
 /// The time since which all members support the version.
 #[derive(Debug, Default)]
-struct Upgraded(Option<Instant>);
+struct UpgradeTime(Option<Instant>);
 
-impl Upgraded {
+impl UpgradeTime {
     /// Whether all members have supported the version for the time `soak`. `now` is the result of a check. `None` means
     /// that a member did not respond, for example because it restarts. This does not begin the time again.
     fn lasts(&mut self, now: Option<bool>, soak: Duration) -> bool {
@@ -68,7 +68,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_restart_of_a_member_does_not_postpone_the_activation() {
         const HOUR: Duration = Duration::from_hours(1);
-        let mut upgraded = Upgraded::default();
+        let mut upgraded = UpgradeTime::default();
         assert!(!upgraded.lasts(Some(true), 2 * HOUR));
         advance(HOUR).await;
         assert!(!upgraded.lasts(None, 2 * HOUR));

@@ -2,7 +2,7 @@
 
 use crate::forwarded_for::ForwardedForWarning;
 use adapter_http::{FinishedRequest, HttpObserver, LogControl};
-use adapter_raft::observe::{Appended, Observer, TracedStep};
+use adapter_raft::observe::{AppendSize, Observer, TracedStep};
 use adapter_telemetry::{
     Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_log_filter, traceparent,
 };
@@ -52,7 +52,7 @@ impl Observer for RaftMetrics {
         self.0.log_append(bytes);
     }
 
-    fn log_flushed(&self, flushed: Appended, seconds: f64) {
+    fn log_flushed(&self, flushed: AppendSize, seconds: f64) {
         self.0.log_flush(flushed.entries, flushed.bytes, seconds);
     }
 

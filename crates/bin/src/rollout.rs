@@ -197,7 +197,7 @@ mod tests {
         evicted: Vec<String>,
     }
 
-    type Shared = Arc<Mutex<Pods>>;
+    type SharedPods = Arc<Mutex<Pods>>;
 
     fn pod(revision: &str, ready: &str) -> Value {
         json!({ "metadata": { "labels": { REVISION: revision } },
@@ -209,12 +209,15 @@ mod tests {
             "status": { "observedGeneration": 2, "updateRevision": "new" } }))
     }
 
-    async fn read(State(pods): State<Shared>, Path(name): Path<String>) -> Result<Json<Value>, StatusCode> {
+    async fn read(
+        State(pods): State<SharedPods>,
+        Path(name): Path<String>,
+    ) -> Result<Json<Value>, StatusCode> {
         pods.lock().expect("no panic").all.get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
     }
 
     /// The new pod is ready at once.
-    async fn evict(State(pods): State<Shared>, Path(name): Path<String>) -> Json<Value> {
+    async fn evict(State(pods): State<SharedPods>, Path(name): Path<String>) -> Json<Value> {
         let mut pods = pods.lock().expect("no panic");
         pods.all.insert(name.clone(), pod("new", "True"));
         pods.evicted.push(name);
@@ -223,7 +226,7 @@ mod tests {
 
     #[tokio::test]
     async fn outdated_pods_are_restarted_and_broken_ones_first() {
-        let pods = Shared::default();
+        let pods = SharedPods::default();
         let all =
             [("g-0", "old", "True"), ("g-1", "old", "False"), ("g-2", "new", "True"), ("g-3", "old", "True")];
         pods.lock().expect("no panic").all =

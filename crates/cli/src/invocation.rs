@@ -49,7 +49,7 @@ impl Invocation {
         &self,
         call: Call,
         args: &ChangeArgs,
-        done: impl FnOnce(&T) -> Done,
+        done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
@@ -57,21 +57,21 @@ impl Invocation {
             return self.out.dry_run(&answer);
         }
         let answer: T = call.json().await?;
-        let Done { name, text } = done(&answer);
+        let Confirmation { name, text } = done(&answer);
         self.out.value(&answer, &name, || text)
     }
 }
 
 /// The message after a change.
 #[derive(Debug)]
-pub struct Done {
+pub struct Confirmation {
     /// The name of the changed object.
     pub name: String,
     /// The text.
     pub text: String,
 }
 
-impl Done {
+impl Confirmation {
     /// The confirmation of a change to a named object.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
         Self { name: name.into(), text: text.into() }

@@ -59,4 +59,4 @@ pub use project::ProjectClient;
 pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
 pub use snapshot::{Item, Snapshot, SnapshotState};
-pub use watch::{ConfigOrigin, Deleted, Selection, Watch, WatchUpdate};
+pub use watch::{ConfigDeletion, ConfigOrigin, Selection, Watch, WatchUpdate};

@@ -2,7 +2,7 @@
 
 use crate::call::Call;
 use crate::error::Error;
-use crate::watch::{Deleted, Watch, WatchUpdate};
+use crate::watch::{ConfigDeletion, Watch, WatchUpdate};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, WatchPut};
 use serde::de::DeserializeOwned;
@@ -99,7 +99,7 @@ impl SnapshotState {
             changes.push(event);
         }
         let deleted =
-            |key| WatchUpdate::Deleted(Deleted { key, revision, deleted_by: None, deleted_at: None });
+            |key| WatchUpdate::Deleted(ConfigDeletion { key, revision, deleted_by: None, deleted_at: None });
         changes.extend(missing.into_iter().map(deleted));
         changes
     }

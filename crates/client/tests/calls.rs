@@ -14,19 +14,19 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 
 /// A response: status, `Retry-After`, body.
-type Scripted = (u16, Option<u64>, String);
+type ScriptedResponse = (u16, Option<u64>, String);
 
 /// The remaining responses, and the received requests.
 #[derive(Debug, Default)]
 struct Node {
-    answers: VecDeque<Scripted>,
-    requests: Vec<Seen>,
+    answers: VecDeque<ScriptedResponse>,
+    requests: Vec<RecordedRequest>,
     /// The cluster ids in the responses; an empty id stands for a response without one.
     clusters: VecDeque<&'static str>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Seen {
+struct RecordedRequest {
     idempotency_key: Option<String>,
     last_event_id: Option<String>,
     request_id: Option<String>,
@@ -38,7 +38,7 @@ async fn answer(State(node): State<Nodes>, request: Request) -> Response {
     let header =
         |name: &str| request.headers().get(name).map(|value| value.to_str().expect("text").to_owned());
     let mut node = node.lock().unwrap_or_else(PoisonError::into_inner);
-    node.requests.push(Seen {
+    node.requests.push(RecordedRequest {
         idempotency_key: header("Idempotency-Key"),
         last_event_id: header("Last-Event-ID"),
         request_id: header("X-Request-ID"),
@@ -58,7 +58,7 @@ async fn answer(State(node): State<Nodes>, request: Request) -> Response {
 }
 
 /// A client of a node that returns these responses.
-async fn client(answers: impl IntoIterator<Item = Scripted>) -> (Client, Nodes) {
+async fn client(answers: impl IntoIterator<Item = ScriptedResponse>) -> (Client, Nodes) {
     let node = Arc::new(Mutex::new(Node { answers: answers.into_iter().collect(), ..Node::default() }));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("an address"));
@@ -69,14 +69,14 @@ async fn client(answers: impl IntoIterator<Item = Scripted>) -> (Client, Nodes) 
     (client, node)
 }
 
-fn refusal(code: Code) -> Scripted {
+fn refusal(code: Code) -> ScriptedResponse {
     let (text, status) = (code.as_str(), code.status());
     let problem = json!({ "type": format!("/problems/{text}"), "title": code.title(), "status": status,
         "detail": "because", "instance": "r", "code": text });
     (status, None, problem.to_string())
 }
 
-fn done() -> Scripted {
+fn done() -> ScriptedResponse {
     (200, None, "{}".to_owned())
 }
 
@@ -93,7 +93,7 @@ enum Operation {
 /// Makes a call, and checks its result and the number of requests.
 async fn check(
     operation: Operation,
-    answers: impl IntoIterator<Item = Scripted>,
+    answers: impl IntoIterator<Item = ScriptedResponse>,
     expected: Result<(), fn(&Error) -> bool>,
     requests: usize,
 ) {
@@ -195,7 +195,7 @@ fn snapshot(version: u64, revision: u64) -> String {
 
 /// Watches until the node refuses. Returns the versions, the complete revisions times ten, and the resume points.
 async fn watched(
-    answers: impl IntoIterator<Item = Scripted>,
+    answers: impl IntoIterator<Item = ScriptedResponse>,
     clusters: &[&'static str],
 ) -> (Vec<u64>, Vec<Option<String>>) {
     let (client, node) = client(answers.into_iter().chain([refusal(Code::Unauthenticated)])).await;

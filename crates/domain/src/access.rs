@@ -134,7 +134,7 @@ pub enum Resource<'a> {
 /// The reason why a principal may not perform an action.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
-pub enum Denied {
+pub enum Denial {
     /// The API key does not exist or was revoked.
     #[error("the API key is unknown or revoked")]
     UnknownKey,

@@ -3,7 +3,7 @@
 //! The same function checks a command before it is proposed and when it is applied, so a key that was revoked
 //! in between changes nothing.
 
-use crate::access::{Denied, Principal, Resource, Scope};
+use crate::access::{Denial, Principal, Resource, Scope};
 use crate::limits::GRANTS_MAX;
 use crate::{
     Actor, ApiKey, Command, EnvironmentId, EnvironmentName, Grant, Permission, ProjectName, Revision, State,
@@ -24,18 +24,18 @@ enum Rights<'a> {
 
 /// Checks that the credential is valid at the time `at`, without checking any permission.
 ///
-/// Fails with [`Denied::UnknownKey`], [`Denied::ExpiredKey`] or [`Denied::Outdated`].
-pub fn identify(state: &State, who: Principal<'_>, at: Timestamp) -> Result<(), Denied> {
+/// Fails with [`Denial::UnknownKey`], [`Denial::ExpiredKey`] or [`Denial::Outdated`].
+pub fn identify(state: &State, who: Principal<'_>, at: Timestamp) -> Result<(), Denial> {
     rights(state, who, at).map(drop)
 }
 
-fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<Rights<'a>, Denied> {
+fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<Rights<'a>, Denial> {
     match who.actor {
         Actor::System => Ok(Rights::All),
         Actor::ApiKey(key) => {
-            let key = state.api_key(key).ok_or(Denied::UnknownKey)?;
+            let key = state.api_key(key).ok_or(Denial::UnknownKey)?;
             if key.expires_at.is_some_and(|expiry| expiry <= at) {
-                return Err(Denied::ExpiredKey);
+                return Err(Denial::ExpiredKey);
             }
             Ok(Rights::Key(key))
         }
@@ -43,7 +43,7 @@ fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<Rig
             Some(person) if person.epoch >= state.epoch(user) => {
                 Ok(Rights::Grants(person.holding(state).collect()))
             }
-            _ => Err(Denied::Outdated),
+            _ => Err(Denial::Outdated),
         },
     }
 }
@@ -55,24 +55,24 @@ pub fn authorize(
     permission: Permission,
     resource: Resource<'_>,
     at: Timestamp,
-) -> Result<(), Denied> {
+) -> Result<(), Denial> {
     let rights = rights(state, who, at)?;
     let rights = match &rights {
         Rights::All => return Ok(()),
         Rights::Key(key) if permission == Permission::DocumentRead && is_unnamed(state, key, resource) => {
-            return Err(Denied::OutOfScope);
+            return Err(Denial::OutOfScope);
         }
         Rights::Key(key) => vec![(key.scope(), &key.permissions)],
         Rights::Grants(grants) => grants.iter().map(|grant| (grant.scope(), &grant.permissions)).collect(),
     };
     let mut reached = rights.iter().filter(|(scope, _)| reaches(*scope, permission, resource)).peekable();
     if reached.peek().is_none() {
-        return Err(Denied::OutOfScope);
+        return Err(Denial::OutOfScope);
     }
     if reached.any(|(_, permissions)| permissions.contains(&permission)) {
         Ok(())
     } else {
-        Err(Denied::MissingPermission(permission))
+        Err(Denial::MissingPermission(permission))
     }
 }
 
@@ -97,7 +97,7 @@ pub fn authorize_somewhere(
     permissions: &[Permission],
     project: &ProjectName,
     at: Timestamp,
-) -> Result<(), Denied> {
+) -> Result<(), Denial> {
     let has = |scope: Scope<'_>, held: &BTreeSet<Permission>| {
         scope.project.is_none_or(|own| own == project) && permissions.iter().any(|one| held.contains(one))
     };
@@ -107,7 +107,7 @@ pub fn authorize_somewhere(
         Rights::Grants(grants) => grants.iter().any(|grant| has(grant.scope(), &grant.permissions)),
     };
     match permissions.first() {
-        Some(first) if !allowed => Err(Denied::MissingPermission(*first)),
+        Some(first) if !allowed => Err(Denial::MissingPermission(*first)),
         _ => Ok(()),
     }
 }
@@ -142,7 +142,7 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
 
 /// Whether the principal may issue the key `child`: it must have every permission of the key, in the key's
 /// whole scope, and must not expire before it. The permissions of a user may come from several roles.
-pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denied> {
+pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         Rights::All => true,
         Rights::Key(parent) => {
@@ -172,7 +172,7 @@ pub fn holds(
     permissions: &BTreeSet<Permission>,
     scope: Scope<'_>,
     at: Timestamp,
-) -> Result<bool, Denied> {
+) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         Rights::All => true,
         Rights::Key(key) => {

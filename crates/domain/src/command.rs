@@ -239,7 +239,7 @@ impl Operation {
 
 /// The versions of one config to prune.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Pruned {
+pub struct PruneRange {
     /// The config.
     pub id: ConfigId,
     /// The oldest version that stays.
@@ -323,7 +323,7 @@ pub enum Command {
     Transact { operations: Vec<Operation>, message: Message },
     /// Permanently removes old versions from the history; the newest version stays. System actor only, as the
     /// retention of each project requires.
-    PruneHistory { pruned: Vec<Pruned> },
+    PruneHistory { pruned: Vec<PruneRange> },
     /// Creates an API key of a project; with `None`, of the platform.
     CreateApiKey { project: Option<ProjectName>, key: NewApiKey },
     /// Permanently revokes an API key.

@@ -45,7 +45,9 @@ pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
 pub use change_action::ChangeAction;
-pub use command::{BindingChange, Command, NewApiKey, Operation, Precondition, Provenance, Pruned, Stamped};
+pub use command::{
+    BindingChange, Command, NewApiKey, Operation, Precondition, Provenance, PruneRange, Stamped,
+};
 pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;

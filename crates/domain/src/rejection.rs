@@ -1,6 +1,6 @@
 //! The rejections of the replicated state. All replicas compute the same value; append-only.
 
-use crate::access::Denied;
+use crate::access::Denial;
 use crate::{
     Actor, ApiKeyId, ConfigId, EnvironmentId, EnvironmentName, MemberId, ProjectName, SchemaId, SchemaName,
     SchemaVersion, Timestamp, Version,
@@ -126,7 +126,7 @@ impl std::fmt::Display for Limit {
 pub enum Rejection {
     /// The principal lacks a permission, or its credential is not valid.
     #[error("{0}")]
-    Denied(Denied),
+    Denied(Denial),
     /// The command would issue or control an API key with permissions that the principal does not have.
     #[error("an API key cannot grant more than its creator has")]
     GrantExceedsOwn,

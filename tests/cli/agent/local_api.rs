@@ -31,7 +31,7 @@ async fn applications_read_from_the_agent_as_from_a_node() {
         let path = machine.shell.path("token").display().to_string();
         let mut command = machine.shell.command(testkit::guardian(), arguments);
         command.env("GUARDIAN_SERVER", &agent).env("GUARDIAN_TOKEN_FILE", path);
-        crate::shell::Printed::new(&command.output().expect("guardian can be run"), arguments.join(" "))
+        crate::shell::CommandOutput::new(&command.output().expect("guardian can be run"), arguments.join(" "))
     };
     assert_eq!(read(&["get", "web/a"]).ok(), r#"{"price":1.10}"#);
     assert_eq!(read(&["list", "web/", "-o", "name"]).ok(), "web/a\nweb/b\nweb/c");

@@ -11,7 +11,7 @@ use testkit::TransportError;
 const TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The number of changes acknowledged to any client.
-pub type Acknowledged = Arc<AtomicU64>;
+pub type AcknowledgementCount = Arc<AtomicU64>;
 
 /// A client of one node.
 #[derive(Clone, Debug)]
@@ -20,7 +20,7 @@ pub struct NodeCaller {
     url: String,
     key: String,
     http: reqwest::Client,
-    acknowledged: Acknowledged,
+    acknowledged: AcknowledgementCount,
 }
 
 impl NodeCaller {
@@ -30,7 +30,7 @@ impl NodeCaller {
         url: &str,
         key: &str,
         http: &reqwest::Client,
-        acknowledged: &Acknowledged,
+        acknowledged: &AcknowledgementCount,
     ) -> Self {
         let (name, url, key) = (name.to_owned(), url.to_owned(), key.to_owned());
         Self { name, url, key, http: http.clone(), acknowledged: acknowledged.clone() }

@@ -1,6 +1,6 @@
 //! The clients of `proof`, running until stopped.
 
-use crate::caller::{Acknowledged, NodeCaller};
+use crate::caller::{AcknowledgementCount, NodeCaller};
 use crate::cluster::Cluster;
 use anyhow::anyhow;
 use proof::{Client, Plan, Recorder, Scene, Step, prepare};
@@ -26,7 +26,7 @@ pub struct Load {
     hold: Arc<AtomicBool>,
     tasks: JoinSet<()>,
     callers: Vec<NodeCaller>,
-    acknowledged: Acknowledged,
+    acknowledged: AcknowledgementCount,
     recorder: Recorder,
     scene: Scene,
 }
@@ -34,7 +34,7 @@ pub struct Load {
 impl Load {
     /// Prepares the scene and starts the clients.
     pub async fn start(cluster: &Cluster, seed: u64) -> anyhow::Result<Self> {
-        let acknowledged = Acknowledged::default();
+        let acknowledged = AcknowledgementCount::default();
         let caller = |node: &testkit::Node| {
             NodeCaller::new(node.name(), node.url(), cluster.key(), cluster.http(), &acknowledged)
         };

@@ -3,7 +3,7 @@
 
 use crate::scratch;
 use adapter_raft::network::{PeerIdentity, PeerTls};
-use adapter_raft::observe::Unobserved;
+use adapter_raft::observe::NoRaftObserver;
 use adapter_raft::{NodeConfig, NodeError, NodeMember, RaftNode};
 use domain::{ApiKeyId, ClusterId, Digest, KeyLabel, NewApiKey, Timestamp};
 use fuzz::Target;
@@ -63,7 +63,7 @@ fn config(dir: &Path) -> NodeConfig {
         cache_bytes: 1 << 20,
         space: adapter_raft::space::SpaceLimits::default(),
         clock: Arc::new(ZeroClock),
-        observer: Arc::new(Unobserved),
+        observer: Arc::new(NoRaftObserver),
         on_fatal: Arc::new(|cause| panic!("{cause}")),
     }
 }

@@ -3,7 +3,7 @@
 use crate::scratch;
 use crate::snapshot::damaged;
 use adapter_raft::log_store::{LogOpenError, LogStore, LogStoreConfig};
-use adapter_raft::observe::Unobserved;
+use adapter_raft::observe::NoRaftObserver;
 use adapter_raft::type_config::{LeaderId, LogEntry, LogId, Payload, Vote};
 use fuzz::{Source, Target};
 use openraft::EntryPayload;
@@ -41,7 +41,7 @@ fn open(dir: &Path) -> Result<LogStore, LogOpenError> {
         cluster_id: "fuzz".to_owned(),
         node_id: 1,
         on_fatal: Arc::new(|cause| panic!("{cause}")),
-        observer: Arc::new(Unobserved),
+        observer: Arc::new(NoRaftObserver),
     })
 }
 

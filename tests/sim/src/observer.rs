@@ -1,6 +1,6 @@
 //! Counters of the core's observations, for the coverage of a run.
 
-use adapter_raft::observe::{Appended, Observer};
+use adapter_raft::observe::{AppendSize, Observer};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -24,7 +24,7 @@ impl NodeCounters {
 impl Observer for NodeCounters {
     fn applied(&self, _: usize, _: f64) {}
 
-    fn log_flushed(&self, _: Appended, _: f64) {}
+    fn log_flushed(&self, _: AppendSize, _: f64) {}
 
     fn snapshot_built(&self, _: f64) {
         self.snapshots_built.fetch_add(1, Ordering::Relaxed);

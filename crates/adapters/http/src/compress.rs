@@ -88,13 +88,13 @@ impl Coding {
 }
 
 /// A text, and its compressed forms, computed once.
-pub(crate) struct Precompressed {
+pub(crate) struct PrecompressedText {
     plain: Bytes,
     gzip: Option<Bytes>,
     zstd: Option<Bytes>,
 }
 
-impl Precompressed {
+impl PrecompressedText {
     pub(crate) fn new(plain: Bytes) -> Self {
         let compressed = |coding: Coding| coding.compress(&plain).ok();
         let (gzip, zstd) = (compressed(Coding::Gzip), compressed(Coding::Zstd));

@@ -32,10 +32,10 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    NotLive: &[Code::NotLive];
-    NotReady: &[Code::InvalidParameter, Code::NotReady];
-    NotStarted: &[Code::NotStarted];
-    Failed: &[Code::Internal];
+    LivenessRefusals: &[Code::NotLive];
+    ReadinessRefusals: &[Code::InvalidParameter, Code::NotReady];
+    StartupRefusals: &[Code::NotStarted];
+    InternalRefusals: &[Code::Internal];
 }
 
 fn passed(checks: Vec<HealthCheck>) -> Result<Response, Problem> {
@@ -48,7 +48,7 @@ fn passed(checks: Vec<HealthCheck>) -> Result<Response, Problem> {
 /// Whether requests are handled and the disk responds. Does not depend on other nodes. Also at `/live`.
 #[utoipa::path(get, path = "/livez", tag = "operations", security(()),
     extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The process works", body = Health), NotLive))]
+    responses((status = 200, description = "The process works", body = Health), LivenessRefusals))]
 async fn livez(State(api): State<Api>) -> Result<Response, Problem> {
     match api.ports.probes.live() {
         Ok(()) => passed(Vec::new()),
@@ -61,7 +61,7 @@ async fn livez(State(api): State<Api>) -> Result<Response, Problem> {
 /// A refusal names the reason, such as members that do not respond, and has the `checks` too. Also at `/ready`.
 #[utoipa::path(get, path = "/readyz", tag = "operations", security(()), params(ReadyQuery),
     extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The node is ready", body = Health), NotReady))]
+    responses((status = 200, description = "The node is ready", body = Health), ReadinessRefusals))]
 async fn readyz(State(api): State<Api>, Query(query): Query<ReadyQuery>) -> Result<Response, Problem> {
     let readiness = api.ports.probes.ready(query.traffic);
     let check = |(name, ok, detail): (&str, bool, String)| HealthCheck { name: name.to_owned(), ok, detail };
@@ -80,7 +80,7 @@ async fn readyz(State(api): State<Api>, Query(query): Query<ReadyQuery>) -> Resu
 /// Whether this node has opened its data. Does not depend on other nodes. Also at `/health`.
 #[utoipa::path(get, path = "/startupz", tag = "operations", security(()),
     extensions(("x-handling" = json!("probe"))),
-    responses((status = 200, description = "The node has started", body = Health), NotStarted))]
+    responses((status = 200, description = "The node has started", body = Health), StartupRefusals))]
 async fn startupz(State(api): State<Api>) -> Result<Response, Problem> {
     if !api.ports.probes.started() {
         return Err(Problem::new(Code::NotStarted, "the node is still starting"));
@@ -94,7 +94,7 @@ async fn startupz(State(api): State<Api>) -> Result<Response, Problem> {
 #[utoipa::path(get, path = "/metrics", tag = "operations", security(()),
     extensions(("x-handling" = json!("probe"))),
     responses((status = 200, description = "The metrics", content(
-        (String = "application/openmetrics-text"), (String = "text/plain"))), Failed))]
+        (String = "application/openmetrics-text"), (String = "text/plain"))), InternalRefusals))]
 async fn metrics(State(api): State<Api>, headers: HeaderMap) -> Response {
     let (format, kind) = if prefers_openmetrics(&headers) {
         (MetricsFormat::OpenMetrics, "application/openmetrics-text; version=1.0.0; charset=utf-8")

@@ -1,7 +1,7 @@
 //! Metadata of a request, shared by the edge and the extractors.
 
 use crate::client_address::Client;
-use crate::limit::{Class, Exceeded, LimitState};
+use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::request_slots::RequestSlot;
@@ -98,7 +98,7 @@ impl RequestInfo {
 
     /// The refusal of a request over a rate limit. The headers of the response state the limit, unless an
     /// earlier count already set it.
-    pub(crate) fn rate_limited(&self, exceeded: Exceeded) -> Problem {
+    pub(crate) fn rate_limited(&self, exceeded: LimitExcess) -> Problem {
         let _ = self.limit_state.set(exceeded.limit_state);
         exceeded.into()
     }

@@ -1,6 +1,6 @@
 //! The router with all routes, and the `OpenAPI` document that is generated from them.
 
-use crate::compress::Precompressed;
+use crate::compress::PrecompressedText;
 use crate::edge::{EdgeLayer, GuardLayer};
 use crate::openapi::Operations;
 use crate::ports::HttpPorts;
@@ -27,8 +27,8 @@ static ROUTES: LazyLock<(Router<Api>, Operations)> = LazyLock::new(|| {
 });
 
 static DESCRIPTION: LazyLock<ApiDescription> = LazyLock::new(|| ApiDescription {
-    yaml: Precompressed::new(openapi_yaml().into()),
-    json: Precompressed::new(openapi_json().into()),
+    yaml: PrecompressedText::new(openapi_yaml().into()),
+    json: PrecompressedText::new(openapi_json().into()),
 });
 
 /// The operation of a method on a route template.

@@ -1,6 +1,6 @@
 //! The state that handlers and middleware share.
 
-use crate::compress::Precompressed;
+use crate::compress::PrecompressedText;
 use crate::export_stream::ExportSlots;
 use crate::import_slots::ImportSlots;
 use crate::limit::RateLimits;
@@ -37,9 +37,9 @@ pub(crate) struct ApiState {
 /// The `OpenAPI` document in the forms that are served.
 pub(crate) struct ApiDescription {
     /// As YAML, for `/openapi.yaml`.
-    pub(crate) yaml: Precompressed,
+    pub(crate) yaml: PrecompressedText,
     /// As JSON with references resolved, for the page `/docs`.
-    pub(crate) json: Precompressed,
+    pub(crate) json: PrecompressedText,
 }
 
 impl ApiState {

@@ -21,7 +21,7 @@ const SUBJECT_BYTES_MAX: usize = 255;
 
 /// What the claims of an ID token must agree with.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Expected<'a> {
+pub(crate) struct ExpectedClaims<'a> {
     pub(crate) issuer: &'a str,
     pub(crate) client_id: &'a str,
     /// The nonce of the authorization request.
@@ -125,7 +125,7 @@ fn of_signed(endpoint: &str, fault: SignedFault) -> ProviderError {
 pub(crate) fn verify_id_token(
     token: &str,
     keys: &KeySet,
-    expected: &Expected<'_>,
+    expected: &ExpectedClaims<'_>,
 ) -> Result<IdTokenClaims, IdTokenFault> {
     let VerifiedPayload { payload, algorithm } = verify(token, keys)?;
     let claims: IdTokenClaims = parse("the token endpoint", &payload)?;

@@ -4,7 +4,7 @@ use crate::claims::CollectedClaims;
 use crate::discovery::{DiscoveredProvider, Discovery};
 use crate::endpoints::{Tokens, exchange, userinfo};
 use crate::fault::{refused, unavailable};
-use crate::id_token::{Expected, IdTokenClaims, IdTokenFault, verify_id_token};
+use crate::id_token::{ExpectedClaims, IdTokenClaims, IdTokenFault, verify_id_token};
 use crate::settings::ProviderSettings;
 use application::ports::identity::{ExternalIdentity, ExternalProfile, PendingSignIn, ProviderError};
 use base64::Engine as _;
@@ -116,7 +116,7 @@ impl Provider {
         at: Timestamp,
     ) -> Result<IdTokenClaims, IdTokenFault> {
         let token = tokens.id_token.as_ref().ok_or_else(|| refused("form"))?;
-        let expected = Expected {
+        let expected = ExpectedClaims {
             issuer: &self.settings.issuer,
             client_id: &self.settings.client_id,
             nonce: pending.nonce.expose_secret(),

@@ -14,7 +14,7 @@ pub trait Observer: Send + Sync + fmt::Debug {
     fn log_appended(&self, _bytes: usize) {}
 
     /// Flushed appended log entries to disk, `seconds` after the request.
-    fn log_flushed(&self, flushed: Appended, seconds: f64);
+    fn log_flushed(&self, flushed: AppendSize, seconds: f64);
 
     /// Made a snapshot in `seconds`, after which the log can be purged.
     fn snapshot_built(&self, seconds: f64);
@@ -60,7 +60,7 @@ pub trait Observer: Send + Sync + fmt::Debug {
 
 /// Log entries that were appended together, or flushed together.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct Appended {
+pub struct AppendSize {
     /// Their number.
     pub entries: usize,
     /// Their size.
@@ -80,11 +80,11 @@ pub struct TracedStep {
 
 /// Ignores all events.
 #[derive(Debug)]
-pub struct Unobserved;
+pub struct NoRaftObserver;
 
-impl Observer for Unobserved {
+impl Observer for NoRaftObserver {
     fn applied(&self, _: usize, _: f64) {}
-    fn log_flushed(&self, _: Appended, _: f64) {}
+    fn log_flushed(&self, _: AppendSize, _: f64) {}
     fn snapshot_built(&self, _: f64) {}
     fn snapshot_installed(&self) {}
     fn leader_changed(&self) {}

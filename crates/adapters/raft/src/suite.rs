@@ -2,7 +2,7 @@
 
 use crate::codec::command::encode_command;
 use crate::log_store::{LogStore, LogStoreConfig};
-use crate::observe::Unobserved;
+use crate::observe::NoRaftObserver;
 use crate::space::{Disk, DiskSpace, Space, SpaceLimits};
 use crate::state_machine::{BUILDING, CURRENT, StateMachine};
 use crate::store::{DiskEngine, Store, snapshot};
@@ -32,12 +32,13 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, TempDir> for Builder {
             cluster_id: "suite".to_owned(),
             node_id: 1,
             on_fatal: on_fatal.clone(),
-            observer: Arc::new(crate::observe::Unobserved),
+            observer: Arc::new(crate::observe::NoRaftObserver),
         })
         .expect("a log");
         let engine = DiskEngine::open(dir.path()).expect("a file");
         let store = Arc::new(Store::open(Arc::new(engine)).expect("a store"));
-        let machine = StateMachine::new(store, dir.path().join("snapshots"), Arc::new(Unobserved), on_fatal);
+        let machine =
+            StateMachine::new(store, dir.path().join("snapshots"), Arc::new(NoRaftObserver), on_fatal);
         Ok((dir, log, machine.expect("a folder")))
     }
 }

@@ -66,8 +66,8 @@ pub(crate) fn content(members: &[(Box<str>, Json)], dialect: Dialect) -> Option<
 
 /// A cached validator of the library.
 fn library(schema: &Value, dialect: Dialect) -> Option<Arc<Validator>> {
-    type Made = Mutex<BTreeMap<(String, u8), Arc<Validator>>>;
-    static MADE: LazyLock<Made> = LazyLock::new(Made::default);
+    type ValidatorCache = Mutex<BTreeMap<(String, u8), Arc<Validator>>>;
+    static MADE: LazyLock<ValidatorCache> = LazyLock::new(ValidatorCache::default);
     let key = (schema.to_string(), crate::keywords::age(dialect));
     let mut made = MADE.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(known) = made.get(&key) {

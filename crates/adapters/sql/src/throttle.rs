@@ -84,7 +84,7 @@ const PRUNE: Statement = Statement {
 };
 
 /// The result of beginning an attempt.
-enum Begun {
+enum AttemptStart {
     Counted,
     /// Failures delay the attempt by this many milliseconds.
     Refused(i64),
@@ -100,7 +100,7 @@ const PENDING: &str =
     "SELECT COUNT(*) AS n FROM throttle_failures WHERE key = $1 AND pending AND failed_at > $2";
 
 impl Database {
-    async fn try_begin(&self, attempt: &ThrottledAttempt) -> Result<Begun, IdentityError> {
+    async fn try_begin(&self, attempt: &ThrottledAttempt) -> Result<AttemptStart, IdentityError> {
         let mut transaction = Database::begin(self).await?;
         let (mut refused, mut blocked) = (0, None::<(&str, i64)>);
         let keys = in_order(attempt);
@@ -113,19 +113,19 @@ impl Database {
             }
         }
         if refused > 0 {
-            return Ok(Begun::Refused(refused));
+            return Ok(AttemptStart::Refused(refused));
         }
         if let Some((key, wait_ms)) = blocked {
             let since = attempt.at.0.saturating_sub(PENDING_MS_MAX);
             let pending = transaction.count(PENDING, &values![key, since]).await?;
-            return Ok(Begun::Pending { key: key.to_owned(), pending, wait_ms });
+            return Ok(AttemptStart::Pending { key: key.to_owned(), pending, wait_ms });
         }
         for key in keys.keys() {
             let insert = "INSERT INTO throttle_failures (key, failed_at, pending) VALUES ($1, $2, $3)";
             transaction.execute(insert, &values![*key, attempt.at, attempt.pending]).await?;
         }
         transaction.commit().await?;
-        Ok(Begun::Counted)
+        Ok(AttemptStart::Counted)
     }
 
     /// Waits until fewer attempts are pending on the key than before; false at the deadline.
@@ -192,9 +192,9 @@ impl ThrottleStore for Database {
         let mut place = None;
         loop {
             let (key, pending, wait_ms) = match self.try_begin(attempt).await? {
-                Begun::Counted => return Ok(None),
-                Begun::Refused(wait_ms) => return Ok(Some(wait_ms)),
-                Begun::Pending { key, pending, wait_ms } => (key, pending, wait_ms),
+                AttemptStart::Counted => return Ok(None),
+                AttemptStart::Refused(wait_ms) => return Ok(Some(wait_ms)),
+                AttemptStart::Pending { key, pending, wait_ms } => (key, pending, wait_ms),
             };
             if place.is_none() {
                 place = self.wait_slots.enter(&key);

@@ -1,6 +1,6 @@
 //! Metrics of scheduled backups.
 
-use crate::register::{Made, Registry, counter, gauge};
+use crate::register::{MetricsResult, Registry, counter, gauge};
 use prometheus::{IntCounter, IntGauge};
 
 #[derive(Debug)]
@@ -13,7 +13,7 @@ pub(crate) struct Backups {
 }
 
 impl Backups {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             last_success: gauge(
                 registry,

@@ -1,6 +1,6 @@
 //! Metrics of caches.
 
-use crate::register::{Made, Registry, counters};
+use crate::register::{MetricsResult, Registry, counters};
 use prometheus::{IntCounter, IntCounterVec};
 use std::sync::{Mutex, PoisonError};
 
@@ -12,7 +12,7 @@ pub(crate) struct Caches {
 }
 
 impl Caches {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let requests = counters(
             registry,
             "guardian_cache_requests_total",

@@ -1,6 +1,6 @@
 //! Metrics of operations on configs.
 
-use crate::register::{Made, Registry, counter, counters};
+use crate::register::{MetricsResult, Registry, counter, counters};
 use prometheus::{IntCounter, IntCounterVec};
 
 /// The operations on configs, and `other` for all other changes.
@@ -30,7 +30,7 @@ pub(crate) struct Configs {
 }
 
 impl Configs {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             operations: counters(
                 registry,

@@ -1,6 +1,6 @@
 //! Metrics of the connections to the identity database. A node without this database has no such series.
 
-use crate::register::{Made, Registry, gauges, histograms, set};
+use crate::register::{MetricsResult, Registry, gauges, histograms, set};
 use prometheus::{HistogramVec, IntGaugeVec};
 
 /// From an indexed read to the time limit of a statement.
@@ -27,7 +27,7 @@ pub(crate) struct DatabaseMetrics {
 }
 
 impl DatabaseMetrics {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let gauge = |name, help| gauges(registry, name, help, &[]);
         Ok(Self {
             open: gauge("guardian_db_connections_open", "Open connections to the identity database.")?,

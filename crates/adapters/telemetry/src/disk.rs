@@ -1,6 +1,6 @@
 //! Metrics of the disk that holds the data folder.
 
-use crate::register::{Made, Registry, gauge, set};
+use crate::register::{MetricsResult, Registry, gauge, set};
 use prometheus::IntGauge;
 
 /// The disk space of a node.
@@ -25,7 +25,7 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let gauge = |name, help| gauge(registry, name, help);
         Ok(Self {
             free: gauge("guardian_disk_free_bytes", "Free space on the disk of the data folder, in bytes.")?,

@@ -1,6 +1,6 @@
 //! Metrics of HTTP requests. Every label has a bounded set of values, whatever clients send.
 
-use crate::register::{Made, Registry, counters, gauge, histograms};
+use crate::register::{MetricsResult, Registry, counters, gauge, histograms};
 use prometheus::{Histogram, HistogramVec, IntCounter, IntCounterVec, IntGauge};
 use std::collections::HashMap;
 use std::sync::{PoisonError, RwLock};
@@ -37,7 +37,7 @@ pub(crate) struct Http {
 }
 
 impl Http {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             requests: counters(
                 registry,

@@ -1,6 +1,6 @@
 //! Metrics of users: numbers, never names.
 
-use crate::register::{Made, Registry, counter, counters, gauge, gauges, set};
+use crate::register::{MetricsResult, Registry, counter, counters, gauge, gauges, set};
 use prometheus::{IntCounter, IntCounterVec, IntGauge, IntGaugeVec};
 
 /// Gauges of users and the identity database at one moment.
@@ -30,7 +30,7 @@ pub(crate) struct IdentityMetrics {
 }
 
 impl IdentityMetrics {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             sign_ins: counters(
                 registry,

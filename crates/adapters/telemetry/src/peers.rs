@@ -1,6 +1,6 @@
 //! Metrics of the other members, by name. Only the leader reports them.
 
-use crate::register::{Made, Registry, gauges, histograms, set};
+use crate::register::{MetricsResult, Registry, gauges, histograms, set};
 use prometheus::{HistogramVec, IntGaugeVec};
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -18,7 +18,7 @@ pub(crate) struct Peers {
 }
 
 impl Peers {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             lag: gauges(
                 registry,

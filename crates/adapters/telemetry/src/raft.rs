@@ -1,6 +1,6 @@
 //! Metrics of the replicated log.
 
-use crate::register::{Made, Registry, counter, gauge, gauges, histogram, set};
+use crate::register::{MetricsResult, Registry, counter, gauge, gauges, histogram, set};
 use prometheus::{Histogram, IntCounter, IntGauge, IntGaugeVec};
 
 /// From applying one entry to a flush on a slow disk.
@@ -68,7 +68,7 @@ pub(crate) struct Raft {
 }
 
 impl Raft {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let gauge = |name, help| gauge(registry, name, help);
         let counter = |name, help| counter(registry, name, help);
         let waits = |name, help| histogram(registry, name, help, &WAIT_BUCKETS_SECONDS);

@@ -14,7 +14,7 @@ use std::sync::{Mutex, PoisonError};
 #[error("the metrics are inconsistent")]
 pub struct MetricsError(#[from] prometheus::Error);
 
-pub(crate) type Made<T> = Result<T, MetricsError>;
+pub(crate) type MetricsResult<T> = Result<T, MetricsError>;
 
 /// A label and its values. The list is empty if the values depend on the cluster, such as names of members.
 pub type MetricLabel = (&'static str, &'static [&'static str]);
@@ -41,7 +41,7 @@ pub(crate) struct Registry {
 
 impl Registry {
     /// A registry with the metrics of the process.
-    pub(crate) fn new() -> Made<Self> {
+    pub(crate) fn new() -> MetricsResult<Self> {
         let (metrics, process) = (prometheus::Registry::new(), ProcessCollector::for_self());
         let of_process = |name: &str, help: &str| MetricInfo {
             name: name.to_owned(),
@@ -60,7 +60,7 @@ impl Registry {
     }
 
     /// All metrics in the Prometheus text format 0.0.4.
-    pub(crate) fn text(&self) -> Made<String> {
+    pub(crate) fn text(&self) -> MetricsResult<String> {
         Ok(TextEncoder::new().encode_to_string(&self.metrics.gather())?)
     }
 
@@ -68,7 +68,7 @@ impl Registry {
         &self,
         made: prometheus::Result<C>,
         declaration: MetricInfo,
-    ) -> Made<C> {
+    ) -> MetricsResult<C> {
         let collector = made?;
         self.metrics.register(Box::new(collector.clone()))?;
         self.declared.lock().unwrap_or_else(PoisonError::into_inner).push(declaration);
@@ -104,7 +104,7 @@ fn begin<T: MetricVecBuilder>(metrics: &MetricVec<T>, labels: &[MetricLabel]) {
     }
 }
 
-pub(crate) fn counter(registry: &Registry, name: &str, help: &str) -> Made<IntCounter> {
+pub(crate) fn counter(registry: &Registry, name: &str, help: &str) -> MetricsResult<IntCounter> {
     registry.keep(IntCounter::new(name, help), declaration("counter", name, help, &[]))
 }
 
@@ -113,14 +113,14 @@ pub(crate) fn counters(
     name: &str,
     help: &str,
     labels: &[MetricLabel],
-) -> Made<IntCounterVec> {
+) -> MetricsResult<IntCounterVec> {
     let made = IntCounterVec::new(Opts::new(name, help), &names(labels));
     let kept = registry.keep(made, declaration("counter", name, help, labels))?;
     begin(&kept, labels);
     Ok(kept)
 }
 
-pub(crate) fn gauge(registry: &Registry, name: &str, help: &str) -> Made<IntGauge> {
+pub(crate) fn gauge(registry: &Registry, name: &str, help: &str) -> MetricsResult<IntGauge> {
     registry.keep(IntGauge::new(name, help), declaration("gauge", name, help, &[]))
 }
 
@@ -130,12 +130,17 @@ pub(crate) fn gauges(
     name: &str,
     help: &str,
     labels: &[MetricLabel],
-) -> Made<IntGaugeVec> {
+) -> MetricsResult<IntGaugeVec> {
     let made = IntGaugeVec::new(Opts::new(name, help), &names(labels));
     registry.keep(made, declaration("gauge", name, help, labels))
 }
 
-pub(crate) fn histogram(registry: &Registry, name: &str, help: &str, buckets: &[f64]) -> Made<Histogram> {
+pub(crate) fn histogram(
+    registry: &Registry,
+    name: &str,
+    help: &str,
+    buckets: &[f64],
+) -> MetricsResult<Histogram> {
     let made = Histogram::with_opts(HistogramOpts::new(name, help).buckets(buckets.to_vec()));
     registry.keep(made, declaration("histogram", name, help, &[]))
 }
@@ -146,7 +151,7 @@ pub(crate) fn histograms(
     help: &str,
     buckets: &[f64],
     labels: &[MetricLabel],
-) -> Made<HistogramVec> {
+) -> MetricsResult<HistogramVec> {
     let options = HistogramOpts::new(name, help).buckets(buckets.to_vec());
     let kept = registry
         .keep(HistogramVec::new(options, &names(labels)), declaration("histogram", name, help, labels))?;

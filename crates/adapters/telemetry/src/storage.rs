@@ -1,6 +1,6 @@
 //! Metrics of a node's state and of its files.
 
-use crate::register::{Made, Registry, gauge, gauges, histogram, set};
+use crate::register::{MetricsResult, Registry, gauge, gauges, histogram, set};
 use prometheus::{Histogram, IntGauge, IntGaugeVec};
 
 /// From a small checkpoint to one that takes as long as the interval between checkpoints.
@@ -29,7 +29,7 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             revision: gauge(registry, "guardian_state_revision", "Revision of this node's state.")?,
             configs: gauge(registry, "guardian_state_configs", "Number of configs in this node's state.")?,

@@ -244,9 +244,9 @@ mod tests {
 
     /// An exporter that stores the spans in memory.
     #[derive(Clone, Debug, Default)]
-    struct Kept(Arc<Mutex<Vec<SpanData>>>);
+    struct MemoryExporter(Arc<Mutex<Vec<SpanData>>>);
 
-    impl opentelemetry_sdk::trace::SpanExporter for Kept {
+    impl opentelemetry_sdk::trace::SpanExporter for MemoryExporter {
         async fn export(&self, mut batch: Vec<SpanData>) -> OTelSdkResult {
             self.0.lock().expect("no test panics inside").append(&mut batch);
             Ok(())
@@ -255,7 +255,7 @@ mod tests {
 
     /// The exported spans of `work`, in the order of their ends.
     fn exported(sampler: Sampler, work: impl FnOnce(&SdkTracer)) -> Vec<SpanData> {
-        let kept = Kept::default();
+        let kept = MemoryExporter::default();
         let provider =
             SdkTracerProvider::builder().with_sampler(sampler).with_simple_exporter(kept.clone()).build();
         let tracer = provider.tracer("test");

@@ -1,6 +1,6 @@
 //! Metrics of watches.
 
-use crate::register::{Made, Registry, counter, counters, gauge};
+use crate::register::{MetricsResult, Registry, counter, counters, gauge};
 use prometheus::{IntCounter, IntCounterVec, IntGauge};
 
 #[derive(Debug)]
@@ -11,7 +11,7 @@ pub(crate) struct Watch {
 }
 
 impl Watch {
-    pub(crate) fn new(registry: &Registry) -> Made<Self> {
+    pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             watchers: gauge(
                 registry,

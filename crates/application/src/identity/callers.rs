@@ -6,7 +6,7 @@ use crate::ResourceKind;
 use crate::ports::identity as port;
 use crate::ports::{ConsensusError, Freshness, View};
 use crate::{Core, Error, RequestContext};
-use domain::access::{Denied, Scope, holds};
+use domain::access::{Denial, Scope, holds};
 use domain::{Actor, Permission, Resource, Timestamp, UserId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -45,7 +45,7 @@ impl Callers {
                 None => false,
             };
             if !live {
-                return Err(Denied::Outdated.into());
+                return Err(Denial::Outdated.into());
             }
             let resolved = self.rights.resolve(user, view.state.epoch(user)).await?;
             ctx.person = Some(Arc::new(resolved.rights));
@@ -84,7 +84,7 @@ impl Callers {
         let caller = self.authenticate(ctx).await?;
         match &ctx.actor {
             Actor::User(user) => Ok((user.clone(), caller)),
-            Actor::System | Actor::ApiKey(_) => Err(Error::Forbidden(Denied::OutOfScope)),
+            Actor::System | Actor::ApiKey(_) => Err(Error::Forbidden(Denial::OutOfScope)),
         }
     }
 

@@ -26,7 +26,7 @@ const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 /// The audit log differs from its anchor, so none of it is pruned.
 #[derive(Debug, thiserror::Error)]
 #[error("the audit differs from the anchor of the cluster; run 'guardian audit verify'")]
-struct Tampered;
+struct AnchorMismatch;
 
 /// Prunes expired records.
 #[derive(Clone)]
@@ -111,12 +111,12 @@ impl Pruner {
         loop {
             let page = self.audit.chain(1, PRUNE_BATCH_MAX).await?;
             if anchor.is_some_and(|anchor| !holds(&anchor, &page)) {
-                return Err(Error::Internal(Box::new(Tampered)));
+                return Err(Error::Internal(Box::new(AnchorMismatch)));
             }
             let mut cut = page.forgotten;
             for record in page.records.iter().take_while(|record| record.record.at < before) {
                 if !follows(cut, record) {
-                    return Err(Error::Internal(Box::new(Tampered)));
+                    return Err(Error::Internal(Box::new(AnchorMismatch)));
                 }
                 cut = ChainPosition { number: record.number, head: record.head };
             }

@@ -9,7 +9,7 @@ use domain::{Config, ConfigId, ConfigRevision, EnvironmentId};
 /// A stored layer was pruned while an older view was read.
 #[derive(Debug, thiserror::Error)]
 #[error("a layer of {0} was pruned during the read")]
-struct LayerPruned(ConfigId);
+struct PrunedLayer(ConfigId);
 
 /// Whether the environment has a base.
 pub(crate) fn is_based(view: &View, id: &EnvironmentId) -> bool {
@@ -35,8 +35,8 @@ pub(crate) fn present(
 
 /// The error of a read of current documents. Names the layer if one was pruned during the read.
 pub(crate) fn read_error(view: &View, error: ArchiveError) -> Error {
-    match error.0.downcast_ref::<LayerPruned>() {
-        Some(LayerPruned(id)) => {
+    match error.0.downcast_ref::<PrunedLayer>() {
+        Some(PrunedLayer(id)) => {
             Error::HistoryPruned { config: id.clone(), oldest: view.state.oldest_kept(id).next() }
         }
         None => error.into(),
@@ -45,5 +45,5 @@ pub(crate) fn read_error(view: &View, error: ArchiveError) -> Error {
 
 fn read(view: &View, layer: &Config) -> Result<ConfigRevision, ArchiveError> {
     let found = view.archive.config_revision(&layer.id, layer.version)?;
-    found.ok_or_else(|| ArchiveError(Box::new(LayerPruned(layer.id.clone()))))
+    found.ok_or_else(|| ArchiveError(Box::new(PrunedLayer(layer.id.clone()))))
 }

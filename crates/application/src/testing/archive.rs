@@ -26,7 +26,7 @@ struct Tables {
 /// The error of a broken archive.
 #[derive(Debug, thiserror::Error)]
 #[error("the test broke the archive")]
-struct Broken;
+struct BrokenArchive;
 
 impl MemoryArchive {
     /// Stores the versions of these events.
@@ -72,7 +72,7 @@ impl MemoryArchive {
 
     fn read<T>(&self, get: impl FnOnce(&Tables) -> T) -> Result<T, ArchiveError> {
         let tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if tables.broken { Err(ArchiveError(Box::new(Broken))) } else { Ok(get(&tables)) }
+        if tables.broken { Err(ArchiveError(Box::new(BrokenArchive))) } else { Ok(get(&tables)) }
     }
 }
 

@@ -13,10 +13,10 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FakeSchemas;
 
-struct Required(Vec<String>);
+struct RequiredMembers(Vec<String>);
 
 #[async_trait]
-impl Validator for Required {
+impl Validator for RequiredMembers {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault> {
         let value: Value = serde_json::from_str(document.as_str()).unwrap_or_default();
         let missing = self.0.iter().filter(|name| value.get(name.as_str()).is_none());
@@ -36,7 +36,7 @@ fn violation(pointer: &str, keyword: &str, message: &str) -> Violation {
 /// Resolves a reference with an optional version.
 type Find<'a> = dyn Fn(&SchemaName, Option<SchemaVersion>) -> Option<SchemaRevision> + Sync + 'a;
 
-fn compile(schema: &Content, find: &Find<'_>) -> Result<(Required, Vec<SchemaUse>), SchemaFault> {
+fn compile(schema: &Content, find: &Find<'_>) -> Result<(RequiredMembers, Vec<SchemaUse>), SchemaFault> {
     let refused =
         |pointer: &str| SchemaFault::Invalid(vec![violation(pointer, "type", "has the wrong type")]);
     let value: Value = serde_json::from_str(schema.as_str()).map_err(|_| refused(""))?;
@@ -47,7 +47,7 @@ fn compile(schema: &Content, find: &Find<'_>) -> Result<(Required, Vec<SchemaUse
     })? {
         required.push(name.as_str().ok_or_else(|| refused("/required"))?.to_owned());
     }
-    let Some(reference) = object.get("$ref") else { return Ok((Required(required), Vec::new())) };
+    let Some(reference) = object.get("$ref") else { return Ok((RequiredMembers(required), Vec::new())) };
     let text = reference.as_str().and_then(|text| text.strip_prefix("schema:"));
     let text = text.ok_or_else(|| refused("/$ref"))?;
     let (name, version) = text.split_once('@').map_or((text, None), |(name, version)| (name, Some(version)));
@@ -61,7 +61,7 @@ fn compile(schema: &Content, find: &Find<'_>) -> Result<(Required, Vec<SchemaUse
     };
     required.extend(compile(&found.schema, &fixed)?.0.0);
     let used = SchemaUse { name, version: found.version, newest: version.is_none() };
-    Ok((Required(required), vec![used]))
+    Ok((RequiredMembers(required), vec![used]))
 }
 
 #[async_trait]

@@ -14,13 +14,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A store that counts its reads.
 #[derive(Default)]
-struct Counted {
+struct CountingStore {
     store: Arc<MemoryIdentityStore>,
     reads: AtomicU64,
 }
 
 #[async_trait]
-impl EmailStore for Counted {
+impl EmailStore for CountingStore {
     async fn emails(
         &self,
         users: &BTreeSet<UserId>,
@@ -35,7 +35,7 @@ impl EmailStore for Counted {
 /// organisation, and `nil` has none.
 struct Office {
     world: World,
-    counted: Arc<Counted>,
+    counted: Arc<CountingStore>,
     identity: Box<Identity>,
     names: BTreeMap<String, &'static str>,
     callers: AtomicU64,
@@ -64,7 +64,7 @@ impl Office {
             }
             names.insert(format!("user:{}", user.id), name);
         }
-        let counted = Arc::new(Counted { store: world.id.store.clone(), ..Counted::default() });
+        let counted = Arc::new(CountingStore { store: world.id.store.clone(), ..CountingStore::default() });
         let ports = IdentityPorts { emails: counted.clone(), ..world.id.ports.clone() };
         let identity = Identity::new(&world.test.ports, ports, rules());
         Self { world, counted, identity, names, callers: AtomicU64::default() }

@@ -7,7 +7,7 @@ use application::{
     ChangeProject, ConfigList, CreateApiKey, CreateSchema, DeleteConfig, Error, Moment, Patch, PatchConfig,
     RequestContext, Rollback, UpdateSchema,
 };
-use domain::access::Denied;
+use domain::access::Denial;
 use domain::{
     Actor, ApiKeyId, BindingChange, DisplayName, KeyLabel, KeyRef, Message, Permission, Precondition,
     Rejection, Revision, SchemaMode, Timestamp, Version,
@@ -97,7 +97,7 @@ async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), E
     }
 }
 
-fn denial(result: &Result<(), Error>) -> Option<&Denied> {
+fn denial(result: &Result<(), Error>) -> Option<&Denial> {
     match result {
         Err(Error::Forbidden(denied) | Error::Rejected(Rejection::Denied(denied))) => Some(denied),
         _ => None,
@@ -111,7 +111,7 @@ async fn every_use_case_needs_its_permission() {
         world.put("live", "1").await;
         let others: Vec<_> = Permission::ALL.iter().copied().filter(|other| *other != permission).collect();
         let without = call(&world, &world.key(&others).await, use_case).await;
-        let missing = Denied::MissingPermission(permission);
+        let missing = Denial::MissingPermission(permission);
         assert_eq!(
             denial(&without),
             Some(&missing),
@@ -141,15 +141,15 @@ async fn a_key_of_another_project_is_out_of_scope() {
     let stranger = context(Actor::ApiKey(created.item.key.key));
     for (use_case, _) in USE_CASES.into_iter().filter(|(use_case, _)| *use_case != 1) {
         let result = call(&world, &stranger, use_case).await;
-        assert_eq!(denial(&result), Some(&Denied::OutOfScope), "use case {use_case}: {result:?}");
+        assert_eq!(denial(&result), Some(&Denial::OutOfScope), "use case {use_case}: {result:?}");
     }
     let seen = app.projects.list(&stranger, page(9, None, None), Freshness::LINEARIZABLE).await;
     let seen: Vec<_> = seen.expect("its own project").items.into_iter().map(|found| found.name).collect();
     assert_eq!(seen, [project("q")], "the list of projects contains only the key's own project");
     let created = app.projects.create(&stranger, project("r"), DisplayName::default()).await.map(drop);
-    assert_eq!(denial(&created), Some(&Denied::OutOfScope));
+    assert_eq!(denial(&created), Some(&Denial::OutOfScope));
     let status = app.cluster.status(&stranger).await.map(drop);
-    assert_eq!(denial(&status), Some(&Denied::OutOfScope));
+    assert_eq!(denial(&status), Some(&Denial::OutOfScope));
 }
 
 #[tokio::test]
@@ -160,7 +160,7 @@ async fn an_unknown_key_is_refused() {
     for (use_case, _) in USE_CASES {
         let result = call(&world, &nobody, use_case).await;
         let refused = matches!(&result, Err(Error::Unauthenticated(_)));
-        let refused = refused || denial(&result) == Some(&Denied::UnknownKey);
+        let refused = refused || denial(&result) == Some(&Denial::UnknownKey);
         assert!(refused, "use case {use_case}: {result:?}");
     }
 }
@@ -237,6 +237,6 @@ async fn a_key_revoked_before_the_commit_changes_nothing() {
     world.test.node.inject_before_next_proposal(revoke);
     let request = put_request("a", "1", BindingChange::Keep, Precondition::Absent);
     let refused = world.test.application.configs.put(&ctx, request).await;
-    assert!(matches!(refused, Err(Error::Rejected(Rejection::Denied(Denied::UnknownKey)))), "{refused:?}");
+    assert!(matches!(refused, Err(Error::Rejected(Rejection::Denied(Denial::UnknownKey)))), "{refused:?}");
     assert!(world.test.node.state().config(&config("a")).is_none());
 }

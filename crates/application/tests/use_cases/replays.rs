@@ -8,7 +8,7 @@ use application::{
 };
 use domain::{
     Actor, BindingChange, Command, Content, Digest, DisplayName, Idempotency, LayerMode, Message,
-    Precondition, Pruned, Rejection, Retention, SchemaMode, Version,
+    Precondition, PruneRange, Rejection, Retention, SchemaMode, Version,
 };
 
 impl World {
@@ -37,7 +37,7 @@ async fn a_version_pruned_during_a_read_is_reported_as_pruned() {
     world.put("a", "3").await;
     world.test.node.freeze_stale_views();
     world.put("a", "4").await;
-    let pruned = vec![Pruned { id: config("a"), oldest: Version(4), from: Version(0), bytes: None }];
+    let pruned = vec![PruneRange { id: config("a"), oldest: Version(4), from: Version(0), bytes: None }];
     let ctx = RequestContext::new(Actor::System, world.test.admin.request_id.clone());
     world.test.node.apply(&world.test.ports.env.stamp(&ctx, Command::PruneHistory { pruned }));
     let configs = &world.test.application.configs;

@@ -184,12 +184,12 @@ async fn idle_connections_are_evicted_and_probe_slots_stay_free() {
 }
 
 #[derive(Clone)]
-struct Counted(Arc<std::sync::atomic::AtomicUsize>);
+struct ResponseCounter(Arc<std::sync::atomic::AtomicUsize>);
 
 /// A router whose response has this many bytes, and a counter of unfinished responses.
 fn large(bytes: usize) -> (Router, Arc<std::sync::atomic::AtomicUsize>) {
     use std::sync::atomic::Ordering;
-    struct Guard(Counted, Vec<u8>);
+    struct Guard(ResponseCounter, Vec<u8>);
     impl AsRef<[u8]> for Guard {
         fn as_ref(&self) -> &[u8] {
             &self.1
@@ -200,7 +200,7 @@ fn large(bytes: usize) -> (Router, Arc<std::sync::atomic::AtomicUsize>) {
             self.0.0.fetch_sub(1, Ordering::SeqCst);
         }
     }
-    let counted = Counted(Arc::default());
+    let counted = ResponseCounter(Arc::default());
     let held = counted.0.clone();
     let router = Router::new().route(
         "/large",

@@ -41,7 +41,7 @@ pub struct Plan {
 #[derive(Debug)]
 pub struct Core {
     /// The environments by name.
-    pub followed: BTreeMap<String, Followed>,
+    pub followed: BTreeMap<String, FollowedEnvironment>,
     /// The state of the targets, in the order of the plan.
     pub board: Arc<Board>,
     reloaders: Vec<Arc<Reloader>>,
@@ -53,7 +53,7 @@ pub struct Core {
 
 /// A followed environment.
 #[derive(Clone, Debug)]
-pub struct Followed {
+pub struct FollowedEnvironment {
     /// The name.
     pub name: String,
     /// The followed configs.
@@ -125,15 +125,19 @@ impl Core {
             let saver =
                 Saver { name: name_of_copy, folder: folder.clone(), replica: receiver.clone(), targets };
             savers.spawn(saver.run(board.clone(), closing.subscribe()));
-            followed.insert(name.clone(), Followed { name, patterns, targets: indices, replica: receiver });
+            followed.insert(
+                name.clone(),
+                FollowedEnvironment { name, patterns, targets: indices, replica: receiver },
+            );
         }
         let mut running = Vec::new();
         for (reloader, targets) in reloaders {
             let (processes, board) = (processes.clone(), board.clone());
             running.push(reloader.clone());
             let with_configs = |target: usize| {
-                let own =
-                    followed.values().find(|followed: &&Followed| followed.targets.contains(&target))?;
+                let own = followed
+                    .values()
+                    .find(|followed: &&FollowedEnvironment| followed.targets.contains(&target))?;
                 Some((target, own.replica.clone()))
             };
             let targets: Vec<_> = targets.into_iter().filter_map(with_configs).collect();
@@ -154,7 +158,7 @@ impl Core {
     pub fn is_settled(&self) -> bool {
         let entries = self.board.subscribe();
         let entries = entries.borrow();
-        let seen = |followed: &Followed| {
+        let seen = |followed: &FollowedEnvironment| {
             let replica = followed.replica.borrow();
             let answered = replica.is_confirmed() || replica.trouble.is_some();
             answered && followed.targets.iter().all(|target| entries[*target].handled == replica.generation())

@@ -8,7 +8,7 @@ use crate::agent::processes::CommandLine;
 use crate::follow::{Events, config};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
-use guardian_client::{ConfigOrigin, Deleted, Error, WatchUpdate};
+use guardian_client::{ConfigDeletion, ConfigOrigin, Error, WatchUpdate};
 use rustix::process::{Pid, Signal};
 use std::collections::VecDeque;
 use std::fs;
@@ -81,7 +81,12 @@ impl Cluster {
         };
         let deleted = |by: Option<&str>| {
             let (key, deleted_by) = ("web".to_owned(), by.map(str::to_owned));
-            WatchUpdate::Deleted(Deleted { key, revision: self.revision, deleted_by, deleted_at: None })
+            WatchUpdate::Deleted(ConfigDeletion {
+                key,
+                revision: self.revision,
+                deleted_by,
+                deleted_at: None,
+            })
         };
         let events = match self.fault {
             Some(Fault::Unreachable) => {

@@ -1,7 +1,7 @@
 //! Updates a target: writes new content, runs its check, and replaces the old content.
 
 use super::board::{Board, TargetState, UpdateOutcome};
-use super::disk::Staged;
+use super::disk::StagedContent;
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
 use super::target::Target;
@@ -141,7 +141,7 @@ impl Keeper {
 }
 
 /// Replaces the old content, and requests a reload of the application.
-fn replace(staged: Staged, reloader: Option<&Reloader>) -> Result<(), String> {
+fn replace(staged: StagedContent, reloader: Option<&Reloader>) -> Result<(), String> {
     let announced = reloader.map_or(Ok(()), Reloader::announce);
     let replaced = announced.and_then(|()| staged.replace());
     if let Some(reloader) = reloader {

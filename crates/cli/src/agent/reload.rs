@@ -217,9 +217,9 @@ mod tests {
 
     /// Records the processes that receive a signal.
     #[derive(Default)]
-    struct Signalled(Mutex<Vec<i32>>);
+    struct SignalRecorder(Mutex<Vec<i32>>);
 
-    impl Processes for Signalled {
+    impl Processes for SignalRecorder {
         fn run(&self, _: CommandLine) -> BoxFuture<'static, Result<(), String>> {
             async { Err("no command is expected".to_owned()) }.boxed()
         }
@@ -242,7 +242,7 @@ mod tests {
             timeout_ms: None,
             debounce_ms: None,
         };
-        let signalled = Signalled::default();
+        let signalled = SignalRecorder::default();
         let reload = Reload::new(settings, folder.path()).expect("valid settings");
         let done = reload.perform(&signalled).await;
         let processes = signalled.0.into_inner().unwrap_or_else(PoisonError::into_inner);

@@ -5,7 +5,7 @@ use crate::change::ChangeArgs;
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{
@@ -55,14 +55,15 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         };
         let call = environment.call(Method::PUT, &["configs", &key]).precondition(existing(args.if_version));
         let done = |_: &ConfigBody| {
-            Done::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
+            Confirmation::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
         };
         let hidden = invocation.change(call.body(&body), &args.change, done).await;
         return suggest(&environment, &key, hidden).await;
     }
     let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
-    let done =
-        |_: &NoBody| Done::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"));
+    let done = |_: &NoBody| {
+        Confirmation::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"))
+    };
     suggest(&environment, &key, invocation.change(call, &args.change, done).await).await
 }
 

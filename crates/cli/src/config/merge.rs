@@ -4,7 +4,7 @@ use diffy::{ConflictStyle, MergeOptions};
 
 /// The result of a merge.
 #[derive(Debug)]
-pub struct Merged {
+pub struct MergeResult {
     /// The text, with marks around lines that both changes affect.
     pub text: String,
     /// Whether there are such lines.
@@ -12,10 +12,10 @@ pub struct Merged {
 }
 
 /// Merges two changes to `base`.
-pub fn merge(base: &str, ours: &str, theirs: &str) -> Merged {
+pub fn merge(base: &str, ours: &str, theirs: &str) -> MergeResult {
     match MergeOptions::new().set_conflict_style(ConflictStyle::Diff3).merge(base, ours, theirs) {
-        Ok(text) => Merged { text, has_conflicts: false },
-        Err(text) => Merged { text, has_conflicts: true },
+        Ok(text) => MergeResult { text, has_conflicts: false },
+        Err(text) => MergeResult { text, has_conflicts: true },
     }
 }
 

@@ -38,19 +38,19 @@ pub use search::run as search;
 pub use set::run as set;
 
 use crate::failure::Result;
-use crate::invocation::Done;
+use crate::invocation::Confirmation;
 use crate::suggest::similar;
 use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody};
 use guardian_client::{CallPrecondition, EnvironmentClient};
 
 /// The message after a config was written.
-fn written(config: &ConfigBody) -> Done {
+fn written(config: &ConfigBody) -> Confirmation {
     let (key, version) = (&config.meta.key, config.meta.version);
     let text = match config.unchanged {
         Some(true) => format!("{key} is unchanged, at version {version}."),
         _ => format!("{key} has version {version}."),
     };
-    Done::new(key, text)
+    Confirmation::new(key, text)
 }
 
 /// The state that an existing config must have.

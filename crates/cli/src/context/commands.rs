@@ -59,7 +59,7 @@ struct SetArgs {
 
 /// A context in the list.
 #[derive(Serialize)]
-struct Listed {
+struct ContextRow {
     name: String,
     current: bool,
     #[serde(flatten)]
@@ -96,17 +96,17 @@ pub fn run(args: ContextArgs, options: &super::Options, out: &Output) -> Result 
 
 fn list(file: &ContextFile, out: &Output) -> Result {
     let current = file.content.current.as_ref();
-    let listed: Vec<Listed> = file
+    let listed: Vec<ContextRow> = file
         .content
         .contexts
         .iter()
-        .map(|(name, context)| Listed {
+        .map(|(name, context)| ContextRow {
             name: name.clone(),
             current: current == Some(name),
             context: context.clone(),
         })
         .collect();
-    let table = ListTable::new("contexts", "NAME", |item: &Listed| item.name.clone())
+    let table = ListTable::new("contexts", "NAME", |item: &ContextRow| item.name.clone())
         .column("CURRENT", |item| if item.current { "yes" } else { "" }.to_owned())
         .column("PROJECT", |item| item.context.project.clone().unwrap_or_default())
         .column("ENVIRONMENT", |item| item.context.environment.clone().unwrap_or_default())

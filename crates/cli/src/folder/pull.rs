@@ -35,7 +35,7 @@ enum FileFormat {
 
 /// The files that differ from the server.
 #[derive(Default)]
-struct Written {
+struct PullCounts {
     written: usize,
     removed: usize,
 }
@@ -49,7 +49,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         None => whole_project(&client.project(invocation.target.project_name()?)).await?,
     };
     let project = client.project(&manifest.project);
-    let mut written = Written::default();
+    let mut written = PullCounts::default();
     let schemas = schemas(&project).await?;
     written.replace(&folder.join(&manifest.schemas), &schemas, format)?;
     for environment in server::environments(&project).await? {
@@ -75,7 +75,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         }
     }
     manifest.write(&folder)?;
-    let Written { written, removed } = written;
+    let PullCounts { written, removed } = written;
     invocation.out.text(&format!(
         "{}: {} written, {removed} removed.",
         folder.display(),
@@ -130,7 +130,7 @@ impl Manifest {
     }
 }
 
-impl Written {
+impl PullCounts {
     /// Replaces the documents in a folder. Files that differ only in white space stay unchanged.
     fn replace(
         &mut self,

@@ -174,9 +174,9 @@ mod tests {
     use futures_util::stream;
 
     /// A cluster that disappears after it has opened a watch.
-    struct Lost;
+    struct LostCluster;
 
-    impl Upstream for Lost {
+    impl Upstream for LostCluster {
         fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
             async { Ok(stream::pending().boxed()) }.boxed()
         }
@@ -185,7 +185,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_watch_without_a_first_state_is_a_failure() {
         let (replica, mut seen) = watch::channel(Replica::default());
-        let follower = Follower { upstream: Lost, protected: Vec::new(), replica }.run();
+        let follower = Follower { upstream: LostCluster, protected: Vec::new(), replica }.run();
         let failed = timeout(FIRST_STATE_TIMEOUT * 2, seen.wait_for(|replica| replica.trouble.is_some()));
         let status = tokio::select! {
             () = follower => None,

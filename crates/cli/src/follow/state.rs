@@ -26,12 +26,12 @@ pub struct ReplicaState {
     /// The configs, including retained ones.
     pub configs: Configs,
     /// The retained configs, which the server no longer has, by key.
-    pub retained: BTreeMap<String, Retained>,
+    pub retained: BTreeMap<String, RetentionReason>,
 }
 
 /// The reason for retaining a config that the server no longer has.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-pub struct Retained {
+pub struct RetentionReason {
     /// The event on the server.
     pub reason: String,
     /// The reason why the event may be a mistake. `None` if the deletion is certain, and the config is retained only as
@@ -39,7 +39,7 @@ pub struct Retained {
     pub doubt: Option<String>,
 }
 
-impl Retained {
+impl RetentionReason {
     /// The reason as a text, for the config with this key.
     pub fn explain(&self, key: &str) -> String {
         let Self { reason, doubt } = self;
@@ -68,7 +68,7 @@ impl ReplicaState {
         let EventBatch { whole, changes, revision, origin } = batch;
         let doubt = self.doubt(revision, &origin);
         let missing =
-            || Retained { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };
+            || RetentionReason { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };
         let mut next = self.clone();
         (next.revision, next.origin) = (revision, origin.as_ref().clone());
         if whole {
@@ -86,7 +86,7 @@ impl ReplicaState {
                 }
                 WatchUpdate::Deleted(deleted) => {
                     let retained = match deleted.deleted_by {
-                        Some(by) => Retained {
+                        Some(by) => RetentionReason {
                             reason: format!("deleted by {by} at revision {}", deleted.revision),
                             doubt: None,
                         },

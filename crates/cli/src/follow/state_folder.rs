@@ -98,12 +98,12 @@ impl StateFolder {
 }
 
 /// A file with the checksum of its content.
-struct Summed {
+struct ChecksumWriter {
     file: BufWriter<File>,
     checksum: Hasher,
 }
 
-impl Write for Summed {
+impl Write for ChecksumWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let count = self.file.write(bytes)?;
         self.checksum.update(&bytes[..count]);
@@ -118,7 +118,7 @@ impl Write for Summed {
 /// Writes a copy to a file in pieces, because it may be large, and flushes it to the disk.
 fn fill(file: File, content: &impl Serialize, age: Duration) -> io::Result<()> {
     file.set_len(0)?;
-    let mut body = Summed { file: BufWriter::new(file), checksum: Hasher::new() };
+    let mut body = ChecksumWriter { file: BufWriter::new(file), checksum: Hasher::new() };
     // The checksum replaces the zero at the end.
     body.file.write_all(header(0).as_bytes())?;
     serde_json::to_writer(&mut body, content)?;

@@ -1,7 +1,7 @@
 //! Tests of removed and retained configs.
 
 use super::*;
-use guardian_client::Deleted;
+use guardian_client::ConfigDeletion;
 use guardian_client::api::Document;
 use serde_json::json;
 
@@ -30,7 +30,7 @@ fn check(protected: &[&str], batches: &[&str], expected: &str) {
         for word in batch.split(' ') {
             let deleted = |by: Option<&str>| {
                 let by = by.map(str::to_owned);
-                WatchUpdate::Deleted(Deleted {
+                WatchUpdate::Deleted(ConfigDeletion {
                     key: word[1..].to_owned(),
                     revision: 9,
                     deleted_by: by,

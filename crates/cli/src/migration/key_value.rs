@@ -1,6 +1,6 @@
 //! Key-value stores: etcd and Consul.
 
-use super::{Found, value};
+use super::{ForeignConfig, value};
 use crate::document;
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -43,7 +43,7 @@ struct Pair {
 }
 
 /// Reads the configs of etcd from a URL, or from a file that `etcdctl get --prefix '' -w json` wrote.
-pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<Found>> {
+pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
     let url = source.to_string_lossy();
     if !url.starts_with("http://") && !url.starts_with("https://") {
         let range: Range = read(source)?;
@@ -100,20 +100,20 @@ fn end_of(prefix: &[u8]) -> Vec<u8> {
     vec![0]
 }
 
-fn etcd_pair(pair: Pair) -> Result<Found> {
+fn etcd_pair(pair: Pair) -> Result<ForeignConfig> {
     let name = String::from_utf8(decode("a key of etcd", &pair.key)?)
         .map_err(|error| Failure::usage(format!("a key of etcd is not UTF-8: {error}")))?;
     let content = value(&name, decode(&name, &pair.value.unwrap_or_default())?)?;
-    Ok(Found { name, environment: None, content })
+    Ok(ForeignConfig { name, environment: None, content })
 }
 
 /// Reads the output of `consul kv export`. Folders in it have no values and are skipped.
-pub fn consul(source: &Path) -> Result<Vec<Found>> {
+pub fn consul(source: &Path) -> Result<Vec<ForeignConfig>> {
     let pairs: Vec<Pair> = read(source)?;
     let pairs = pairs.into_iter().filter(|pair| !pair.key.ends_with('/'));
     let found = pairs.map(|Pair { key, value: text }| {
         let content = value(&key, decode(&key, &text.unwrap_or_default())?)?;
-        Ok(Found { name: key, environment: None, content })
+        Ok(ForeignConfig { name: key, environment: None, content })
     });
     found.collect()
 }

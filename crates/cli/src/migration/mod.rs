@@ -50,7 +50,7 @@ pub struct Migration {
 
 /// A config of another system.
 #[derive(Debug)]
-pub struct Found {
+pub struct ForeignConfig {
     /// Its name in the other system.
     pub name: String,
     /// The environment; `None` for the environment of the command.
@@ -75,7 +75,7 @@ impl Migration {
         }
         let mut names = Names::default();
         let mut wanted: BTreeMap<String, BTreeMap<String, DocumentFile>> = BTreeMap::new();
-        for Found { name, environment, content } in found {
+        for ForeignConfig { name, environment, content } in found {
             let environment = environment.unwrap_or_else(|| invocation.target.environment_name().to_owned());
             let key = names.key(&environment, &name, &name[self.prefix.len()..])?;
             let file = DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace };
@@ -111,14 +111,14 @@ impl Migration {
 }
 
 /// Reads the documents in a folder. A properties file becomes an object of strings.
-fn folder(path: &Path) -> Result<Vec<Found>> {
+fn folder(path: &Path) -> Result<Vec<ForeignConfig>> {
     if !path.is_dir() {
         return Err(Failure::usage(format!("{} is not a folder", path.display())));
     }
     let found = files::find_by(path, |path| Syntax::of(path).is_some() || is_properties(path))?;
     found
         .into_iter()
-        .map(|(name, path)| Ok(Found { name, environment: None, content: document(&path)? }))
+        .map(|(name, path)| Ok(ForeignConfig { name, environment: None, content: document(&path)? }))
         .collect()
 }
 

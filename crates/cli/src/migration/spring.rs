@@ -1,7 +1,7 @@
 //! Reads the folder of a Spring Cloud Config server: `web.yml` is a config, and `web-prod.yml` is the same config in
 //! the environment `prod`.
 
-use super::{Found, folder};
+use super::{ForeignConfig, folder};
 use crate::failure::Result;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,13 +10,15 @@ use std::path::Path;
 const COMMON: &str = "application";
 
 /// Reads the files. A profile becomes an environment.
-pub fn read(path: &Path) -> Result<Vec<Found>> {
+pub fn read(path: &Path) -> Result<Vec<ForeignConfig>> {
     let found = folder(path)?;
     let names: BTreeSet<String> = found.iter().map(|found| found.name.clone()).collect();
     Ok(found
         .into_iter()
         .map(|found| match profile(&found.name, &names) {
-            Some((name, profile)) => Found { name, environment: Some(profile), content: found.content },
+            Some((name, profile)) => {
+                ForeignConfig { name, environment: Some(profile), content: found.content }
+            }
             None => found,
         })
         .collect())

@@ -4,7 +4,7 @@ use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::failure::Result;
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
@@ -115,7 +115,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
         }
         ApiKeyCommand::Revoke(RevokeArgs { id, change }) => {
             let call = project.call(Method::DELETE, &["api-keys", &id]);
-            let done = |_: &NoBody| Done::new(&id, format!("Revoked the API key {id}."));
+            let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
             invocation.change(call, &change, done).await
         }
     }
@@ -130,7 +130,7 @@ async fn issue(invocation: &Invocation, call: Call, change: &ChangeArgs) -> Resu
     }
     let done = |key: &CreatedApiKeyBody| {
         let (id, secret) = (&key.item.id, key.key.expose());
-        Done::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
+        Confirmation::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
     };
     invocation.change(call, change, done).await
 }

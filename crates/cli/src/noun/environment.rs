@@ -3,7 +3,7 @@
 use super::whole;
 use crate::change::ChangeArgs;
 use crate::failure::Result;
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment, NoBody};
@@ -101,7 +101,8 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let is_abstract = is_abstract.then_some(true);
             let new = NewEnvironment { name: name.clone(), base, is_abstract, description: None };
             let call = project.call(Method::POST, &["environments"]).body(&new);
-            let done = |_: &EnvironmentBody| Done::new(&name, format!("Created the environment {name}."));
+            let done =
+                |_: &EnvironmentBody| Confirmation::new(&name, format!("Created the environment {name}."));
             invocation.change(call, &change, done).await
         }
         EnvironmentCommand::Update(UpdateArgs { base, no_base, is_abstract, environment }) => {
@@ -110,14 +111,15 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let base = base.map_or(removed, BaseField::Named);
             let body = EnvironmentChange { base, is_abstract, description: None };
             let call = project.call(Method::PATCH, &["environments", &name]).body(&body);
-            let done = |_: &EnvironmentBody| Done::new(&name, format!("Changed the environment {name}."));
+            let done =
+                |_: &EnvironmentBody| Confirmation::new(&name, format!("Changed the environment {name}."));
             invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;
             let call = project.call(Method::DELETE, &["environments", &name]);
             let call = call.query_if("inherited", inherited.then_some(true));
-            let done = |_: &NoBody| Done::new(&name, format!("Deleted the environment {name}."));
+            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the environment {name}."));
             invocation.change(call, &change, done).await
         }
     }

@@ -3,7 +3,7 @@
 use super::{NameArg, whole};
 use crate::change::ChangeArgs;
 use crate::failure::{Failure, Result};
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
@@ -113,14 +113,14 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
             let call = invocation.call(Method::POST, &["projects"])?.body(&body);
             invocation
                 .change(call, &change, |project: &ProjectBody| {
-                    Done::new(&project.name, format!("Created the project {}.", project.name))
+                    Confirmation::new(&project.name, format!("Created the project {}.", project.name))
                 })
                 .await
         }
         ProjectCommand::Update(args) => update(invocation, args).await,
         ProjectCommand::Delete(DeleteArgs { name, change }) => {
             let call = invocation.call(Method::DELETE, &["projects", &name])?;
-            let done = |_: &NoBody| Done::new(&name, format!("Deleted the project {name}."));
+            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the project {name}."));
             invocation.change(call, &change, done).await
         }
     }
@@ -143,7 +143,7 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
         body.retention = Some(retention).filter(|_| keep_versions.is_some() || keep_days.is_some());
     }
     let call = invocation.call(Method::PATCH, &["projects", &name])?.body(&body);
-    let done = |_: &ProjectBody| Done::new(&name, format!("Changed the project {name}."));
+    let done = |_: &ProjectBody| Confirmation::new(&name, format!("Changed the project {name}."));
     invocation.change(call, &change, done).await
 }
 

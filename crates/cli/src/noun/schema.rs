@@ -6,7 +6,7 @@ use crate::complete;
 use crate::config::binding;
 use crate::document;
 use crate::failure::{Result, failing};
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
@@ -162,7 +162,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         }
         SchemaCommand::Delete(DeleteArgs { name, change }) => {
             let call = project.call(Method::DELETE, &["schemas", &name]).header("If-Match", "*");
-            let done = |_: &NoBody| Done::new(&name, format!("Deleted the schema {name}."));
+            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the schema {name}."));
             invocation.change(call, &change, done).await
         }
     }
@@ -215,7 +215,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         Err(error) => return Err(error.into()),
     };
     let done = |schema: &SchemaVersionBody| {
-        Done::new(&name, format!("The schema {name} has version {}.", schema.item.version))
+        Confirmation::new(&name, format!("The schema {name} has version {}.", schema.item.version))
     };
     invocation.change(call, &args.change, done).await
 }
@@ -226,7 +226,7 @@ async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs
     let call = invocation.environment()?.call(Method::POST, &["bindings"]).body(&body);
     let done = |answer: &TransactionAnswer| {
         let changed = answer.results.iter().filter(|result| result.unchanged != Some(true)).count();
-        Done::new("", format!("Changed the binding of {}.", counted(&changed, "config")))
+        Confirmation::new("", format!("Changed the binding of {}.", counted(&changed, "config")))
     };
     invocation.change(call, &change, done).await
 }

@@ -1,7 +1,7 @@
 //! The configs that a watch has delivered. With them, it drops repeated events and converts a new snapshot to
 //! changes.
 
-use super::{ConfigOrigin, Deleted, WatchUpdate};
+use super::{ConfigDeletion, ConfigOrigin, WatchUpdate};
 use guardian_api::{WatchEvent, WatchMeta, WatchPut};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -88,7 +88,7 @@ impl DeliveredConfigs {
     fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<WatchUpdate>) {
         // An unknown config was deleted before, so the event is repeated.
         if self.revisions.remove(&meta.key).is_some() {
-            out.push_back(WatchUpdate::Deleted(Deleted {
+            out.push_back(WatchUpdate::Deleted(ConfigDeletion {
                 key: meta.key,
                 revision: meta.revision,
                 deleted_by: Some(meta.updated_by),
@@ -103,7 +103,7 @@ impl DeliveredConfigs {
                 self.revisions.keys().filter(|key| !keys.contains(*key)).cloned().collect();
             for key in gone {
                 self.revisions.remove(&key);
-                out.push_back(WatchUpdate::Deleted(Deleted {
+                out.push_back(WatchUpdate::Deleted(ConfigDeletion {
                     key,
                     revision,
                     deleted_by: None,

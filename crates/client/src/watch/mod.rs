@@ -55,7 +55,7 @@ pub enum WatchUpdate {
     /// A config existed at the start, or was written.
     Put(Box<WatchPut>),
     /// A config was deleted.
-    Deleted(Deleted),
+    Deleted(ConfigDeletion),
     /// All changes up to this revision were delivered. The first one ends the initial state.
     Synced {
         /// The revision.
@@ -67,7 +67,7 @@ pub enum WatchUpdate {
 
 /// A deleted config.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Deleted {
+pub struct ConfigDeletion {
     /// The key.
     pub key: String,
     /// The revision of the deletion, or a later one.

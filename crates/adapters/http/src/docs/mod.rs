@@ -2,7 +2,7 @@
 
 mod problems;
 
-use crate::compress::{self, AcceptedEncoding, Coding, Precompressed};
+use crate::compress::{self, AcceptedEncoding, Coding, PrecompressedText};
 use crate::openapi::refusals;
 use crate::problem::Code;
 use crate::reply::Reply;
@@ -24,7 +24,7 @@ const POLICY: HeaderValue = HeaderValue::from_static(
 );
 
 refusals! {
-    Failed: &[Code::RateLimited, Code::Internal];
+    InternalRefusals: &[Code::RateLimited, Code::Internal];
 }
 
 pub(crate) fn routes() -> OpenApiRouter<Api> {
@@ -43,7 +43,7 @@ pub(crate) fn assets() -> Router<Api> {
 /// Read this document
 #[utoipa::path(get, path = "/openapi.yaml", tag = "operations", security(()),
     responses((status = 200, description = "This document", body = serde_json::Value,
-        content_type = "application/yaml"), Failed))]
+        content_type = "application/yaml"), InternalRefusals))]
 async fn openapi(State(api): State<Api>, AcceptedEncoding(coding): AcceptedEncoding) -> Response {
     precompressed("application/yaml", &api.description.yaml, coding)
 }
@@ -54,7 +54,7 @@ async fn openapi_json(State(api): State<Api>, AcceptedEncoding(coding): Accepted
 
 /// Read this document as a page
 #[utoipa::path(get, path = "/docs", tag = "operations", security(()),
-    responses((status = 200, description = "A page", body = String, content_type = "text/html"), Failed))]
+    responses((status = 200, description = "A page", body = String, content_type = "text/html"), InternalRefusals))]
 async fn docs() -> Response {
     page("text/html; charset=utf-8", include_str!("index.html"))
 }
@@ -66,7 +66,7 @@ fn page(content_type: &'static str, body: impl Into<Body>) -> Response {
     response
 }
 
-fn precompressed(content_type: &'static str, text: &Precompressed, accepted: Option<Coding>) -> Response {
+fn precompressed(content_type: &'static str, text: &PrecompressedText, accepted: Option<Coding>) -> Response {
     let (body, coding) = text.encoded(accepted);
     let mut response = page(content_type, body);
     compress::mark(response.headers_mut(), coding);

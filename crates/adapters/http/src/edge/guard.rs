@@ -136,14 +136,14 @@ async fn to_its_end<T: Send + 'static>(
     limit: Duration,
 ) -> Result<Option<T>, Elapsed> {
     let change = AssertUnwindSafe(change).catch_unwind().map(Result::ok).boxed();
-    tokio::time::timeout(limit, Continued(Some(change))).await
+    tokio::time::timeout(limit, DetachOnDrop(Some(change))).await
 }
 
 /// A future that continues in a task if it is dropped before its end. Without a timeout or a disconnect it needs no
 /// task.
-struct Continued<T: Send + 'static>(Option<BoxFuture<'static, T>>);
+struct DetachOnDrop<T: Send + 'static>(Option<BoxFuture<'static, T>>);
 
-impl<T: Send + 'static> Future for Continued<T> {
+impl<T: Send + 'static> Future for DetachOnDrop<T> {
     type Output = T;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<T> {
@@ -156,7 +156,7 @@ impl<T: Send + 'static> Future for Continued<T> {
     }
 }
 
-impl<T: Send + 'static> Drop for Continued<T> {
+impl<T: Send + 'static> Drop for DetachOnDrop<T> {
     fn drop(&mut self) {
         // There is no runtime if the process ends.
         if let Some(rest) = self.0.take()

@@ -31,7 +31,7 @@ const PRUNE_EVERY: u32 = 16 * 1024;
 /// Prefix length of IPv6 addresses that are counted as one: a customer has at least one such network.
 const IPV6_PREFIX_BITS: u32 = 64;
 
-type Keyed = RateLimiter<u64, HashMapStateStore<u64>, TokioClock, StateInformationMiddleware>;
+type KeyedLimiter = RateLimiter<u64, HashMapStateStore<u64>, TokioClock, StateInformationMiddleware>;
 
 /// The limiters of the node.
 pub(crate) struct RateLimits {
@@ -41,15 +41,15 @@ pub(crate) struct RateLimits {
 
 /// The request exceeds its limit.
 #[derive(Debug)]
-pub(crate) struct Exceeded {
+pub(crate) struct LimitExcess {
     /// The state of the limit, for the headers.
     pub(crate) limit_state: LimitState,
     /// Whole seconds until the next request is admitted, at least 1.
     pub(crate) retry_after: u64,
 }
 
-impl From<Exceeded> for Problem {
-    fn from(exceeded: Exceeded) -> Self {
+impl From<LimitExcess> for Problem {
+    fn from(exceeded: LimitExcess) -> Self {
         Self::new(Code::RateLimited, "too many requests; the headers state the limit, and when to continue")
             .retry_after(exceeded.retry_after)
             .at_limit(exceeded.limit_state.class().as_str())
@@ -63,16 +63,20 @@ impl RateLimits {
     }
 
     /// Counts a request of a principal; `None` if its class has no limit.
-    pub(crate) fn principal(&self, class: Class, who: &impl Hash) -> Result<Option<LimitState>, Exceeded> {
+    pub(crate) fn principal(&self, class: Class, who: &impl Hash) -> Result<Option<LimitState>, LimitExcess> {
         self.check(class, &(0_u8, who))
     }
 
     /// Counts a request from an address; all unknown addresses count as one.
-    pub(crate) fn address(&self, class: Class, from: Option<IpAddr>) -> Result<Option<LimitState>, Exceeded> {
+    pub(crate) fn address(
+        &self,
+        class: Class,
+        from: Option<IpAddr>,
+    ) -> Result<Option<LimitState>, LimitExcess> {
         self.check(class, &(1_u8, from.map(network)))
     }
 
-    fn check(&self, class: Class, key: &impl Hash) -> Result<Option<LimitState>, Exceeded> {
+    fn check(&self, class: Class, key: &impl Hash) -> Result<Option<LimitState>, LimitExcess> {
         match &self.limiters[class as usize] {
             Some(limiter) => limiter.check(self.hasher.hash_one(key)).map(Some),
             None => Ok(None),
@@ -92,7 +96,7 @@ pub(crate) fn network(address: IpAddr) -> IpAddr {
 struct Limiter {
     class: Class,
     limit: RateLimit,
-    keyed: Keyed,
+    keyed: KeyedLimiter,
     clock: TokioClock,
     /// Requests since the last removal of idle keys.
     unseen: AtomicU32,
@@ -105,11 +109,11 @@ impl Limiter {
         let per_one = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
         let quota = Quota::with_period(per_one)?.allow_burst(limit.requests.try_into().ok()?);
         let clock = TokioClock::new();
-        let keyed = Keyed::new(quota, HashMapStateStore::default(), clock.clone());
+        let keyed = KeyedLimiter::new(quota, HashMapStateStore::default(), clock.clone());
         Some(Self { class, limit, keyed, clock, unseen: AtomicU32::new(0), full: AtomicBool::new(false) })
     }
 
-    fn check(&self, key: u64) -> Result<LimitState, Exceeded> {
+    fn check(&self, key: u64) -> Result<LimitState, LimitExcess> {
         if self.unseen.fetch_add(1, Ordering::Relaxed) >= PRUNE_EVERY {
             self.unseen.store(0, Ordering::Relaxed);
             self.keyed.retain_recent();
@@ -122,7 +126,7 @@ impl Limiter {
                 let wait = refused.wait_time_from(self.clock.now());
                 let retry_after = wait.as_secs() + u64::from(wait.subsec_nanos() > 0);
                 let retry_after = retry_after.max(1);
-                Err(Exceeded {
+                Err(LimitExcess {
                     limit_state: LimitState::spent(self.class, self.limit, retry_after),
                     retry_after,
                 })

@@ -88,8 +88,8 @@ impl General {
 /// Moves repeated parts to `components`. Takes the complete document.
 pub(crate) fn compact(document: &mut Document) {
     let mut headers = BTreeMap::new();
-    let mut parameters = Repeated::default();
-    let mut responses = Repeated::default();
+    let mut parameters = PartCounter::default();
+    let mut responses = PartCounter::default();
     for operation in operations(document) {
         list_refusals(operation);
         for response in operation.responses.responses.values_mut() {
@@ -271,7 +271,7 @@ impl Component for Response {
 }
 
 /// Counts parts that are equal but for their descriptions. Those that occur more than once become components.
-struct Repeated<T> {
+struct PartCounter<T> {
     parts: Vec<RepeatedPart<T>>,
 }
 
@@ -282,13 +282,13 @@ struct RepeatedPart<T> {
     count: usize,
 }
 
-impl<T> Default for Repeated<T> {
+impl<T> Default for PartCounter<T> {
     fn default() -> Self {
         Self { parts: Vec::new() }
     }
 }
 
-impl<T: Component> Repeated<T> {
+impl<T: Component> PartCounter<T> {
     fn count(&mut self, part: &RefOr<T>, name: impl FnOnce(&T) -> String) {
         let RefOr::T(whole) = part else { return };
         if let Some(known) = self.parts.iter_mut().find(|known| known.is_like(whole)) {

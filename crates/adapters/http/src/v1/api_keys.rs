@@ -27,13 +27,13 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST, IN_PROJECT;
-    Created: COMMON, CHANGE, BODY, IN_PROJECT,
+    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
+    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
         &[Code::GrantExceedsOwn, Code::QuotaExceeded, Code::ApiKeyExists, Code::SecretShownOnce];
-    Read: COMMON, READ, IN_PROJECT, &[Code::ApiKeyNotFound];
-    Rotated: COMMON, CHANGE, IN_PROJECT,
+    ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::ApiKeyNotFound];
+    RotateRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::SecretShownOnce];
-    Revoked: COMMON, CHANGE, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
+    RevokeRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
 }
 
 /// The last use of each key; `None` on a node without an identity database.
@@ -50,7 +50,7 @@ async fn last_uses(api: &Api, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
 /// Sorted by id, without secrets.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/api-keys", tag = "api-keys",
     params(ProjectPath, CreatedByQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of API keys", body = List<ApiKeyBody>), Listed))]
+    responses((status = 200, description = "A page of API keys", body = List<ApiKeyBody>), ListRefusals))]
 async fn list_api_keys(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -80,7 +80,7 @@ async fn list_api_keys(
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys", tag = "api-keys", params(ProjectPath),
     request_body = NewApiKeyBody,
     responses((status = 201, description = "The API key with its secret", body = CreatedApiKeyBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), Created))]
+        headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_api_key(
     State(api): State<Api>,
     change: Change,
@@ -102,7 +102,7 @@ async fn create_api_key(
 /// Without its secret.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/api-keys/{api_key}", tag = "api-keys",
     params(ApiKeyPath, ReadQuery),
-    responses((status = 200, description = "The API key", body = ApiKeyBody), Read))]
+    responses((status = 200, description = "The API key", body = ApiKeyBody), ReadRefusals))]
 async fn get_api_key(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -123,7 +123,7 @@ async fn get_api_key(
 /// `key`. Needs the permission to read API keys too; a key may rotate itself.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/rotate", tag = "api-keys",
     params(ApiKeyPath, OverlapQuery),
-    responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), Rotated))]
+    responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), RotateRefusals))]
 async fn rotate_api_key(
     State(api): State<Api>,
     change: Change,
@@ -139,7 +139,7 @@ async fn rotate_api_key(
 ///
 /// Cannot be undone.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/api-keys/{api_key}", tag = "api-keys",
-    params(ApiKeyPath), responses((status = 204, description = "Revoked"), Revoked))]
+    params(ApiKeyPath), responses((status = 204, description = "Revoked"), RevokeRefusals))]
 async fn revoke_api_key(
     State(api): State<Api>,
     change: Change,

@@ -38,9 +38,9 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Found: COMMON, IDENTITY, LIST, &[Code::NotAcceptable, Code::Overloaded];
-    FoundInProject: COMMON, IDENTITY, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
-    Checked: COMMON, IDENTITY;
+    SearchRefusals: COMMON, IDENTITY, LIST, &[Code::NotAcceptable, Code::Overloaded];
+    ProjectSearchRefusals: COMMON, IDENTITY, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
+    VerifyRefusals: COMMON, IDENTITY;
 }
 
 /// Search the audit
@@ -51,7 +51,7 @@ refusals! {
 #[utoipa::path(get, path = "/api/v1/audit", tag = "audit", params(AuditSearch, PageQuery),
     responses((status = 200, description = "A page of audit records, or a file", content(
         (List<AuditRecordBody> = "application/json"), (AuditRecordBody = "application/x-ndjson"),
-        (String = "text/csv"))), Found))]
+        (String = "text/csv"))), SearchRefusals))]
 async fn search_audit(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -70,7 +70,7 @@ async fn search_audit(
     params(ProjectPath, AuditSearch, PageQuery),
     responses((status = 200, description = "A page of audit records, or a file", content(
         (List<AuditRecordBody> = "application/json"), (AuditRecordBody = "application/x-ndjson"),
-        (String = "text/csv"))), FoundInProject))]
+        (String = "text/csv"))), ProjectSearchRefusals))]
 async fn search_project_audit(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -87,7 +87,7 @@ async fn search_project_audit(
 ///
 /// Starts at the oldest record. Each head covers its record and the head before it.
 #[utoipa::path(get, path = "/api/v1/audit/verification", tag = "audit",
-    responses((status = 200, description = "The result", body = AuditVerificationBody), Checked))]
+    responses((status = 200, description = "The result", body = AuditVerificationBody), VerifyRefusals))]
 async fn verify_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let found = api.app.identity()?.audit.verify(&ctx).await?;
     Ok(Reply::json(StatusCode::OK, &verified_body(found))?.done())

@@ -20,7 +20,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    BackedUp: COMMON, READ, &[Code::DiskFull];
+    BackupRefusals: COMMON, READ, &[Code::DiskFull];
 }
 
 /// Back up the cluster
@@ -30,7 +30,7 @@ refusals! {
 /// schemas, API keys and audit records on the whole platform. `consistency=stale` works without a leader.
 #[utoipa::path(get, path = "/api/v1/cluster/backup", tag = "cluster", params(ReadQuery),
     responses((status = 200, description = "The file", body = String, content_type = "application/octet-stream"),
-        BackedUp))]
+        BackupRefusals))]
 async fn backup_cluster(
     State(api): State<Api>,
     Caller(ctx): Caller,

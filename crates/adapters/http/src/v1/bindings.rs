@@ -20,7 +20,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Bound: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::QuotaExceeded, Code::TooManyChanges,
+    BindRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::QuotaExceeded, Code::TooManyChanges,
         Code::UnknownSchema];
 }
 
@@ -32,7 +32,7 @@ refusals! {
 /// permissions to read and to write all of them.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/bindings", tag = "configs",
     params(EnvironmentPath), request_body = BindingsBody,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), Bound))]
+    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), BindRefusals))]
 async fn bind_configs(
     State(api): State<Api>,
     change: Change,

@@ -32,24 +32,25 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Read: COMMON, &[Code::Unavailable];
-    Logged: COMMON, BODY, &[Code::Unavailable];
-    Added: COMMON, CHANGE, BODY, &[Code::QuotaExceeded, Code::Contended, Code::MemberExists,
+    ReadRefusals: COMMON, &[Code::Unavailable];
+    LogRefusals: COMMON, BODY, &[Code::Unavailable];
+    AddRefusals: COMMON, CHANGE, BODY, &[Code::QuotaExceeded, Code::Contended, Code::MemberExists,
         Code::MemberNotJoining, Code::MemberRemoved, Code::MemberBehind, Code::MemberUnreachable];
-    Updated: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::MemberNotFound, Code::Contended, Code::MemberExists,
+    UpdateRefusals: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::MemberNotFound, Code::Contended,
+        Code::MemberExists,
         Code::MemberNotJoining, Code::MemberRemoved, Code::MemberUnreachable];
-    Removed: COMMON, CHANGE, &[Code::InvalidName, Code::MemberNotFound, Code::Contended, Code::LastVoter,
+    RemoveRefusals: COMMON, CHANGE, &[Code::InvalidName, Code::MemberNotFound, Code::Contended, Code::LastVoter,
         Code::QuorumAtRisk, Code::QuotaExceeded];
-    Switched: COMMON, CHANGE, BODY;
-    Activated: COMMON, CHANGE, &[Code::MemberUnreachable];
-    Transferred: COMMON, CHANGE, BODY, &[Code::MemberNotFound, Code::Contended, Code::NoSuccessor];
+    SwitchRefusals: COMMON, CHANGE, BODY;
+    ActivateRefusals: COMMON, CHANGE, &[Code::MemberUnreachable];
+    TransferRefusals: COMMON, CHANGE, BODY, &[Code::MemberNotFound, Code::Contended, Code::NoSuccessor];
 }
 
 /// Read the state of the cluster
 ///
 /// The state as the answering node sees it. Works without a leader. Ids are strings, because they may exceed 2^53.
 #[utoipa::path(get, path = "/api/v1/cluster", tag = "cluster",
-    responses((status = 200, description = "The cluster", body = ClusterBody), Read))]
+    responses((status = 200, description = "The cluster", body = ClusterBody), ReadRefusals))]
 async fn get_cluster(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (status, view) = api.app.cluster.status(&ctx).await?;
     let reply = Reply::json(StatusCode::OK, &cluster_body(&status, &view))?;
@@ -60,7 +61,7 @@ async fn get_cluster(State(api): State<Api>, Caller(ctx): Caller) -> Result<Resp
 ///
 /// The members as the answering node sees them, sorted by id. The list always has one page.
 #[utoipa::path(get, path = "/api/v1/cluster/members", tag = "cluster",
-    responses((status = 200, description = "The members", body = List<MemberBody>), Read))]
+    responses((status = 200, description = "The members", body = List<MemberBody>), ReadRefusals))]
 async fn list_members(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (status, view) = api.app.cluster.status(&ctx).await?;
     let members: Vec<MemberBody> = status.members.iter().map(member_body).collect();
@@ -79,7 +80,7 @@ async fn list_members(State(api): State<Api>, Caller(ctx): Caller) -> Result<Res
         (status = 201, description = "The new member", body = MemberBody,
             headers(("Location" = String, description = "The URL of the new resource"))),
         (status = 200, description = "The member already existed, with the same name and addresses", body = MemberBody),
-        Added))]
+        AddRefusals))]
 async fn add_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -104,7 +105,7 @@ async fn add_member(
 /// leader. Addresses that are left out do not change.
 #[utoipa::path(patch, path = "/api/v1/cluster/members/{member}", tag = "cluster", params(MemberPath),
     request_body = MemberChange,
-    responses((status = 200, description = "The member", body = MemberBody), Updated))]
+    responses((status = 200, description = "The member", body = MemberBody), UpdateRefusals))]
 async fn update_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -121,7 +122,7 @@ async fn update_member(
 /// The id can never be used again. If the member is the leader, it transfers the leadership first. The request is
 /// refused for the last voter, and if too few of the other voters are reachable to form a majority.
 #[utoipa::path(delete, path = "/api/v1/cluster/members/{member}", tag = "cluster", params(MemberPath),
-    responses((status = 204, description = "Removed"), Removed))]
+    responses((status = 204, description = "Removed"), RemoveRefusals))]
 async fn remove_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -135,7 +136,7 @@ async fn remove_member(
 ///
 /// The target must be a voter that is reachable and has caught up. Writes pause for a moment.
 #[utoipa::path(post, path = "/api/v1/cluster/leadership-transfer", tag = "cluster", request_body = TransferBody,
-    responses((status = 200, description = "The new leader", body = LeaderBody), Transferred))]
+    responses((status = 200, description = "The new leader", body = LeaderBody), TransferRefusals))]
 async fn transfer_leadership(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -152,7 +153,7 @@ async fn transfer_leadership(
 /// For maintenance. A read-only cluster refuses changes with 503 `read_only`, except upkeep: pruning, revoking API keys
 /// and rights of users, and changes to the members.
 #[utoipa::path(put, path = "/api/v1/cluster/read-only", tag = "cluster", request_body = ReadOnlyChange,
-    responses((status = 204, description = "Set"), Switched))]
+    responses((status = 204, description = "Set"), SwitchRefusals))]
 async fn set_read_only(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -169,7 +170,7 @@ async fn set_read_only(
 /// return to a release without this version. The leader does this automatically some time after an upgrade
 /// (`upgrade.activate_after_minutes`).
 #[utoipa::path(post, path = "/api/v1/cluster/activation", tag = "cluster",
-    responses((status = 200, description = "The active version", body = ActiveVersionBody), Activated))]
+    responses((status = 200, description = "The active version", body = ActiveVersionBody), ActivateRefusals))]
 async fn activate_version(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let active = api.app.cluster.activate_version(&ctx).await?;
     let body = ActiveVersionBody { active_version: active.item };
@@ -181,7 +182,7 @@ async fn activate_version(State(api): State<Api>, Caller(ctx): Caller) -> Result
 /// The response does not wait for the snapshot. Afterwards, the node deletes the log entries that no member needs any
 /// more. Nodes also write snapshots automatically (`raft.snapshot_every_entries`). Works without a leader.
 #[utoipa::path(post, path = "/api/v1/cluster/snapshot", tag = "cluster",
-    responses((status = 202, description = "Started"), Read))]
+    responses((status = 202, description = "Started"), ReadRefusals))]
 async fn write_snapshot(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let revision = api.app.cluster.snapshot(&ctx).await?;
     Ok(Reply::empty(StatusCode::ACCEPTED).revision(revision).done())
@@ -191,7 +192,7 @@ async fn write_snapshot(State(api): State<Api>, Caller(ctx): Caller) -> Result<R
 ///
 /// Applies to the answering node only.
 #[utoipa::path(get, path = "/api/v1/cluster/log-filter", tag = "cluster",
-    responses((status = 200, description = "The filter", body = LogFilterChange), Read))]
+    responses((status = 200, description = "The filter", body = LogFilterChange), ReadRefusals))]
 async fn get_log_filter(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (_, view) = api.app.cluster.status(&ctx).await?;
     let filter = log(&api)?.filter().ok_or_else(no_log)?;
@@ -203,7 +204,7 @@ async fn get_log_filter(State(api): State<Api>, Caller(ctx): Caller) -> Result<R
 ///
 /// Applies to the answering node only, until it stops or reloads its settings (SIGHUP). Works without a leader.
 #[utoipa::path(put, path = "/api/v1/cluster/log-filter", tag = "cluster", request_body = LogFilterChange,
-    responses((status = 200, description = "The new filter", body = LogFilterChange), Logged))]
+    responses((status = 200, description = "The new filter", body = LogFilterChange), LogRefusals))]
 async fn set_log_filter(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -223,7 +224,7 @@ async fn set_log_filter(
 ///
 /// For support: the settings without secrets, and the newest lines of the log. Works without a leader.
 #[utoipa::path(get, path = "/api/v1/cluster/diagnostics", tag = "cluster",
-    responses((status = 200, description = "The diagnostics", body = DiagnosticsBody), Read))]
+    responses((status = 200, description = "The diagnostics", body = DiagnosticsBody), ReadRefusals))]
 async fn get_diagnostics(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let view = api.app.cluster.may_operate(&ctx).await?;
     let body = DiagnosticsBody {

@@ -31,12 +31,12 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Read: COMMON, READ, IN_ENVIRONMENT,
+    ReadRefusals: COMMON, READ, IN_ENVIRONMENT,
         &[Code::ConfigNotFound, Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded, Code::TooManyWatchers,
             Code::VersionNotFound];
-    Put: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS,
+    PutRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS,
         &[Code::ConfigNotFound, Code::HistoryPruned, Code::QuotaExceeded, Code::UnknownSchema];
-    Deleted: COMMON, CHANGE, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound];
+    DeleteRefusals: COMMON, CHANGE, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound];
 }
 
 /// Read a config
@@ -48,7 +48,7 @@ refusals! {
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
     responses((status = 200, description = "The config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), Read))]
+        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -75,7 +75,7 @@ async fn get_config(
     responses((status = 200, description = "The document, byte for byte as stored",
         body = serde_json::Value, content_type = "application/json",
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), Read))]
+        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config_content(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -154,7 +154,7 @@ fn tagged(reply: Reply, document: &AtRevision<ShownConfig>, read: &ReadQuery) ->
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 201, description = "The new config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), Put))]
+            ("Location" = String, description = "The URL of the new resource"))), PutRefusals))]
 async fn put_config(
     State(api): State<Api>,
     change: Change,
@@ -182,7 +182,7 @@ async fn put_config(
     tag = "configs", params(ConfigPath,
         ("If-Match" = String, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version")),
-    responses((status = 204, description = "Deleted"), Deleted))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_config(
     State(api): State<Api>,
     change: Change,

@@ -19,7 +19,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Compared: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::VersionNotFound];
+    CompareRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::VersionNotFound];
 }
 
 /// Compare two versions of a config
@@ -29,7 +29,7 @@ refusals! {
 /// distinguish it from the document `null`.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/diff",
     tag = "configs", params(ConfigPath, DiffQuery, ReadQuery),
-    responses((status = 200, description = "The differences", body = DiffBody), Compared))]
+    responses((status = 200, description = "The differences", body = DiffBody), CompareRefusals))]
 async fn diff_config(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -27,11 +27,12 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST, IN_PROJECT;
-    Created: COMMON, CHANGE, BODY, IN_PROJECT, LINK, &[Code::EnvironmentExists, Code::QuotaExceeded];
-    Updated: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LINK, &[Code::QuotaExceeded];
-    Read: COMMON, READ, IN_ENVIRONMENT;
-    Deleted: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::EnvironmentIsBase, Code::EnvironmentNotEmpty, Code::Inherited];
+    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
+    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT, LINK, &[Code::EnvironmentExists, Code::QuotaExceeded];
+    UpdateRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LINK, &[Code::QuotaExceeded];
+    ReadRefusals: COMMON, READ, IN_ENVIRONMENT;
+    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::EnvironmentIsBase, Code::EnvironmentNotEmpty,
+        Code::Inherited];
 }
 
 /// Refusals of changes to a base.
@@ -52,7 +53,7 @@ const LINK: &[Code] = &[
 /// The environments that the caller may read, sorted by name.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments", tag = "projects",
     params(ProjectPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of environments", body = List<EnvironmentBody>), Listed))]
+    responses((status = 200, description = "A page of environments", body = List<EnvironmentBody>), ListRefusals))]
 async fn list_environments(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -78,7 +79,7 @@ async fn list_environments(
     request_body = NewEnvironment,
     responses((status = 201, description = "The environment", body = EnvironmentBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), Created))]
+            ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_environment(
     State(api): State<Api>,
     change: Change,
@@ -98,7 +99,7 @@ async fn create_environment(
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
     params(EnvironmentPath, ReadQuery),
     responses((status = 200, description = "The environment", body = EnvironmentBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), Read))]
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), ReadRefusals))]
 async fn get_environment(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -125,7 +126,7 @@ async fn get_environment(
             description = "The expected version in quotes, or `*` for any version")),
     request_body = EnvironmentChange,
     responses((status = 200, description = "The environment after the change", body = EnvironmentBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), Updated))]
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_environment(
     State(api): State<Api>,
     change: Change,
@@ -145,7 +146,7 @@ async fn update_environment(
 /// with `inherited=true`.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
     params(EnvironmentPath, InheritedQuery),
-    responses((status = 204, description = "Deleted"), Deleted))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_environment(
     State(api): State<Api>,
     change: Change,

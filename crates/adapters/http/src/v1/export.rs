@@ -28,8 +28,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    OfProject: COMMON, READ, IN_PROJECT;
-    OfEnvironment: COMMON, READ, IN_ENVIRONMENT;
+    ProjectRefusals: COMMON, READ, IN_PROJECT;
+    EnvironmentRefusals: COMMON, READ, IN_ENVIRONMENT;
 }
 
 /// Export a project
@@ -40,7 +40,7 @@ refusals! {
 #[utoipa::path(get, path = "/api/v1/projects/{project}/export", tag = "transfer",
     params(ProjectPath, ReadQuery),
     responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
-        OfProject))]
+        ProjectRefusals))]
 async fn export_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -61,7 +61,7 @@ async fn export_project(
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/export", tag = "transfer",
     params(EnvironmentPath, OwnLayerQuery, ReadQuery),
     responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
-        OfEnvironment))]
+        EnvironmentRefusals))]
 async fn export_environment(
     State(api): State<Api>,
     Caller(ctx): Caller,

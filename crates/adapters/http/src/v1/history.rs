@@ -22,8 +22,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::ConfigNotFound];
-    Read: COMMON, READ, IN_ENVIRONMENT, &[Code::VersionNotFound];
+    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::ConfigNotFound];
+    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::VersionNotFound];
 }
 
 /// List the versions of a config
@@ -32,7 +32,7 @@ refusals! {
 /// the revision, the `environment` whose layer changed the document, and the version of that layer.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/history",
     tag = "configs", params(ConfigPath, HistoryQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of versions", body = List<HistoryItem>), Listed))]
+    responses((status = 200, description = "A page of versions", body = List<HistoryItem>), ListRefusals))]
 async fn list_config_history(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -65,7 +65,7 @@ async fn list_config_history(
 #[utoipa::path(get,
     path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/history/{version}",
     tag = "configs", params(ConfigVersionPath, ReadQuery),
-    responses((status = 200, description = "The version with its document", body = HistoryVersion), Read))]
+    responses((status = 200, description = "The version with its document", body = HistoryVersion), ReadRefusals))]
 async fn get_config_version(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -30,7 +30,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Imported: COMMON, IN_PROJECT, &[Code::InvalidParameter, Code::InvalidIdempotencyKey, Code::InvalidJson,
+    ImportRefusals: COMMON, IN_PROJECT, &[Code::InvalidParameter, Code::InvalidIdempotencyKey, Code::InvalidJson,
         Code::InvalidBody, Code::RequestTimeout, Code::BodyTooLarge, Code::UnsupportedMediaType,
         Code::ImportRefused, Code::SchemaChecksBusy, Code::Contended, Code::Unavailable, Code::OutcomeUnknown];
 }
@@ -54,7 +54,7 @@ refusals! {
             {\"config\":{\"environment\":\"default\",\"key\":\"checkout.limits\",\"schema\":{\"name\":\"limits\"},\
             \"content\":{\"max_items\":20}}}\n\
             {\"end\":{\"environments\":1,\"schemas\":1,\"configs\":1}}\n")),
-    responses((status = 200, description = "What the import did", body = ImportReportBody), Imported))]
+    responses((status = 200, description = "What the import did", body = ImportReportBody), ImportRefusals))]
 async fn import_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -129,9 +129,9 @@ fn header(text: &[u8]) -> Result<ExportHeader, Problem> {
 
 /// Lines that could not be parsed or are misplaced.
 #[derive(Default)]
-struct Refused(Vec<(u64, Problem)>);
+struct RefusedLines(Vec<(u64, Problem)>);
 
-impl Refused {
+impl RefusedLines {
     fn add(&mut self, line: u64, problem: Problem) {
         if self.0.len() < REFUSED_LISTED_MAX {
             self.0.push((line, problem));
@@ -141,8 +141,8 @@ impl Refused {
 
 /// Imports all lines. Ends early if the connection breaks, or if a line fails for a reason other than its
 /// content.
-async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, Refused, Option<Problem>) {
-    let mut refused = Refused::default();
+async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLines, Option<Problem>) {
+    let mut refused = RefusedLines::default();
     let mut end: Option<(u64, Totals)> = None;
     let broken = loop {
         if import.is_stopped() {
@@ -184,7 +184,7 @@ fn answer(
     project: &ProjectName,
     mode: ImportMode,
     mut report: ImportReport,
-    refused: Refused,
+    refused: RefusedLines,
     broken: Option<Problem>,
 ) -> Result<Response, Problem> {
     let body = import_answer(project, mode, &report);

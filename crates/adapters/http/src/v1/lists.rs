@@ -38,7 +38,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded,
+    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded,
         Code::TooManyWatchers];
 }
 
@@ -63,7 +63,7 @@ type ConfigPage = Page<ShownConfig, ConfigKey>;
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
     responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
         headers(("ETag" = String, description = "The weak entity tag of the page"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), Listed))]
+        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ListRefusals))]
 #[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn list_configs(
     State(api): State<Api>,

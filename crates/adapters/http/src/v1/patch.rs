@@ -17,7 +17,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Patched: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
+    PatchRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
         Code::HistoryPruned, Code::PatchFailed, Code::QuotaExceeded, Code::UnknownSchema];
 }
 
@@ -37,7 +37,7 @@ refusals! {
             example = json!([{"op": "test", "path": "/max_items", "value": 20},
                 {"op": "replace", "path": "/max_items", "value": 30}])))),
     responses((status = 200, description = "The config after the change", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), Patched))]
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), PatchRefusals))]
 async fn patch_config(
     State(api): State<Api>,
     change: Change,

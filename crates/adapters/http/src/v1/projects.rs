@@ -24,18 +24,18 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST;
-    Created: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::ProjectExists, Code::QuotaExceeded];
-    Read: COMMON, READ, IN_PROJECT;
-    Updated: COMMON, CHANGE, BODY, IN_PROJECT;
-    Deleted: COMMON, CHANGE, IN_PROJECT, &[Code::ProjectNotEmpty];
+    ListRefusals: COMMON, READ, LIST;
+    CreateRefusals: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::ProjectExists, Code::QuotaExceeded];
+    ReadRefusals: COMMON, READ, IN_PROJECT;
+    UpdateRefusals: COMMON, CHANGE, BODY, IN_PROJECT;
+    DeleteRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ProjectNotEmpty];
 }
 
 /// List projects
 ///
 /// The projects that the caller may read, sorted by name.
 #[utoipa::path(get, path = "/api/v1/projects", tag = "projects", params(PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of projects", body = List<ProjectBody>), Listed))]
+    responses((status = 200, description = "A page of projects", body = List<ProjectBody>), ListRefusals))]
 async fn list_projects(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -61,7 +61,7 @@ async fn list_projects(
 /// It has the environment `default`.
 #[utoipa::path(post, path = "/api/v1/projects", tag = "projects", request_body = NewProject,
     responses((status = 201, description = "The project", body = ProjectBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), Created))]
+        headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_project(
     State(api): State<Api>,
     change: Change,
@@ -78,7 +78,7 @@ async fn create_project(
 
 /// Read a project
 #[utoipa::path(get, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath, ReadQuery),
-    responses((status = 200, description = "The project", body = ProjectBody), Read))]
+    responses((status = 200, description = "The project", body = ProjectBody), ReadRefusals))]
 async fn get_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -96,7 +96,7 @@ async fn get_project(
 /// Its display name, its quotas and the retention of its history.
 #[utoipa::path(patch, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath),
     request_body = ProjectChange,
-    responses((status = 200, description = "The project", body = ProjectBody), Updated))]
+    responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
 async fn update_project(
     State(api): State<Api>,
     change: Change,
@@ -113,7 +113,7 @@ async fn update_project(
 ///
 /// It must not contain configs. Also deletes its environments, schemas and API keys.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath),
-    responses((status = 204, description = "Deleted"), Deleted))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_project(
     State(api): State<Api>,
     change: Change,

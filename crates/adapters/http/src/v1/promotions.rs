@@ -24,8 +24,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Compared: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned];
-    Promoted: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound, Code::PromotionConflicts,
+    CompareRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned];
+    PromoteRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound, Code::PromotionConflicts,
         Code::QuotaExceeded, Code::TooManyChanges, Code::UnknownSchema, Code::VersionConflict];
 }
 
@@ -35,7 +35,7 @@ refusals! {
 /// show the same revision. Requires the permission to read the configs in both environments.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/compare", tag = "configs",
     params(ProjectPath, CompareQuery, KeyQuery, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of differences", body = DifferenceList), Compared))]
+    responses((status = 200, description = "A page of differences", body = DifferenceList), CompareRefusals))]
 #[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn compare_environments(
     State(api): State<Api>,
@@ -81,7 +81,7 @@ async fn compare_environments(
 /// `dry_run=true` to see the effects first, and `expected_revision` to promote exactly these.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/promotions", tag = "configs", params(ProjectPath),
     request_body = PromotionBody,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), Promoted))]
+    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), PromoteRefusals))]
 async fn promote(
     State(api): State<Api>,
     change: Change,

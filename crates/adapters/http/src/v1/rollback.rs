@@ -18,7 +18,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    RolledBack: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
+    RollbackRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
         Code::VersionNotFound, Code::HistoryPruned, Code::QuotaExceeded, Code::UnknownSchema];
 }
 
@@ -37,7 +37,7 @@ refusals! {
     responses((status = 201, description = "The restored config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"),
             ("Location" = String, description = "The URL of the new resource"))), (status = 200, description = "The config after the change", body = ConfigBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), RolledBack))]
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), RollbackRefusals))]
 async fn rollback_config(
     State(api): State<Api>,
     change: Change,

@@ -37,17 +37,17 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, READ, LIST, IN_PROJECT;
-    Created: COMMON, CHANGE, BODY, IN_PROJECT,
+    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
+    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
         &[Code::SchemaExists, Code::QuotaExceeded, Code::SchemaTooLarge, Code::InvalidSchema,
             Code::SchemaChecksBusy, Code::HistoryPruned];
-    Read: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound];
-    VersionRead: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound, Code::VersionNotFound];
-    Failing: COMMON, READ, LIST, IN_PROJECT, &[Code::SchemaNotFound, Code::SchemaChecksBusy];
-    Updated: COMMON, CHANGE, BODY, IN_PROJECT, &[Code::SchemaNotFound, Code::QuotaExceeded, Code::SchemaTooLarge,
+    ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound];
+    VersionRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound, Code::VersionNotFound];
+    FailuresRefusals: COMMON, READ, LIST, IN_PROJECT, &[Code::SchemaNotFound, Code::SchemaChecksBusy];
+    UpdateRefusals: COMMON, CHANGE, BODY, IN_PROJECT, &[Code::SchemaNotFound, Code::QuotaExceeded, Code::SchemaTooLarge,
         Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaChecksBusy, Code::Contended, Code::InvalidPrecondition,
         Code::SchemaVersionConflict, Code::HistoryPruned];
-    Deleted: COMMON, CHANGE, IN_PROJECT,
+    DeleteRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::SchemaNotFound, Code::SchemaInUse, Code::InvalidPrecondition, Code::SchemaVersionConflict];
 }
 
@@ -56,7 +56,7 @@ refusals! {
 /// The metadata of the newest version of each, sorted by name.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas", tag = "schemas",
     params(ProjectPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of schemas", body = List<SchemaItem>), Listed))]
+    responses((status = 200, description = "A page of schemas", body = List<SchemaItem>), ListRefusals))]
 async fn list_schemas(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -83,7 +83,7 @@ async fn list_schemas(
     request_body = NewSchema,
     responses((status = 201, description = "The schema", body = SchemaVersionBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"),
-            ("Location" = String, description = "The URL of the new resource"))), Created))]
+            ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_schema(
     State(api): State<Api>,
     change: Change,
@@ -110,7 +110,7 @@ async fn create_schema(
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
     responses((status = 200, description = "The schema", body = SchemaVersionBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), Read))]
+        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_schema(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -129,7 +129,7 @@ async fn get_schema(
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
     responses((status = 200, description = "The schema", body = SchemaVersionBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
-        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), VersionRead))]
+        (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), VersionRefusals))]
 async fn get_schema_version(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -147,7 +147,7 @@ async fn get_schema_version(
 /// The metadata of each version, newest first.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/versions", tag = "schemas",
     params(SchemaPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of versions", body = List<SchemaItem>), Failing))]
+    responses((status = 200, description = "A page of versions", body = List<SchemaItem>), FailuresRefusals))]
 async fn list_schema_versions(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -171,7 +171,7 @@ async fn list_schema_versions(
 /// To any of its versions, sorted by environment and key; only configs that the caller may read.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/configs", tag = "schemas",
     params(SchemaPath, PageQuery, ReadQuery),
-    responses((status = 200, description = "A page of configs", body = List<BoundConfigBody>), Failing))]
+    responses((status = 200, description = "A page of configs", body = List<BoundConfigBody>), FailuresRefusals))]
 async fn list_bound_configs(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -200,7 +200,7 @@ async fn list_bound_configs(
             description = "The expected newest version in quotes, or `*` for any version")),
     request_body = SchemaChange,
     responses((status = 200, description = "The schema", body = UpdatedSchemaBody,
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), Updated))]
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_schema(
     State(api): State<Api>,
     change: Change,
@@ -227,7 +227,7 @@ async fn update_schema(
         example = json!({"items": [{"environment": "default", "key": "checkout.limits", "version": 3,
             "errors": [{"pointer": "", "schema_pointer": "/required", "keyword": "required",
                 "message": "\"max_items\" is a required property"}]}],
-            "next_page_token": "", "hidden": 0, "version": 2})), Failing))]
+            "next_page_token": "", "hidden": 0, "version": 2})), FailuresRefusals))]
 async fn list_schema_failures(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -259,7 +259,7 @@ fn place(project: &ProjectName, text: &str) -> Option<ConfigId> {
     params(SchemaPath,
         ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
             description = "The expected newest version in quotes, or `*` for any version")),
-    responses((status = 204, description = "Deleted"), Deleted))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_schema(
     State(api): State<Api>,
     change: Change,

@@ -20,9 +20,9 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    TransactionResult: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
+    TransactionRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound,
         Code::VersionConflict, Code::ConfigRepeated, Code::QuotaExceeded, Code::UnknownSchema];
-    Restored: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::FutureRevision, Code::HistoryPruned,
+    RollbackRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, &[Code::FutureRevision, Code::HistoryPruned,
         Code::QuotaExceeded, Code::TooManyChanges, Code::UnknownSchema];
 }
 
@@ -33,7 +33,7 @@ refusals! {
 #[utoipa::path(post, path = "/api/v1/projects/{project}/transactions", tag = "configs", params(ProjectPath),
     request_body = TransactionBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer),
-        TransactionResult))]
+        TransactionRefusals))]
 async fn transact(
     State(api): State<Api>,
     change: Change,
@@ -57,7 +57,8 @@ async fn transact(
 /// 128 configs may change. Use `dry_run=true` to see the effects first.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/rollback", tag = "configs",
     params(EnvironmentPath), request_body = EnvironmentRollback,
-    responses((status = 200, description = "The result of each operation", body = TransactionAnswer), Restored))]
+    responses((status = 200, description = "The result of each operation", body = TransactionAnswer),
+        RollbackRefusals))]
 async fn rollback_environment(
     State(api): State<Api>,
     change: Change,

@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Watched: COMMON, READ, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
+    WatchRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
 }
 
 /// Watch configs
@@ -56,7 +56,7 @@ refusals! {
     responses((status = 200, description = "The stream of events. The schema is that of the `data` of an event",
         body = WatchEvent, content_type = "text/event-stream",
         headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"))),
-        Watched))]
+        WatchRefusals))]
 async fn watch_configs(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -136,20 +136,20 @@ impl World {
     }
 
     /// Sends the request with a platform key that has this permission only; returns status and body.
-    async fn ask_alone(&mut self, permission: Permission, place: &Place, case: &Case) -> (u16, String) {
+    async fn ask_alone(&mut self, permission: Permission, endpoint: &Endpoint, case: &Case) -> (u16, String) {
         // A refused request removed nothing.
         if self.changed {
             self.prepare().await;
         }
         // A separate address per permission, so that failures do not throttle others.
         let number = Permission::ALL.iter().position(|one| *one == permission).unwrap_or_default();
-        let request = self.request(place, case).header("x-forwarded-for", format!("198.51.{number}.1"));
+        let request = self.request(endpoint, case).header("x-forwarded-for", format!("198.51.{number}.1"));
         let request = request.header("x-api-key", &self.keys[permission.as_str()]);
         let body = self.body(case);
         let request = request.body(Body::from(body)).expect("a request");
         let response = self.server.router.clone().oneshot(request).await.expect("the router never fails");
         let status = response.status().as_u16();
-        self.changed = !place.harmless() && response.status().is_success();
+        self.changed = !endpoint.harmless() && response.status().is_success();
         let read = tokio::time::timeout(ENDLESS, response.into_body().collect()).await;
         let body = read.ok().and_then(Result::ok).map(http_body_util::Collected::to_bytes);
         (status, String::from_utf8_lossy(&body.unwrap_or_default()).into_owned())
@@ -161,14 +161,14 @@ impl World {
     }
 
     /// A request of the operation without credential and body.
-    fn request(&self, place: &Place, case: &Case) -> http::request::Builder {
-        let mut path = place.path.clone();
+    fn request(&self, endpoint: &Endpoint, case: &Case) -> http::request::Builder {
+        let mut path = endpoint.path.clone();
         for (name, value) in &self.names {
             path = path.replace(&format!("{{{name}}}"), value);
         }
         assert!(!path.contains('{'), "{path}: a parameter has no value");
-        let trial = if place.tried { "?dry_run=true" } else { case.query };
-        let mut request = Request::builder().method(place.method.as_str()).uri(format!("{path}{trial}"));
+        let trial = if endpoint.tried { "?dry_run=true" } else { case.query };
+        let mut request = Request::builder().method(endpoint.method.as_str()).uri(format!("{path}{trial}"));
         if !case.body.is_empty() {
             request = request.header("content-type", case.kind);
         }
@@ -178,8 +178,14 @@ impl World {
         request
     }
 
-    async fn ask(&mut self, who: &str, role: Option<(&str, &str)>, place: &Place, case: &Case) -> String {
-        let harmless = place.harmless();
+    async fn ask(
+        &mut self,
+        who: &str,
+        role: Option<(&str, &str)>,
+        endpoint: &Endpoint,
+        case: &Case,
+    ) -> String {
+        let harmless = endpoint.harmless();
         if !harmless || self.users == 0 {
             self.prepare().await;
         }
@@ -197,7 +203,7 @@ impl World {
         if let Some(session) = signed["session"].as_str().filter(|_| case.own_session) {
             self.names.insert("session", session.to_owned());
         }
-        let mut request = self.request(place, case);
+        let mut request = self.request(endpoint, case);
         let body = self.body(case);
         // A separate address per caller, so that failures do not throttle others.
         let at = ROLES.iter().position(|(name, _)| *name == who).unwrap_or(ROLES.len());
@@ -241,15 +247,15 @@ const CANARIES: [(&str, &[Permission]); 9] = [
 
 /// The statuses other than 403 of keys with a single permission. Asserts that no response contains a value
 /// that the permission may not read.
-async fn alone(world: &mut World, place: &Place, case: &Case) -> String {
-    let mut line = format!("{:<28}", place.id);
+async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
+    let mut line = format!("{:<28}", endpoint.id);
     let mut answers = BTreeMap::new();
     for permission in Permission::ALL {
-        let (status, body) = world.ask_alone(*permission, place, case).await;
+        let (status, body) = world.ask_alone(*permission, endpoint, case).await;
         for (canary, readers) in CANARIES {
             // The API document contains examples of everything.
-            let quoted = body.contains(canary) && !readers.contains(permission) && place.id != "openapi";
-            assert!(!quoted, "{} with {} alone shows {canary}: {body}", place.id, permission.as_str());
+            let quoted = body.contains(canary) && !readers.contains(permission) && endpoint.id != "openapi";
+            assert!(!quoted, "{} with {} alone shows {canary}: {body}", endpoint.id, permission.as_str());
         }
         answers.insert(*permission, status);
     }
@@ -265,7 +271,7 @@ async fn alone(world: &mut World, place: &Place, case: &Case) -> String {
 }
 
 /// An operation of the API document.
-struct Place {
+struct Endpoint {
     id: String,
     method: String,
     path: String,
@@ -273,15 +279,15 @@ struct Place {
     tried: bool,
 }
 
-impl Place {
+impl Endpoint {
     fn harmless(&self) -> bool {
         self.tried || self.method == "GET"
     }
 }
 
-fn places() -> Vec<Place> {
+fn endpoints() -> Vec<Endpoint> {
     let document: Value = serde_json::from_str(&adapter_http::openapi_json()).expect("JSON");
-    let mut places = Vec::new();
+    let mut endpoints = Vec::new();
     for (path, item) in document["paths"].as_object().expect("paths") {
         for method in ["get", "put", "post", "delete", "patch"] {
             let operation = &item[method];
@@ -289,7 +295,7 @@ fn places() -> Vec<Place> {
                 continue;
             }
             let parameters = operation["parameters"].as_array().into_iter().flatten();
-            places.push(Place {
+            endpoints.push(Endpoint {
                 id: text(&operation["operationId"]),
                 method: method.to_uppercase(),
                 path: path.clone(),
@@ -297,7 +303,7 @@ fn places() -> Vec<Place> {
             });
         }
     }
-    places
+    endpoints
 }
 
 fn text(value: &Value) -> String {
@@ -321,18 +327,18 @@ async fn the_committed_matrix_is_up_to_date() {
     let mut singles = String::from(
         "\n# The responses to platform keys with a single permission; 403 for each permission that is not listed.\n",
     );
-    for place in places() {
-        let case = case(&place.id).unwrap_or_else(|| panic!("{}: the operation has no case", place.id));
-        write!(table, "{:<28}", place.id).expect("writing to a string succeeds");
-        let mut fresh = if place.harmless() { None } else { Some(World::new().await) };
+    for endpoint in endpoints() {
+        let case = case(&endpoint.id).unwrap_or_else(|| panic!("{}: the operation has no case", endpoint.id));
+        write!(table, "{:<28}", endpoint.id).expect("writing to a string succeeds");
+        let mut fresh = if endpoint.harmless() { None } else { Some(World::new().await) };
         let world = fresh.as_mut().unwrap_or(&mut calm);
         for (who, role) in &columns {
-            let answer = world.ask(who, *role, &place, &case).await;
-            assert!(!answer.starts_with('5') || case.unavailable, "{} as {who}: {answer}", place.id);
+            let answer = world.ask(who, *role, &endpoint, &case).await;
+            assert!(!answer.starts_with('5') || case.unavailable, "{} as {who}: {answer}", endpoint.id);
             write!(table, " {answer:>14}").expect("writing to a string succeeds");
         }
         table.push('\n');
-        singles.push_str(&alone(world, &place, &case).await);
+        singles.push_str(&alone(world, &endpoint, &case).await);
         singles.push('\n');
     }
     table.push_str(&singles);

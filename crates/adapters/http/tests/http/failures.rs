@@ -58,12 +58,12 @@ async fn overload_can_be_retried_but_not_an_unknown_outcome() {
 }
 
 /// A store that never responds, or fails with a confidential error.
-struct Broken {
+struct BrokenStore {
     stuck: bool,
 }
 
 #[async_trait]
-impl Consensus for Broken {
+impl Consensus for BrokenStore {
     async fn propose(&self, _: Stamped<Command>) -> Result<Outcome, ConsensusError> {
         if self.stuck {
             std::future::pending::<()>().await;
@@ -90,7 +90,7 @@ impl StateReader for StuckReader {
 
 #[tokio::test]
 async fn a_write_that_times_out_has_an_unknown_outcome() {
-    let stuck = Arc::new(Broken { stuck: true });
+    let stuck = Arc::new(BrokenStore { stuck: true });
     let server = Server::on(|ports| ports.consensus = stuck, SHORT);
     let answer = server.post("/api/v1/projects", r#"{"name":"demo"}"#).await;
     answer.is_problem(504, "outcome_unknown");
@@ -117,7 +117,7 @@ async fn an_incomplete_body_changes_nothing() {
 
 #[tokio::test]
 async fn causes_of_internal_errors_are_not_returned() {
-    let broken = Arc::new(Broken { stuck: false });
+    let broken = Arc::new(BrokenStore { stuck: false });
     let server = Server::on(|ports| ports.consensus = broken, Duration::from_secs(5));
     let answer = server.post("/api/v1/projects", r#"{"name":"demo"}"#).await;
     assert!(!answer.is_problem(500, "internal").to_string().contains("sda7"));
@@ -125,7 +125,7 @@ async fn causes_of_internal_errors_are_not_returned() {
 
 #[tokio::test]
 async fn the_observer_receives_disconnects() {
-    let stuck = Arc::new(Broken { stuck: true });
+    let stuck = Arc::new(BrokenStore { stuck: true });
     let server = Server::on(|ports| ports.consensus = stuck, Duration::from_mins(1));
     let request = server.post("/api/v1/projects", r#"{"name":"demo"}"#);
     assert!(tokio::time::timeout(SHORT, request).await.is_err());

@@ -30,7 +30,7 @@ pub const CONFIGS: &str = "/api/v1/projects/demo/environments/default/configs";
 pub const PROJECT: &str = "/api/v1/projects/demo";
 
 /// An observed request: method, route, status, code.
-pub type Observed = (String, String, u16, Option<&'static str>);
+pub type ObservedRequest = (String, String, u16, Option<&'static str>);
 
 /// Health and metrics controlled by the test.
 #[derive(Default)]
@@ -38,7 +38,7 @@ pub struct FakeMonitoring {
     pub unhealthy: AtomicBool,
     pub panics: AtomicBool,
     pub in_flight: AtomicI64,
-    pub observed: Mutex<Vec<Observed>>,
+    pub observed: Mutex<Vec<ObservedRequest>>,
     /// The reached limit of each request, and whether it asked for a dry run.
     pub marks: Mutex<Vec<(String, bool)>>,
     pub watchers: AtomicI64,

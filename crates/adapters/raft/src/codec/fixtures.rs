@@ -8,7 +8,7 @@ use domain::{
     Actor, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterId, Command, ConfigId, ConfigKey,
     ConfigWrite, Content, Dialect, Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, Grant,
     Idempotency, KeyLabel, KeyRef, MemberAddress, MemberId, MemberName, Message, NewApiKey, NewMember,
-    Operation, Permission, Precondition, ProjectName, Provenance, Pruned, Quotas, RequestId, Retention,
+    Operation, Permission, Precondition, ProjectName, Provenance, PruneRange, Quotas, RequestId, Retention,
     Revision, RoleName, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse,
     SchemaVersion, Stamped, Timestamp, TraceId, UserId, UserRights, Version,
 };
@@ -158,8 +158,8 @@ fn change_project() -> Command {
     }
 }
 
-fn pruned() -> Pruned {
-    Pruned { id: config(), oldest: Version(4), from: Version(0), bytes: None }
+fn pruned() -> PruneRange {
+    PruneRange { id: config(), oldest: Version(4), from: Version(0), bytes: None }
 }
 
 fn create_project() -> Command {

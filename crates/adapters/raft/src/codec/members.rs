@@ -1,7 +1,7 @@
 //! The leader's replies to membership changes.
 
 use super::proto;
-use crate::network::{ChangeError, MembersDone};
+use crate::network::{ChangeError, MembershipReceipt};
 use application::ports::{MemberFault, MemberRefusal};
 use proto::forward_failure::Kind as FailureKind;
 use proto::member_refusal::Kind;
@@ -42,13 +42,13 @@ fn fault(kind: Kind) -> Option<MemberFault> {
     })
 }
 
-impl From<Result<MembersDone, ChangeError>> for proto::MembersReply {
-    fn from(result: Result<MembersDone, ChangeError>) -> Self {
+impl From<Result<MembershipReceipt, ChangeError>> for proto::MembersReply {
+    fn from(result: Result<MembershipReceipt, ChangeError>) -> Self {
         let failure = |kind: FailureKind, message| {
             Outcome::Failure(proto::ForwardFailure { kind: kind.into(), message })
         };
         let outcome = match result {
-            Ok(MembersDone { revision, changed, index, leader }) => {
+            Ok(MembershipReceipt { revision, changed, index, leader }) => {
                 Outcome::Done(proto::MembersDone { revision, changed, index, leader })
             }
             Err(ChangeError::Rejected(outcome)) => Outcome::Rejected(outcome),
@@ -65,9 +65,9 @@ impl From<Result<MembersDone, ChangeError>> for proto::MembersReply {
 
 impl proto::MembersReply {
     /// The result that the leader reported. If the reply cannot be decoded, the outcome is unknown.
-    pub fn into_result(self) -> Result<MembersDone, ChangeError> {
+    pub fn into_result(self) -> Result<MembershipReceipt, ChangeError> {
         match self.outcome {
-            Some(Outcome::Done(done)) => Ok(MembersDone {
+            Some(Outcome::Done(done)) => Ok(MembershipReceipt {
                 revision: done.revision,
                 changed: done.changed,
                 index: done.index,
@@ -115,7 +115,7 @@ mod tests {
             let heard = proto::MembersReply::from(Err(error)).into_result().expect_err("an error");
             assert_eq!(format!("{heard:?}"), said);
         }
-        let done = MembersDone { revision: 1, changed: true, index: 2, leader: 3 };
+        let done = MembershipReceipt { revision: 1, changed: true, index: 2, leader: 3 };
         assert_eq!(proto::MembersReply::from(Ok(done)).into_result().expect("done"), done);
     }
 }

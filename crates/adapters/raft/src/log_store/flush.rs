@@ -11,7 +11,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
 
 use super::{Inner, LOG_UNFLUSHED_BYTES_MAX, LogHandle, OnFatal};
-use crate::observe::{Appended, Observer, TracedStep};
+use crate::observe::{AppendSize, Observer, TracedStep};
 use crate::type_config::TypeConfig;
 
 /// An appended entry whose trace is exported.
@@ -48,7 +48,7 @@ impl FlushWaiter {
 #[derive(Default)]
 pub(super) struct FlushQueue {
     waiters: Vec<FlushWaiter>,
-    appended: Appended,
+    appended: AppendSize,
     wanted: bool,
     running: bool,
 }
@@ -59,7 +59,7 @@ impl FlushQueue {
         inner: &mut Inner,
         shared: &Arc<LogHandle>,
         waiter: Option<FlushWaiter>,
-        appended: Appended,
+        appended: AppendSize,
     ) -> io::Result<()> {
         inner.queue.waiters.extend(waiter);
         inner.queue.appended.entries += appended.entries;
@@ -74,7 +74,7 @@ impl FlushQueue {
     fn start(inner: &mut Inner, gate: &Arc<Gate>, shared: Weak<LogHandle>) -> io::Result<()> {
         inner.queue.running = true;
         inner.queue.wanted = false;
-        let done = FlushDone {
+        let done = FlushCompletion {
             waiters: std::mem::take(&mut inner.queue.waiters),
             appended: std::mem::take(&mut inner.queue.appended),
             reported: false,
@@ -87,16 +87,16 @@ impl FlushQueue {
 }
 
 /// Reports one flush, on the flush thread.
-pub(super) struct FlushDone {
+pub(super) struct FlushCompletion {
     waiters: Vec<FlushWaiter>,
-    appended: Appended,
+    appended: AppendSize,
     reported: bool,
     began: Instant,
     gate: Arc<Gate>,
     shared: Weak<LogHandle>,
 }
 
-impl FlushDone {
+impl FlushCompletion {
     /// Starts the next flush if one is requested.
     fn next(&self) {
         let Some(shared) = self.shared.upgrade() else {
@@ -145,7 +145,7 @@ impl FlushDone {
     }
 }
 
-impl raft_log::Callback for FlushDone {
+impl raft_log::Callback for FlushCompletion {
     fn send(mut self, result: io::Result<()>) {
         // Releases the lock before reporting, because a receiver may close the log at once.
         if result.is_ok() {
@@ -156,7 +156,7 @@ impl raft_log::Callback for FlushDone {
     }
 }
 
-impl Drop for FlushDone {
+impl Drop for FlushCompletion {
     // The flush thread stops at its first error and drops the queued requests. This may run with the lock
     // held, so it must not take the lock.
     fn drop(&mut self) {

@@ -21,7 +21,7 @@ use tokio::time::Instant;
 
 use self::flush::{FlushQueue, FlushWaiter, Gate, TracedEntry};
 use self::wal::{Wal, WalEntry, WalLogId};
-use crate::observe::{Appended, Observer};
+use crate::observe::{AppendSize, Observer};
 use crate::type_config::{LogEntry, LogId, NodeId, TypeConfig, Vote};
 
 /// Maximum size of the payloads that one read returns, in bytes.
@@ -153,7 +153,7 @@ impl LogStore {
     /// Writes records under the lock and requests a flush.
     fn change<F>(&self, waiter: Option<FlushWaiter>, write: F) -> io::Result<()>
     where
-        F: FnOnce(&mut raft_log::RaftLog<Wal>) -> io::Result<Appended>,
+        F: FnOnce(&mut raft_log::RaftLog<Wal>) -> io::Result<AppendSize>,
     {
         self.shared.gate.check()?;
         let mut inner = self.shared.write();
@@ -186,7 +186,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let (done, flushed) = oneshot::channel();
         self.change(Some(FlushWaiter::Saved(done)), |log| {
             log.save_vote(vote.into())?;
-            Ok(Appended::default())
+            Ok(AppendSize::default())
         })?;
         flushed.await.unwrap_or_else(|_| Err(io::Error::other("the log closed before the vote was saved")))
     }
@@ -233,7 +233,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             })
             .collect();
         self.shared.gate.room().await;
-        let appended = Appended { entries: records.len(), bytes };
+        let appended = AppendSize { entries: records.len(), bytes };
         self.change(Some(FlushWaiter::Append(callback, traced)), |log| {
             log.append(records)?;
             Ok(appended)
@@ -251,7 +251,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             if state.last().is_some_and(|last| from <= last.index) {
                 log.truncate(from)?;
             }
-            Ok(Appended::default())
+            Ok(AppendSize::default())
         })?;
         flushed.await.unwrap_or_else(|_| Err(io::Error::other("the log closed before it was truncated")))
     }
@@ -259,7 +259,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
         self.change(None, |log| {
             log.purge((&log_id).into())?;
-            Ok(Appended::default())
+            Ok(AppendSize::default())
         })
     }
 }

@@ -25,7 +25,7 @@ fn config(dir: &Path) -> LogStoreConfig {
         cluster_id: "test".into(),
         node_id: 1,
         on_fatal: Arc::new(|cause| panic!("{cause}")),
-        observer: Arc::new(crate::observe::Unobserved),
+        observer: Arc::new(crate::observe::NoRaftObserver),
     }
 }
 
@@ -103,7 +103,7 @@ struct Steps(Mutex<Vec<(String, &'static str, usize)>>);
 
 impl Observer for Steps {
     fn applied(&self, _: usize, _: f64) {}
-    fn log_flushed(&self, _: Appended, _: f64) {}
+    fn log_flushed(&self, _: AppendSize, _: f64) {}
     fn snapshot_built(&self, _: f64) {}
     fn snapshot_installed(&self) {}
     fn leader_changed(&self) {}

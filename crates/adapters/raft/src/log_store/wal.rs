@@ -8,7 +8,7 @@ use bytes::Bytes;
 use prost::Message as _;
 use raft_log::codeq::{Decode, Encode};
 
-use super::flush::FlushDone;
+use super::flush::FlushCompletion;
 use crate::codec::{DecodeError, proto};
 use crate::type_config::{LeaderId, LogEntry, LogId, NodeId, Vote};
 use openraft::vote::RaftLeaderId as _;
@@ -28,7 +28,7 @@ impl raft_log::Types for Wal {
     type LogId = WalLogId;
     type LogPayload = WalEntry;
     type Vote = WalVote;
-    type Callback = FlushDone;
+    type Callback = FlushCompletion;
     type UserData = WalIdentity;
 
     fn log_index(log_id: &WalLogId) -> u64 {

@@ -15,11 +15,11 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    ChangeError, MembersDone, NodeStatus, PeerHandler, PeerIdentity, PeerListener, PeerService,
+    ChangeError, MembershipReceipt, NodeStatus, PeerHandler, PeerIdentity, PeerListener, PeerService,
     PeerServiceConfig, PeerTls, Peers, ProposeError, Tcp, TlsError, peer_dns_name,
 };
 use crate::log_store::{LogStore, LogStoreConfig};
-use crate::observe::{Appended, Observer};
+use crate::observe::{AppendSize, Observer};
 use crate::testing::Counter;
 use crate::type_config::{NodeId, PeerInfo, TypeConfig};
 
@@ -90,11 +90,11 @@ impl PeerHandler for Echo {
         Ok(())
     }
 
-    async fn change_members(&self, _: Bytes) -> Result<MembersDone, ChangeError> {
+    async fn change_members(&self, _: Bytes) -> Result<MembershipReceipt, ChangeError> {
         Err(ChangeError::NotDone("not here".into()))
     }
 
-    async fn hand_over(&self, _: Option<u64>) -> Result<MembersDone, ChangeError> {
+    async fn hand_over(&self, _: Option<u64>) -> Result<MembershipReceipt, ChangeError> {
         Err(ChangeError::NotDone("not here".into()))
     }
 
@@ -140,7 +140,7 @@ impl FailedHandshakes {
 
 impl Observer for FailedHandshakes {
     fn applied(&self, _: usize, _: f64) {}
-    fn log_flushed(&self, _: Appended, _: f64) {}
+    fn log_flushed(&self, _: AppendSize, _: f64) {}
     fn snapshot_built(&self, _: f64) {}
     fn snapshot_installed(&self) {}
     fn leader_changed(&self) {}
@@ -227,7 +227,7 @@ async fn raft(id: NodeId, dir: &Path, peers: Peers, sm: Counter) -> Raft<TypeCon
         cluster_id: CLUSTER.into(),
         node_id: id,
         on_fatal: Arc::new(|cause| panic!("{cause}")),
-        observer: Arc::new(crate::observe::Unobserved),
+        observer: Arc::new(crate::observe::NoRaftObserver),
     });
     let log = log.expect("a new log");
     let raft = Raft::new(id, Arc::new(config), peers, log, sm).await;

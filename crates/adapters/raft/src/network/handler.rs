@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use domain::FORMAT_VERSION_MIN;
 
-use super::{ChangeError, MembersDone};
+use super::{ChangeError, MembershipReceipt};
 use crate::codec::proto;
 use crate::space::Level;
 use crate::type_config::{NodeId, RaftSnapshot};
@@ -70,10 +70,10 @@ pub trait PeerHandler: Send + Sync + 'static {
     async fn join(&self) -> Result<(), String>;
 
     /// Admits, updates or retires a member, if this node is the leader.
-    async fn change_members(&self, command: Bytes) -> Result<MembersDone, ChangeError>;
+    async fn change_members(&self, command: Bytes) -> Result<MembershipReceipt, ChangeError>;
 
     /// Transfers leadership from this node to `to`, or to the most advanced member.
-    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembersDone, ChangeError>;
+    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError>;
 
     /// The name of the member with this node id; `None` if this node does not know it.
     fn member_name(&self, node: NodeId) -> Option<String>;

@@ -121,7 +121,7 @@ impl Drop for Handshake {
 mod tests {
     use super::*;
     use crate::network::fixture::FailedHandshakes;
-    use crate::observe::Unobserved;
+    use crate::observe::NoRaftObserver;
 
     fn from(address: [u8; 4]) -> SocketAddr {
         (address, 4000).into()
@@ -129,7 +129,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_oldest_handshake_of_an_address_is_aborted() {
-        let all = Handshakes::new(Arc::new(Unobserved));
+        let all = Handshakes::new(Arc::new(NoRaftObserver));
         let member = all.enter(from([10, 0, 0, 1]));
         let silent: Vec<_> =
             (0..=HANDSHAKES_PER_ADDRESS_MAX).map(|_| all.enter(from([10, 0, 0, 9]))).collect();
@@ -142,7 +142,7 @@ mod tests {
 
     #[tokio::test]
     async fn beyond_the_total_limit_the_largest_address_loses_a_handshake() {
-        let all = Handshakes::new(Arc::new(Unobserved));
+        let all = Handshakes::new(Arc::new(NoRaftObserver));
         let member = all.enter(from([10, 0, 0, 1]));
         let third = u8::try_from(HANDSHAKES_MAX / 3).expect("small");
         let last_bytes = (0..third).cycle().take(HANDSHAKES_MAX * 2);

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 /// A completed membership change.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct MembersDone {
+pub struct MembershipReceipt {
     /// The revision at which it was accepted; 0 if nothing had to be accepted.
     pub revision: u64,
     /// Whether anything changed.

@@ -30,7 +30,7 @@ pub use self::client::PeerNetwork;
 pub use self::error::{ForwardError, PeerError};
 pub use self::handler::{NodeStatus, PeerHandler, ProposeError};
 pub use self::listener::PeerListener;
-pub use self::members::{ChangeError, MembersDone};
+pub use self::members::{ChangeError, MembershipReceipt};
 pub use self::peers::{PeerHello, Peers};
 pub use self::server::{PeerService, PeerServiceConfig};
 pub use self::snapshot_file::SnapshotFile;

@@ -14,11 +14,11 @@ use tonic::{Response, Status};
 use super::channel::{Addresses, PeerChannels, PeerConnection, dial_at};
 use super::forward::ForwardClient;
 use super::{
-    CONNECT_TIMEOUT, ChangeError, ForwardError, MembersDone, NodeStatus, PeerError, PeerTls, Sockets,
+    CONNECT_TIMEOUT, ChangeError, ForwardError, MembershipReceipt, NodeStatus, PeerError, PeerTls, Sockets,
     WIRE_VERSION,
 };
 use crate::codec::{proto, required};
-use crate::observe::{Observer, Unobserved};
+use crate::observe::{NoRaftObserver, Observer};
 use crate::space::{Level, Space};
 use crate::type_config::{LogId, NodeId, PeerInfo};
 
@@ -57,7 +57,7 @@ struct PeerEntry {
 impl Peers {
     /// Creates a client without known peers.
     pub fn new(sockets: Arc<dyn Sockets>, tls: PeerTls) -> Self {
-        Self::with_observer(sockets, tls, Arc::default(), Arc::new(Unobserved))
+        Self::with_observer(sockets, tls, Arc::default(), Arc::new(NoRaftObserver))
     }
 
     /// As [`Self::new`]; passes the disk levels that peers report to `space`, and their response times to `observer`.
@@ -181,7 +181,7 @@ impl Peers {
         leader: NodeId,
         command: Bytes,
         deadline: Instant,
-    ) -> Result<MembersDone, ChangeError> {
+    ) -> Result<MembershipReceipt, ChangeError> {
         let mut client = self.connected(leader, deadline).await?;
         let call = client.change_members(proto::ChangeMembersRequest { command });
         let reply = answer(leader, deadline, call).await;
@@ -194,7 +194,7 @@ impl Peers {
         leader: NodeId,
         to: Option<NodeId>,
         deadline: Instant,
-    ) -> Result<MembersDone, ChangeError> {
+    ) -> Result<MembershipReceipt, ChangeError> {
         let mut client = self.connected(leader, deadline).await?;
         let call = client.hand_over(proto::HandOverRequest { to: to.unwrap_or_default() });
         let reply = answer(leader, deadline, call).await;

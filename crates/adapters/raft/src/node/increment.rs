@@ -2,7 +2,7 @@
 
 use super::{NodeState, RaftNode};
 use crate::store::increment::IncrementWriter;
-use crate::store::{IncrementOrigin, LiveArchive, LogPosition, Published};
+use crate::store::{IncrementOrigin, LiveArchive, LogPosition, PublishedState};
 use application::ports::{Archive as _, ArchiveError, BackupContent};
 use async_trait::async_trait;
 use domain::Revision;
@@ -58,7 +58,7 @@ impl RaftNode {
 }
 
 /// Whether the cluster has the history that leads to this position.
-fn is_in_history(published: &Arc<Published>, position: &LogPosition) -> Result<bool, ArchiveError> {
+fn is_in_history(published: &Arc<PublishedState>, position: &LogPosition) -> Result<bool, ArchiveError> {
     let resumed_at = published.state.header().gaps.resumed_at();
     if position.index > published.position().index || position.revision.0 < resumed_at {
         return Ok(false);

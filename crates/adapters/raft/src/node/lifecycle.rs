@@ -123,12 +123,12 @@ async fn form(
 /// The node was started although its restore did not finish.
 #[derive(Debug, thiserror::Error)]
 #[error("the restore of this data folder was interrupted: delete the folder and restore the backup again")]
-struct RestoreInterrupted;
+struct InterruptedRestore;
 
 /// Fails if the folder is marked as restored, but has no state.
 fn check_restored(shared: &NodeState, identity: &DataFolder) -> io::Result<()> {
     if identity.phase() == Phase::Restored && shared.store.published().state.revision().0 == 0 {
-        return Err(io::Error::other(RestoreInterrupted));
+        return Err(io::Error::other(InterruptedRestore));
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use super::timing::READ_TIMEOUT;
 use super::upgrade::check_release;
 use super::{NodeState, READY_LAG_ENTRIES_MAX};
 use crate::codec::command::{decode_command, decode_outcome};
-use crate::network::{ChangeError, MembersDone};
+use crate::network::{ChangeError, MembershipReceipt};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, StoredMembership};
 use application::ports::{MemberFault, MemberRefusal};
 use bytes::Bytes;
@@ -37,7 +37,10 @@ fn refused(fault: MemberFault, detail: impl Into<String>) -> ChangeError {
 
 /// Admits, updates or retires a member; this node must be the leader. Runs to completion even if the caller
 /// stops waiting.
-pub(super) async fn change_here(shared: Arc<NodeState>, payload: Bytes) -> Result<MembersDone, ChangeError> {
+pub(super) async fn change_here(
+    shared: Arc<NodeState>,
+    payload: Bytes,
+) -> Result<MembershipReceipt, ChangeError> {
     let deadline = Instant::now() + LEADER_TIMEOUT;
     let working =
         tokio::spawn(async move { MembershipChange { shared: &shared, payload, deadline }.run().await });
@@ -48,12 +51,12 @@ pub(super) async fn change_here(shared: Arc<NodeState>, payload: Bytes) -> Resul
 pub(super) async fn hand_over_here(
     shared: &NodeState,
     to: Option<NodeId>,
-) -> Result<MembersDone, ChangeError> {
+) -> Result<MembershipReceipt, ChangeError> {
     let deadline = Instant::now() + LEADER_TIMEOUT;
     let change = MembershipChange { shared, payload: Bytes::new(), deadline };
     let _turn = change.turn().await?;
     change.confirm().await?;
-    let done = |leader, changed| Ok(MembersDone { changed, leader, ..MembersDone::default() });
+    let done = |leader, changed| Ok(MembershipReceipt { changed, leader, ..MembershipReceipt::default() });
     if to == Some(shared.node_id) {
         return done(shared.node_id, false);
     }
@@ -86,7 +89,7 @@ struct MembershipChange<'a> {
 }
 
 impl MembershipChange<'_> {
-    async fn run(&self) -> Result<MembersDone, ChangeError> {
+    async fn run(&self) -> Result<MembershipReceipt, ChangeError> {
         let stamped =
             decode_command(&self.payload).map_err(|error| ChangeError::NotDone(error.to_string()))?;
         let _turn = self.turn().await?;
@@ -132,7 +135,7 @@ impl MembershipChange<'_> {
         asked.await.map_err(|error| ChangeError::NotDone(error.to_string()))
     }
 
-    async fn admit(&self, new: &NewMember, learner: bool) -> Result<MembersDone, ChangeError> {
+    async fn admit(&self, new: &NewMember, learner: bool) -> Result<MembershipReceipt, ChangeError> {
         let (shared, id) = (self.shared, new.id.get());
         let info = PeerInfo {
             name: new.name.to_string(),
@@ -153,7 +156,11 @@ impl MembershipChange<'_> {
                 // An interrupted removal: the state records it first.
                 self.decide().await?;
             }
-            return Ok(MembersDone { revision: state.revision().0, index, ..MembersDone::default() });
+            return Ok(MembershipReceipt {
+                revision: state.revision().0,
+                index,
+                ..MembershipReceipt::default()
+            });
         }
         if !known && membership.nodes().count() >= MEMBERS_MAX {
             return Err(refused(MemberFault::TooMany, format!("the limit is {MEMBERS_MAX} members")));
@@ -173,11 +180,11 @@ impl MembershipChange<'_> {
             index = self.alter(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await?;
         }
         tracing::info!(member = %new.name, node_id = id, learner, "member added");
-        Ok(MembersDone { revision, changed: !known, index, leader: 0 })
+        Ok(MembershipReceipt { revision, changed: !known, index, leader: 0 })
     }
 
     /// Changes the addresses of a member, which must answer there. Members read addresses from the log.
-    async fn update(&self, new: &NewMember) -> Result<MembersDone, ChangeError> {
+    async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
         let (shared, id) = (self.shared, new.id.get());
         let info = PeerInfo {
             name: new.name.to_string(),
@@ -201,7 +208,7 @@ impl MembershipChange<'_> {
         let index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
         if known == info {
             let revision = shared.store.published().state.revision().0;
-            return Ok(MembersDone { revision, index, ..MembersDone::default() });
+            return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
         if id != shared.node_id && known.peer_addr != info.peer_addr {
             let by = self.deadline.min(Instant::now() + MEET_TIMEOUT);
@@ -218,7 +225,7 @@ impl MembershipChange<'_> {
         let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
         let NewMember { name, peer_addr, api_url, .. } = new;
         tracing::info!(member = %name, %peer_addr, %api_url, "member addresses changed");
-        Ok(MembersDone { revision, changed: true, index, leader: 0 })
+        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
     /// Checks whether the node can become a member. Returns whether it already participates.
@@ -241,7 +248,7 @@ impl MembershipChange<'_> {
         }
     }
 
-    async fn retire(&self, id: MemberId) -> Result<MembersDone, ChangeError> {
+    async fn retire(&self, id: MemberId) -> Result<MembershipReceipt, ChangeError> {
         let (shared, id) = (self.shared, id.get());
         let stored = self.membership().await?;
         let membership = stored.membership();
@@ -268,7 +275,7 @@ impl MembershipChange<'_> {
         let change = if votes { ChangeMembers::RemoveVoters(gone) } else { ChangeMembers::RemoveNodes(gone) };
         let index = self.alter(change).await?;
         tracing::info!(member = name, node_id = id, "member removed");
-        Ok(MembersDone { revision, changed: true, index, leader: 0 })
+        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
     /// Checks that the remaining voters keep a quorum. Returns those that answer.

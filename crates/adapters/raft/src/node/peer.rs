@@ -4,7 +4,7 @@ use super::propose::{LocalError, propose_here};
 use super::upgrade::RELEASE;
 use super::{NodeState, members};
 use crate::disk;
-use crate::network::{ChangeError, MembersDone, NodeStatus, PeerHandler, ProposeError};
+use crate::network::{ChangeError, MembershipReceipt, NodeStatus, PeerHandler, ProposeError};
 use crate::space::Level;
 use crate::store::snapshot;
 use crate::type_config::{NodeId, RaftSnapshot};
@@ -78,14 +78,14 @@ impl PeerHandler for Handler {
         answered.await.unwrap_or_else(|_| Err("this node is stopping".to_owned()))
     }
 
-    async fn change_members(&self, command: Bytes) -> Result<MembersDone, ChangeError> {
+    async fn change_members(&self, command: Bytes) -> Result<MembershipReceipt, ChangeError> {
         if !self.takes_part() {
             return Err(ChangeError::NotDone("this node does not participate in the cluster yet".to_owned()));
         }
         members::change_here(self.0.clone(), command).await
     }
 
-    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembersDone, ChangeError> {
+    async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError> {
         members::hand_over_here(&self.0, to).await
     }
 

@@ -9,7 +9,7 @@ use super::start::{LOG_FOLDER, NodeError, SNAPSHOTS_FOLDER};
 use crate::codec::command::{encode_command, taken};
 use crate::log_store::{LogStore, LogStoreConfig, OnFatal};
 use crate::network::{PeerTls, Peers, Tcp};
-use crate::observe::Unobserved;
+use crate::observe::NoRaftObserver;
 use crate::state_machine::{StateMachine, item};
 use crate::store::{DiskEngine, Store};
 use crate::type_config::{LogEntry, LogId, NodeId, Payload, PeerInfo, RaftMembership};
@@ -81,7 +81,7 @@ impl Survivor {
             cluster_id: config.cluster_id.to_string(),
             node_id: config.node_id,
             on_fatal: on_fatal(),
-            observer: Arc::new(Unobserved),
+            observer: Arc::new(NoRaftObserver),
         })?;
         Self::read(config, lock, log).await.map_err(unusable)
     }
@@ -199,7 +199,7 @@ impl Survivor {
 /// normal start does the same.
 async fn install_newer_snapshot(config: &SurvivorConfig, store: &Arc<Store>) -> io::Result<()> {
     let snapshots = config.data_dir.join(SNAPSHOTS_FOLDER);
-    let mut machine = StateMachine::new(store.clone(), snapshots, Arc::new(Unobserved), on_fatal())?;
+    let mut machine = StateMachine::new(store.clone(), snapshots, Arc::new(NoRaftObserver), on_fatal())?;
     let Some(found) = machine.get_current_snapshot().await? else { return Ok(()) };
     if found.meta.last_log_id <= store.published().marker.applied {
         return Ok(());

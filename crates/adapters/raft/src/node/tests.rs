@@ -7,7 +7,7 @@ mod restore;
 use super::*;
 use crate::log_store::OnFatal;
 use crate::network::{PeerIdentity, PeerTls, Peers, Tcp, peer_dns_name};
-use crate::observe::Unobserved;
+use crate::observe::NoRaftObserver;
 use crate::{NodeConfig, NodeMember};
 use application::ports::{ClusterView as _, Consensus as _, Freshness, StateReader as _};
 use domain::{
@@ -114,7 +114,7 @@ impl Trio {
             cache_bytes: 1 << 20,
             space: crate::space::SpaceLimits::default(),
             clock: Arc::new(FastBy(i64::try_from(self.members[n].id).expect("small"))),
-            observer: Arc::new(Unobserved),
+            observer: Arc::new(NoRaftObserver),
             on_fatal,
         }
     }

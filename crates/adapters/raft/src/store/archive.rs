@@ -2,7 +2,7 @@
 
 use super::Table;
 use super::backlog::Backlog;
-use super::published::Published;
+use super::published::PublishedState;
 use super::tables::{ChangeRow, audit_key, change_key, change_place, changes_from, config_key, schema_key};
 use crate::codec::row;
 use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 /// The archive of a published state.
 #[derive(Debug)]
-pub struct LiveArchive(pub Arc<Published>);
+pub struct LiveArchive(pub Arc<PublishedState>);
 
 impl LiveArchive {
     fn backlogs(&self) -> [&Backlog; 2] {

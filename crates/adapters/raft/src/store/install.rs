@@ -1,6 +1,6 @@
 //! Installs a snapshot file in the store.
 
-use super::published::Published;
+use super::published::PublishedState;
 use super::signals::AffectedEnvironments;
 use super::{Inner, Store, snapshot, tables};
 use std::io;
@@ -42,7 +42,7 @@ impl Store {
         let (state, marker) = tables::load(&*self.engine.view()?)?;
         let mut inner = self.inner();
         *inner = Inner::default();
-        let next = Published::new(state, marker, self.engine.clone());
+        let next = PublishedState::new(state, marker, self.engine.clone());
         let revision = next.state.revision();
         self.signals.publish(&AffectedEnvironments::all(), revision, || self.publish(next));
         Ok(())

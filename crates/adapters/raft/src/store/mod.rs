@@ -35,7 +35,7 @@ pub use engine::{Batch, Engine, EngineView, Table};
 pub use increment::IncrementOrigin;
 pub use log_item::{ApplyItem, LogContent};
 pub use log_position::LogPosition;
-pub use published::Published;
+pub use published::PublishedState;
 
 use crate::codec::command::decode_command;
 use crate::observe::Observer;
@@ -80,7 +80,7 @@ pub struct ApplyProgress {
 #[derive(Debug)]
 pub struct Store {
     engine: Arc<dyn Engine>,
-    published: ArcSwap<Published>,
+    published: ArcSwap<PublishedState>,
     inner: Mutex<Inner>,
     /// Held during a checkpoint, a compaction or an install, so that only one runs at a time.
     writing: Mutex<()>,
@@ -121,7 +121,7 @@ impl Store {
         let (state, marker) = tables::load(&*engine.view()?)?;
         #[cfg(feature = "simulation")]
         let marker = Self::misremembered(&*engine, &marker)?;
-        let published = Published::new(state, marker, engine.clone());
+        let published = PublishedState::new(state, marker, engine.clone());
         let progress = published.progress();
         Ok(Self {
             engine,
@@ -146,7 +146,7 @@ impl Store {
     }
 
     /// The applied state. Later changes do not affect it.
-    pub fn published(&self) -> Arc<Published> {
+    pub fn published(&self) -> Arc<PublishedState> {
         self.published.load_full()
     }
 
@@ -225,7 +225,7 @@ impl Store {
         // A checkpoint may have sealed or dropped a backlog meanwhile, so the rest is taken from the
         // currently published state. State and marker only change here, and this method never runs
         // concurrently.
-        let mut next = Published::clone(&self.published());
+        let mut next = PublishedState::clone(&self.published());
         next.state = Arc::new(state);
         next.marker = marker;
         let resumed = Revision(next.state.header().gaps.resumed_at());
@@ -350,7 +350,7 @@ impl Store {
         self.published().persisted
     }
 
-    fn publish(&self, next: Published) {
+    fn publish(&self, next: PublishedState) {
         let progress = next.progress();
         self.published.store(Arc::new(next));
         self.progress.send_if_modified(|held| {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// The snapshot that readers use. Immutable; replaced by the next one.
 #[derive(Clone, Debug)]
-pub struct Published {
+pub struct PublishedState {
     pub state: Arc<State>,
     /// The last applied log id, and the membership.
     pub(crate) marker: Marker,
@@ -26,7 +26,7 @@ pub struct Published {
     pub(super) engine: Arc<dyn Engine>,
 }
 
-impl Published {
+impl PublishedState {
     pub(super) fn new(state: State, marker: Marker, engine: Arc<dyn Engine>) -> Self {
         Self {
             change_ring: ChangeRing::new(state.revision()),

@@ -2,7 +2,7 @@
 
 use super::audit_chain::AuditChain;
 use super::marker::Marker;
-use super::published::Published;
+use super::published::PublishedState;
 use super::{Batch, EngineView, Table};
 use crate::codec::command::check_supported;
 use crate::codec::row;
@@ -130,7 +130,7 @@ pub(super) fn changes_from(newest: Revision) -> Revision {
 }
 
 /// All writes of a checkpoint of `published`, table by table and in order, so that they share pages.
-pub(super) fn batch(published: &Published, dirty: HashSet<RowKey>) -> io::Result<Batch> {
+pub(super) fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch> {
     let mut batch = Batch::default();
     let mut dirty: Vec<RowKey> = dirty.into_iter().collect();
     dirty.sort_unstable();

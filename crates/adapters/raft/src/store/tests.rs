@@ -123,7 +123,9 @@ fn command() -> impl Strategy<Value = Command> {
             message: Message::default(),
         }),
         1 => (0..6_u8, 1..9_u64).prop_map(|(key, oldest)| Command::PruneHistory {
-            pruned: vec![domain::Pruned { id: config_id(key), oldest: Version(oldest), from: Version(0), bytes: None }],
+            pruned: vec![domain::PruneRange {
+                id: config_id(key), oldest: Version(oldest), from: Version(0), bytes: None,
+            }],
         }),
         1 => (0..2_u8).prop_map(|name| Command::CreateSchema(SchemaCreation { id: schema_id(name), schema: content("true"), dialect: domain::Dialect::Draft202012, mode: domain::SchemaMode::Strict, uses: Vec::new() })),
         1 => (0..2_u8).prop_map(|name| Command::UpdateSchema(SchemaUpdate { id: schema_id(name), schema: content("{}"), dialect: domain::Dialect::Draft7, mode: None, expected: None, checked: domain::Revision(u64::MAX), uses: Vec::new() })),

@@ -68,7 +68,7 @@ struct Parser<'a> {
 }
 
 /// The value of an escape.
-enum Escaped {
+enum Escape {
     /// One code point. A lone surrogate matches nothing.
     Point(u32),
     Class(ClassUnicode),
@@ -260,25 +260,25 @@ impl Parser<'_> {
                 Ok(Hir::empty())
             }
             _ => Ok(match self.escape()? {
-                Escaped::Point(one) => point(one),
-                Escaped::Class(found) => class(found),
+                Escape::Point(one) => point(one),
+                Escape::Class(found) => class(found),
             }),
         }
     }
 
     /// Parses an escape after its backslash, inside or outside a class.
-    fn escape(&mut self) -> Result<Escaped, PatternFault> {
+    fn escape(&mut self) -> Result<Escape, PatternFault> {
         let start = self.at;
-        let one = |sign: char| Ok(Escaped::Point(u32::from(sign)));
+        let one = |sign: char| Ok(Escape::Point(u32::from(sign)));
         match self.next() {
-            Some('d') => Ok(Escaped::Class(classes::digits())),
-            Some('D') => Ok(Escaped::Class(classes::negated(classes::digits()))),
-            Some('w') => Ok(Escaped::Class(classes::words())),
-            Some('W') => Ok(Escaped::Class(classes::negated(classes::words()))),
-            Some('s') => Ok(Escaped::Class(classes::spaces())),
-            Some('S') => Ok(Escaped::Class(classes::negated(classes::spaces()))),
-            Some('p') => self.property().map(Escaped::Class),
-            Some('P') => self.property().map(classes::negated).map(Escaped::Class),
+            Some('d') => Ok(Escape::Class(classes::digits())),
+            Some('D') => Ok(Escape::Class(classes::negated(classes::digits()))),
+            Some('w') => Ok(Escape::Class(classes::words())),
+            Some('W') => Ok(Escape::Class(classes::negated(classes::words()))),
+            Some('s') => Ok(Escape::Class(classes::spaces())),
+            Some('S') => Ok(Escape::Class(classes::negated(classes::spaces()))),
+            Some('p') => self.property().map(Escape::Class),
+            Some('P') => self.property().map(classes::negated).map(Escape::Class),
             Some('f') => one('\u{c}'),
             Some('n') => one('\n'),
             Some('r') => one('\r'),
@@ -286,11 +286,11 @@ impl Parser<'_> {
             Some('v') => one('\u{b}'),
             Some('0') if !self.peek().is_some_and(|next| next.is_ascii_digit()) => one('\0'),
             Some('c') => match self.next() {
-                Some(letter) if letter.is_ascii_alphabetic() => Ok(Escaped::Point(u32::from(letter) % 32)),
+                Some(letter) if letter.is_ascii_alphabetic() => Ok(Escape::Point(u32::from(letter) % 32)),
                 _ => Err(self.wrong("a control escape without a letter")),
             },
-            Some('x') => self.hex(2).map(Escaped::Point),
-            Some('u') => self.unicode().map(Escaped::Point),
+            Some('x') => self.hex(2).map(Escape::Point),
+            Some('u') => self.unicode().map(Escape::Point),
             Some(sign) if "^$\\.*+?()[]{}|/".contains(sign) => one(sign),
             _ => {
                 self.at = start;
@@ -360,10 +360,10 @@ impl Parser<'_> {
             }
             self.at += 1;
             match (first, self.class_atom()?) {
-                (Escaped::Point(from), Escaped::Point(to)) if from <= to => {
+                (Escape::Point(from), Escape::Point(to)) if from <= to => {
                     classes::add_range(&mut all, from, to);
                 }
-                (Escaped::Point(_), Escaped::Point(_)) => {
+                (Escape::Point(_), Escape::Point(_)) => {
                     return Err(self.wrong("a range in descending order"));
                 }
                 _ => return Err(self.wrong("a range with a class as its start or end")),
@@ -371,13 +371,13 @@ impl Parser<'_> {
         }
     }
 
-    fn class_atom(&mut self) -> Result<Escaped, PatternFault> {
+    fn class_atom(&mut self) -> Result<Escape, PatternFault> {
         match self.next() {
             None => Err(self.wrong("an unclosed class")),
-            Some('\\') if self.take("b") => Ok(Escaped::Point(8)),
-            Some('\\') if self.take("-") => Ok(Escaped::Point(u32::from('-'))),
+            Some('\\') if self.take("b") => Ok(Escape::Point(8)),
+            Some('\\') if self.take("-") => Ok(Escape::Point(u32::from('-'))),
             Some('\\') => self.escape(),
-            Some(plain) => Ok(Escaped::Point(u32::from(plain))),
+            Some(plain) => Ok(Escape::Point(u32::from(plain))),
         }
     }
 }
@@ -392,9 +392,9 @@ fn point(point: u32) -> Hir {
     class(only)
 }
 
-fn add(all: &mut ClassUnicode, more: &Escaped) {
+fn add(all: &mut ClassUnicode, more: &Escape) {
     match more {
-        Escaped::Point(point) => classes::add_range(all, *point, *point),
-        Escaped::Class(class) => all.union(class),
+        Escape::Point(point) => classes::add_range(all, *point, *point),
+        Escape::Class(class) => all.union(class),
     }
 }

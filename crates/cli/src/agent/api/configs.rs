@@ -3,7 +3,7 @@
 use super::Source;
 use super::answer::{AgentResponse, Refusal};
 use super::query::Query;
-use crate::agent::core::Followed;
+use crate::agent::core::FollowedEnvironment;
 use crate::follow::Pattern;
 use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, List, WatchPut};
 use hyper::header::{ETAG, IF_NONE_MATCH};
@@ -50,7 +50,7 @@ pub async fn answer(
 /// Reads a config. With `wait`, first waits until it differs from the client's version.
 async fn get(
     source: &Source,
-    followed: &Followed,
+    followed: &FollowedEnvironment,
     key: &str,
     query: &Query,
     headers: &HeaderMap,
@@ -87,7 +87,7 @@ fn entity_tag(config: Option<&Arc<WatchPut>>) -> String {
 }
 
 /// Lists the configs with a prefix, page by page.
-fn list(source: &Source, followed: &Followed, query: &Query) -> Result<AgentResponse, Refusal> {
+fn list(source: &Source, followed: &FollowedEnvironment, query: &Query) -> Result<AgentResponse, Refusal> {
     let has_all =
         |pattern: &Pattern| matches!(pattern, Pattern::Prefix(own) if query.prefix.starts_with(own));
     if !followed.patterns.iter().any(has_all) {
@@ -148,7 +148,7 @@ mod tests {
         let state = ReplicaState { revision, configs, ..ReplicaState::default() };
         let (_sender, replica) = watch::channel(Replica::from_copy(state, Duration::ZERO));
         let patterns = vec![Pattern::Key("web".to_owned())];
-        let followed = Followed { name: "e".to_owned(), patterns, targets: Vec::new(), replica };
+        let followed = FollowedEnvironment { name: "e".to_owned(), patterns, targets: Vec::new(), replica };
         let source = Source {
             project: "p".to_owned(),
             followed: [("e".to_owned(), followed)].into(),

@@ -9,7 +9,7 @@ mod query;
 mod status;
 
 use super::board::Board;
-use super::core::Followed;
+use super::core::FollowedEnvironment;
 use crate::follow::{Replica, ReplicaState};
 use access::ListenerAccess;
 use answer::{AgentResponse, Refusal};
@@ -27,7 +27,7 @@ pub struct Source {
     /// The project.
     pub project: String,
     /// The environments by name.
-    pub followed: BTreeMap<String, Followed>,
+    pub followed: BTreeMap<String, FollowedEnvironment>,
     /// The state of the targets.
     pub board: Arc<Board>,
     /// The maximum age of served configs.

@@ -27,7 +27,7 @@ pub enum PathContent {
 
 /// New content at a temporary path. It is removed if it does not replace the old content.
 #[derive(Debug)]
-pub enum Staged {
+pub enum StagedContent {
     /// No file.
     Nothing(PathBuf),
     /// A file.
@@ -47,16 +47,16 @@ impl PathContent {
     }
 
     /// Writes the content to a temporary path.
-    pub fn stage(&self, path: &Path, attributes: Attributes) -> io::Result<Staged> {
+    pub fn stage(&self, path: &Path, attributes: Attributes) -> io::Result<StagedContent> {
         match self {
-            Self::Nothing => Ok(Staged::Nothing(path.to_owned())),
-            Self::File(content) => NewFile::write(path, content, attributes).map(Staged::File),
-            Self::Tree(files) => NewTree::write(path, files, attributes).map(Staged::Tree),
+            Self::Nothing => Ok(StagedContent::Nothing(path.to_owned())),
+            Self::File(content) => NewFile::write(path, content, attributes).map(StagedContent::File),
+            Self::Tree(files) => NewTree::write(path, files, attributes).map(StagedContent::Tree),
         }
     }
 }
 
-impl Staged {
+impl StagedContent {
     /// The temporary path of the new content; `None` without content.
     pub fn path(&self) -> Option<&Path> {
         match self {

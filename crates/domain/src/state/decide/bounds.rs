@@ -6,8 +6,8 @@ use crate::limits::{
     HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX,
 };
 use crate::{
-    Content, DisplayName, Event, Limit, NewConfigVersion, ProjectName, Pruned, Quotas, Rejection, Retention,
-    Version,
+    Content, DisplayName, Event, Limit, NewConfigVersion, ProjectName, PruneRange, Quotas, Rejection,
+    Retention, Version,
 };
 use std::collections::BTreeMap;
 
@@ -135,10 +135,10 @@ impl Decision<'_> {
 
     /// Skips versions that were pruned before and never prunes the newest, so that an outdated plan is
     /// harmless.
-    pub(super) fn prune_history(&self, pruned: &[Pruned]) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn prune_history(&self, pruned: &[PruneRange]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let (mut events, mut count) = (Vec::new(), 0);
-        for Pruned { id, oldest, from: counted_from, bytes } in pruned {
+        for PruneRange { id, oldest, from: counted_from, bytes } in pruned {
             let wanted = *oldest;
             let live = self.state.config(id).map(|config| config.version);
             let newest = live.or_else(|| self.state.retired_config(id).map(|retired| retired.version));

@@ -118,7 +118,7 @@ impl Decision<'_> {
     fn require_system(&self) -> Result<(), Rejection> {
         match self.stamped.actor {
             Actor::System => Ok(()),
-            Actor::ApiKey(_) | Actor::User(_) => Err(Rejection::Denied(crate::access::Denied::OutOfScope)),
+            Actor::ApiKey(_) | Actor::User(_) => Err(Rejection::Denied(crate::access::Denial::OutOfScope)),
         }
     }
 }

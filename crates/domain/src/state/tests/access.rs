@@ -1,7 +1,7 @@
 //! Tests of authorisation, one case a line.
 
 use super::*;
-use crate::access::{Denied, Permission, Principal, Resource, Scope, authorize, holds, identify, may_grant};
+use crate::access::{Denial, Permission, Principal, Resource, Scope, authorize, holds, identify, may_grant};
 use crate::{
     ApiKey, ApiKeyId, BuiltInRole, Digest, Epoch, Grant, KeyLabel, KeyRef, RoleName, UserId, UserRights,
 };
@@ -37,7 +37,7 @@ fn alone(actor: &Actor) -> Principal<'_> {
     Principal { actor, person: None }
 }
 
-type Verdict = Result<(), Denied>;
+type Verdict = Result<(), Denial>;
 
 #[track_caller]
 #[expect(clippy::needless_pass_by_value, reason = "one line for each case reads better without borrows")]
@@ -49,7 +49,7 @@ fn check(key: &ApiKey, permission: Permission, resource: Resource<'_>, expected:
 }
 
 const READ: Permission = Permission::DocumentRead;
-const OUT: Verdict = Err(Denied::OutOfScope);
+const OUT: Verdict = Err(Denial::OutOfScope);
 
 #[test]
 fn api_keys_reach_only_their_scope() {
@@ -62,7 +62,7 @@ fn api_keys_reach_only_their_scope() {
     check(&own, READ, Resource::Environment(&there), OUT);
     check(&own, READ, Resource::Config(&config("q", "dev", "a")), OUT);
     check(&own, Permission::DocumentWrite, Resource::Project(&p), {
-        Err(Denied::MissingPermission(Permission::DocumentWrite))
+        Err(Denial::MissingPermission(Permission::DocumentWrite))
     });
     let platform = key(None, &[READ]);
     check(&platform, READ, Resource::Platform, Ok(()));
@@ -105,10 +105,10 @@ fn expired_and_unknown_keys_are_denied() {
     let p = project("p");
     let until = |at| ApiKey { expires_at: Some(Timestamp(at)), ..key(Some("p"), &[READ]) };
     check(&until(101), READ, Resource::Project(&p), Ok(()));
-    check(&until(100), READ, Resource::Project(&p), Err(Denied::ExpiredKey));
+    check(&until(100), READ, Resource::Project(&p), Err(Denial::ExpiredKey));
     let unknown = Actor::ApiKey(key(Some("p"), &[]).key);
     let denied = authorize(&State::default(), alone(&unknown), READ, Resource::Project(&p), Timestamp(0));
-    assert_eq!(denied, Err(Denied::UnknownKey));
+    assert_eq!(denied, Err(Denial::UnknownKey));
     let system = authorize(&State::default(), alone(&Actor::System), READ, Resource::Platform, Timestamp(0));
     assert_eq!(system, Ok(()));
 }
@@ -179,7 +179,7 @@ fn check_person(grants: &[Grant], permission: Permission, resource: Resource<'_>
 fn users_have_only_the_permissions_of_their_roles() {
     let (p, q) = (project("p"), project("q"));
     let (here, there) = (config("p", "dev", "a"), config("q", "dev", "a"));
-    let missing = |permission| Err(Denied::MissingPermission(permission));
+    let missing = |permission| Err(Denial::MissingPermission(permission));
     check_person(&[], READ, Resource::Project(&p), &OUT);
     let viewer = [grant(Some("p"), BuiltInRole::Viewer)];
     check_person(&viewer, READ, Resource::Config(&here), &Ok(()));
@@ -210,7 +210,7 @@ fn a_scoped_platform_role_gives_no_access_to_the_platform() {
     let whole = Grant { permissions: all, ..grant(None, BuiltInRole::PlatformAdmin) };
     let in_dev = Grant { environments: Some(environments(&["dev"])), ..whole.clone() };
     let prefixed = Grant { key_prefixes: Some(prefixes(&["app."])), ..whole.clone() };
-    let out = Err(Denied::OutOfScope);
+    let out = Err(Denial::OutOfScope);
     for permission in Permission::ALL.iter().copied() {
         check_person(std::slice::from_ref(&whole), permission, Resource::Platform, &Ok(()));
         let reads = [Permission::ProjectRead, Permission::EnvironmentRead, Permission::SchemaRead];
@@ -250,14 +250,14 @@ fn rights_from_before_the_current_epoch_are_refused() {
         assert_eq!(may.is_ok(), identify(state, who, Timestamp(0)).is_ok());
         may
     };
-    assert_eq!(known(&state, None), Err(Denied::Outdated), "a user without resolved rights");
+    assert_eq!(known(&state, None), Err(Denial::Outdated), "a user without resolved rights");
     assert_eq!(known(&state, Some(0)), Ok(()));
     let other = UserId::parse("bob").expect("an id");
     accept(&mut state, Command::RaiseEpochs { users: vec![other.clone(), other.clone()] });
     assert_eq!(state.epoch(&other), Epoch(1));
     assert_eq!(known(&state, Some(0)), Ok(()));
     accept(&mut state, Command::RaiseEpochs { users: vec![ann(), other] });
-    assert_eq!(known(&state, Some(0)), Err(Denied::Outdated));
+    assert_eq!(known(&state, Some(0)), Err(Denial::Outdated));
     assert_eq!(known(&state, Some(1)), Ok(()));
     // Only the system actor raises epochs.
     let person =
@@ -296,7 +296,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
     check(Command::Transact { operations: vec![delete], message: crate::Message::default() }, &both);
     check(
         Command::PruneHistory {
-            pruned: vec![crate::Pruned {
+            pruned: vec![crate::PruneRange {
                 id: config,
                 oldest: crate::Version(1),
                 from: crate::Version(0),

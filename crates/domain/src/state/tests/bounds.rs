@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::limits::{HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX};
-use crate::{ConfigWrite, Limit, Operation, Pruned, Quotas, Retention, Version};
+use crate::{ConfigWrite, Limit, Operation, PruneRange, Quotas, Retention, Version};
 
 fn id(key: &str) -> ConfigId {
     config("p", "default", key)
@@ -102,7 +102,7 @@ fn only_the_system_actor_prunes_and_the_newest_version_stays() {
         accept(&mut state, put_text("a", "2", Precondition::Present));
     }
     let prune = |oldest| Command::PruneHistory {
-        pruned: vec![Pruned { id: id("a"), oldest: Version(oldest), from: Version(0), bytes: None }],
+        pruned: vec![PruneRange { id: id("a"), oldest: Version(oldest), from: Version(0), bytes: None }],
     };
     let revision = accept(&mut state, prune(3));
     assert_eq!(state.oldest_kept(&id("a")), Version(3));
@@ -132,7 +132,7 @@ fn one_command_prunes_a_limited_number_of_versions() {
     for _ in 0..=PRUNED_VERSIONS_MAX {
         accept(&mut state, put_text("a", "2", Precondition::Present));
     }
-    let pruned = vec![Pruned { id: id("a"), oldest: Version(u64::MAX), from: Version(0), bytes: None }];
+    let pruned = vec![PruneRange { id: id("a"), oldest: Version(u64::MAX), from: Version(0), bytes: None }];
     let applied = state.apply(&by_system(Command::PruneHistory { pruned }));
     let committed = applied.committed.expect("accepted");
     let counts: Vec<u64> = committed.pruned().map(|(_, from, oldest)| oldest.0 - from.0).collect();
@@ -158,7 +158,7 @@ fn history(state: &State) -> (u64, u64) {
 
 fn prune(from: u64, oldest: u64, bytes: Option<u64>) -> Command {
     let (from, oldest) = (Version(from), Version(oldest));
-    Command::PruneHistory { pruned: vec![Pruned { id: id("a"), from, oldest, bytes }] }
+    Command::PruneHistory { pruned: vec![PruneRange { id: id("a"), from, oldest, bytes }] }
 }
 
 #[test]

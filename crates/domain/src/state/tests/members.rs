@@ -1,7 +1,7 @@
 //! Tests of removed members, which never join again.
 
 use super::*;
-use crate::access::{Denied, Permission};
+use crate::access::{Denial, Permission};
 use crate::{
     ApiKeyId, Digest, FORMAT_VERSION_MIN, KeyLabel, KeyRef, MemberAddress, MemberId, MemberName, NewApiKey,
     NewMember,
@@ -66,7 +66,7 @@ fn the_active_version_is_only_raised() {
 fn only_platform_keys_can_change_members() {
     let mut state = State::default();
     accept(&mut state, create_project("p"));
-    let mut check = |owner: Option<&str>, permission, expected: Option<Denied>| {
+    let mut check = |owner: Option<&str>, permission, expected: Option<Denial>| {
         let key = KeyRef { project: owner.map(project), id: ApiKeyId::parse("k").expect("an id") };
         let new = NewApiKey {
             id: key.id.clone(),
@@ -91,6 +91,6 @@ fn only_platform_keys_can_change_members() {
     };
     check(None, Permission::ClusterWrite, None);
     let read = Permission::ClusterRead;
-    check(None, read, Some(Denied::MissingPermission(Permission::ClusterWrite)));
-    check(Some("p"), Permission::ClusterWrite, Some(Denied::OutOfScope));
+    check(None, read, Some(Denial::MissingPermission(Permission::ClusterWrite)));
+    check(Some("p"), Permission::ClusterWrite, Some(Denial::OutOfScope));
 }

@@ -2,7 +2,7 @@
 //! valid until the end of the overlap.
 
 use super::{accept, by, by_system, create_project, environment, project};
-use crate::access::{Denied, Principal, authorize, holds, may_grant};
+use crate::access::{Denial, Principal, authorize, holds, may_grant};
 use crate::limits::API_KEY_OVERLAP_MS_MAX;
 use crate::{
     Actor, ApiKey, ApiKeyId, BuiltInRole, Command, Digest, EnvironmentId, Grant, KeyLabel, KeyRef, NewApiKey,
@@ -28,7 +28,7 @@ fn admin(as_of: Option<Revision>, environments: Option<&[&EnvironmentId]>) -> Us
     UserRights { grants: vec![grant], as_of, ..UserRights::default() }
 }
 
-fn may(state: &State, person: &UserRights, resource: Resource<'_>) -> Result<(), Denied> {
+fn may(state: &State, person: &UserRights, resource: Resource<'_>) -> Result<(), Denial> {
     let actor = ann();
     authorize(state, Principal { actor: &actor, person: Some(person) }, READ, resource, Timestamp(0))
 }
@@ -62,7 +62,7 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     let again = accept(&mut state, create_project("p"));
     let in_default = environment("p", "default");
     for resource in [Resource::Project(&here), Resource::Environment(&in_default)] {
-        assert_eq!(may(&state, &member, resource), Err(Denied::OutOfScope));
+        assert_eq!(may(&state, &member, resource), Err(Denial::OutOfScope));
         assert_eq!(may(&state, &admin(Some(again), None), resource), Ok(()));
         assert_eq!(may(&state, &before_this_was_kept, resource), Ok(()));
     }
@@ -73,7 +73,7 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     let mut stamped = by(ann(), make, 1000);
     stamped.person = Some(member.clone().into());
     let outcome = state.apply(&stamped).outcome;
-    let denied = Rejection::Denied(Denied::OutOfScope);
+    let denied = Rejection::Denied(Denial::OutOfScope);
     assert!(matches!(&outcome, Outcome::Rejected { rejection, .. } if *rejection == denied), "{outcome:?}");
     stamped.person = Some(admin(Some(again), None).into());
     assert!(matches!(state.apply(&stamped).outcome, Outcome::Accepted { .. }));
@@ -94,7 +94,7 @@ fn a_role_in_a_deleted_environment_does_not_reach_a_later_one() {
     let whole = admin(Some(known), None);
     accept(&mut state, Command::DeleteEnvironment { id: dev.clone() });
     let again = accept(&mut state, Command::CreateEnvironment { id: dev.clone() });
-    assert_eq!(may(&state, &member, Resource::Environment(&dev)), Err(Denied::OutOfScope));
+    assert_eq!(may(&state, &member, Resource::Environment(&dev)), Err(Denial::OutOfScope));
     assert_eq!(may(&state, &member, Resource::Environment(&prod)), Ok(()));
     assert_eq!(may(&state, &whole, Resource::Environment(&dev)), Ok(()), "the scope is the whole project");
     assert_eq!(may(&state, &admin(Some(again), Some(&[&dev])), Resource::Environment(&dev)), Ok(()));

@@ -5,7 +5,7 @@ use super::*;
 use crate::limits::HISTORY_ROW_BYTES;
 use crate::{
     ApiKeyId, ClusterId, Digest, Epoch, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, KeyLabel, LayerMode,
-    NewApiKey, Pruned, Restore, RestoreError, UserId, Version,
+    NewApiKey, PruneRange, Restore, RestoreError, UserId, Version,
 };
 use std::collections::BTreeSet;
 
@@ -127,7 +127,7 @@ fn skipped_versions_are_not_part_of_the_history() {
     let history = |state: &State| state.usage(&project("p")).history;
     let expected = |versions: u64| (versions, versions * (HISTORY_ROW_BYTES + 1));
     assert_eq!((history(&state).versions, history(&state).bytes), expected(4));
-    let pruned = Pruned { id: kept("a"), oldest: first, from: Version(0), bytes: None };
+    let pruned = PruneRange { id: kept("a"), oldest: first, from: Version(0), bytes: None };
     accept(&mut state, Command::PruneHistory { pruned: vec![pruned] });
     assert_eq!((history(&state).versions, history(&state).bytes), expected(1));
     accept(&mut state, delete(&kept("a")));

@@ -6,7 +6,7 @@ use crate::state::State;
 use crate::{
     Actor, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterId, Command, ConfigWrite, Digest,
     DisplayName, EnvironmentDefinition, Idempotency, KeyLabel, KeyRef, LayerMode, MemberAddress, MemberId,
-    MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectName, Pruned,
+    MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectName, PruneRange,
     Quotas, RequestId, Retention, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaRef, SchemaUpdate,
     SchemaUse, SchemaVersion, Stamped, Timestamp, UserId, Version,
 };
@@ -126,7 +126,7 @@ impl CommandRecipe {
             1 | 2 => Command::CreateProject { name, display_name: DisplayName::default() },
             3 if self.binding > 2 => self.change_project(name),
             31 => Command::PruneHistory {
-                pruned: vec![Pruned {
+                pruned: vec![PruneRange {
                     id: self.config(),
                     oldest: Version(u64::from(self.detail)),
                     from: Version(0),

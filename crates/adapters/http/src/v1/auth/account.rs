@@ -28,17 +28,17 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Shown: COMMON, IDENTITY, &[Code::UserNotFound];
-    Ended: COMMON, IDENTITY, &[Code::InvalidName, Code::SessionNotFound];
-    Changed: COMMON, IDENTITY, BODY, &[Code::SignInFailed, Code::TooManyAttempts];
-    Reset: ANONYMOUS, BODY, &[Code::SignInFailed, Code::SessionOver, Code::Unauthenticated];
+    ReadRefusals: COMMON, IDENTITY, &[Code::UserNotFound];
+    RevokeRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::SessionNotFound];
+    ChangeRefusals: COMMON, IDENTITY, BODY, &[Code::SignInFailed, Code::TooManyAttempts];
+    ResetRefusals: ANONYMOUS, BODY, &[Code::SignInFailed, Code::SessionOver, Code::Unauthenticated];
 }
 
 /// Read the caller
 ///
 /// The user with their grants, or the API key with its permissions, scope and expiry.
 #[utoipa::path(get, path = "/api/v1/auth/me", tag = "auth",
-    responses((status = 200, description = "The user or the API key", body = CallerBody), Shown))]
+    responses((status = 200, description = "The user or the API key", body = CallerBody), ReadRefusals))]
 async fn me(State(api): State<Api>, Caller(ctx): Caller, headers: HeaderMap) -> Result<Response, Problem> {
     if let Actor::ApiKey(_) = &ctx.actor {
         let own = api.app.access.own(&ctx).await?;
@@ -56,7 +56,7 @@ async fn me(State(api): State<Api>, Caller(ctx): Caller, headers: HeaderMap) -> 
 ///
 /// Newest first.
 #[utoipa::path(get, path = "/api/v1/auth/sessions", tag = "auth",
-    responses((status = 200, description = "The sessions", body = List<SessionBody>), Shown))]
+    responses((status = 200, description = "The sessions", body = List<SessionBody>), ReadRefusals))]
 async fn list_own_sessions(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let sessions = api.app.identity()?.account.sessions(&ctx).await?;
     let items = sessions.iter().map(|session| session_body(session, ctx.session.as_ref())).collect();
@@ -67,7 +67,8 @@ async fn list_own_sessions(State(api): State<Api>, Caller(ctx): Caller) -> Resul
 ///
 /// Every node refuses access tokens that were issued before.
 #[utoipa::path(delete, path = "/api/v1/auth/sessions", tag = "auth", params(ExceptCurrentQuery),
-    responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody), Ended))]
+    responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody),
+        RevokeRefusals))]
 async fn revoke_own_sessions(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -82,7 +83,7 @@ async fn revoke_own_sessions(
 
 /// End one session of the caller
 #[utoipa::path(delete, path = "/api/v1/auth/sessions/{session}", tag = "auth", params(SessionPath),
-    responses((status = 204, description = "The session has ended"), Ended))]
+    responses((status = 204, description = "The session has ended"), RevokeRefusals))]
 async fn revoke_own_session(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -99,7 +100,7 @@ async fn revoke_own_session(
 ///
 /// Ends all other sessions of the user. The current session must be refreshed.
 #[utoipa::path(post, path = "/api/v1/auth/password", tag = "auth", request_body = PasswordBody,
-    responses((status = 204, description = "The password is changed"), Changed))]
+    responses((status = 204, description = "The password is changed"), ChangeRefusals))]
 async fn change_password(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -115,7 +116,7 @@ async fn change_password(
 /// The token, from an administrator, works once. Ends all sessions of the user.
 #[utoipa::path(post, path = "/api/v1/auth/password/reset", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = PasswordResetBody,
-    responses((status = 204, description = "The password is set"), Reset))]
+    responses((status = 204, description = "The password is set"), ResetRefusals))]
 async fn reset_password(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,

@@ -29,15 +29,16 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: ANONYMOUS;
-    Begun: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable];
-    Finished: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable, Code::ProviderRefused,
+    ListRefusals: ANONYMOUS;
+    BeginRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable];
+    FinishRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable,
+        Code::ProviderRefused,
         Code::RegistrationClosed, Code::SignInFailed, Code::Taken];
 }
 
 /// List identity providers
 #[utoipa::path(get, path = "/api/v1/auth/providers", tag = "auth", security(()),
-    responses((status = 200, description = "The identity providers", body = List<ProviderBody>), Listed))]
+    responses((status = 200, description = "The identity providers", body = List<ProviderBody>), ListRefusals))]
 async fn list_providers(State(api): State<Api>) -> Result<Response, Problem> {
     let names = api.app.identity()?.external.providers();
     let items = names.iter().map(|name| ProviderBody { name: name.to_string() }).collect();
@@ -50,7 +51,7 @@ async fn list_providers(State(api): State<Api>) -> Result<Response, Problem> {
 #[utoipa::path(post, path = "/api/v1/auth/providers/{provider}/begin", tag = "auth", security(()),
     extensions(("x-handling" = json!("sign_in"))),
     params(ProviderPath, ModeQuery),
-    responses((status = 200, description = "The URL for the browser", body = ProviderRedirectBody), Begun))]
+    responses((status = 200, description = "The URL for the browser", body = ProviderRedirectBody), BeginRefusals))]
 async fn begin_provider_sign_in(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -71,7 +72,7 @@ async fn begin_provider_sign_in(
     extensions(("x-handling" = json!("callback"))),
     params(ProviderPath, CallbackQuery),
     responses((status = 200, description = "The session, or the challenge for the second factor",
-        body = SignInResultBody), Finished))]
+        body = SignInResultBody), FinishRefusals))]
 async fn finish_provider_sign_in(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,

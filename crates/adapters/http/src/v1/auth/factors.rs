@@ -24,8 +24,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Begun: COMMON, IDENTITY, BODY, &[Code::TooManyAttempts, Code::Taken];
-    Shown: COMMON, IDENTITY, BODY,
+    BeginRefusals: COMMON, IDENTITY, BODY, &[Code::TooManyAttempts, Code::Taken];
+    ChangeRefusals: COMMON, IDENTITY, BODY,
         &[Code::SecondFactorFailed, Code::SecondFactorNotFound, Code::SignInFailed, Code::TooManyAttempts, Code::Taken];
 }
 
@@ -33,7 +33,7 @@ refusals! {
 ///
 /// Only this response contains the secret.
 #[utoipa::path(post, path = "/api/v1/auth/second-factor/enrolment", tag = "auth", request_body = EnrolmentRequestBody,
-    responses((status = 201, description = "The secret for the device", body = EnrolmentBody), Begun))]
+    responses((status = 201, description = "The secret for the device", body = EnrolmentBody), BeginRefusals))]
 async fn enrol_second_factor(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -50,7 +50,7 @@ async fn enrol_second_factor(
 /// Proves that the device has the secret. From then on, sign-ins need the second factor. Ends all other
 /// sessions of the user.
 #[utoipa::path(post, path = "/api/v1/auth/second-factor/confirmation", tag = "auth", request_body = SecondFactorCodeBody,
-    responses((status = 200, description = "The recovery codes", body = RecoveryCodesBody), Shown))]
+    responses((status = 200, description = "The recovery codes", body = RecoveryCodesBody), ChangeRefusals))]
 async fn confirm_second_factor(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -63,7 +63,7 @@ async fn confirm_second_factor(
 
 /// Remove the caller's second factor
 #[utoipa::path(post, path = "/api/v1/auth/second-factor/removal", tag = "auth", request_body = PasswordProofBody,
-    responses((status = 204, description = "Deleted"), Shown))]
+    responses((status = 204, description = "Deleted"), ChangeRefusals))]
 async fn remove_second_factor(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -79,7 +79,7 @@ async fn remove_second_factor(
 /// The previous codes become invalid.
 #[utoipa::path(post, path = "/api/v1/auth/second-factor/recovery-codes", tag = "auth",
     request_body = PasswordProofBody,
-    responses((status = 200, description = "The recovery codes", body = RecoveryCodesBody), Shown))]
+    responses((status = 200, description = "The recovery codes", body = RecoveryCodesBody), ChangeRefusals))]
 async fn replace_recovery_codes(
     State(api): State<Api>,
     Caller(ctx): Caller,

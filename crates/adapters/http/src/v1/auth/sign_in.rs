@@ -37,15 +37,17 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Bootstrapped: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::SignInFailed, Code::Taken,
+    BootstrapRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::SignInFailed,
+        Code::Taken,
         Code::Contended, Code::InvalidName];
-    Registered: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::InvitationNotFound, Code::Taken,
+    RegisterRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed,
+        Code::InvitationNotFound, Code::Taken,
         Code::QuotaExceeded, Code::InvalidName];
-    LoggedIn: ANONYMOUS, BODY, &[Code::SignInFailed, Code::CsrfFailed, Code::InvalidName];
-    Answered: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::CsrfFailed];
-    Refreshed: ANONYMOUS, BODY, &[Code::SessionOver, Code::CsrfFailed];
-    LoggedOut: COMMON, IDENTITY, &[Code::SessionOver, Code::TooManyAttempts];
-    Shown: ANONYMOUS;
+    LoginRefusals: ANONYMOUS, BODY, &[Code::SignInFailed, Code::CsrfFailed, Code::InvalidName];
+    SecondFactorRefusals: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::CsrfFailed];
+    RefreshRefusals: ANONYMOUS, BODY, &[Code::SessionOver, Code::CsrfFailed];
+    LogoutRefusals: COMMON, IDENTITY, &[Code::SessionOver, Code::TooManyAttempts];
+    ReadRefusals: ANONYMOUS;
 }
 
 /// Create the first administrator
@@ -53,7 +55,7 @@ refusals! {
 /// Needs the bootstrap token. Works only while there are no users.
 #[utoipa::path(post, path = "/api/v1/auth/bootstrap", tag = "auth", security(()),
     extensions(("x-handling" = json!("sign_in"))), request_body = BootstrapBody,
-    responses((status = 201, description = "The user", body = UserBody), Bootstrapped))]
+    responses((status = 201, description = "The user", body = UserBody), BootstrapRefusals))]
 async fn bootstrap(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -69,7 +71,7 @@ async fn bootstrap(
 /// Needs an invitation, unless registration is open.
 #[utoipa::path(post, path = "/api/v1/auth/register", tag = "auth", security(()),
     extensions(("x-handling" = json!("sign_in"))), request_body = RegisterBody,
-    responses((status = 201, description = "The user", body = UserBody), Registered))]
+    responses((status = 201, description = "The user", body = UserBody), RegisterRefusals))]
 async fn register(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -87,7 +89,7 @@ async fn register(
 #[utoipa::path(post, path = "/api/v1/auth/login", tag = "auth", security(()),
     extensions(("x-handling" = json!("login"))), params(ModeQuery), request_body = LoginBody,
     responses((status = 200, description = "The session, or the challenge for the second factor",
-        body = SignInResultBody), LoggedIn))]
+        body = SignInResultBody), LoginRefusals))]
 async fn login(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -114,7 +116,7 @@ async fn login(
 #[utoipa::path(post, path = "/api/v1/auth/second-factor", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), params(ModeQuery),
     request_body = SecondFactorBody,
-    responses((status = 200, description = "The session", body = SignInBody), Answered))]
+    responses((status = 200, description = "The session", body = SignInBody), SecondFactorRefusals))]
 async fn verify_second_factor(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -136,7 +138,7 @@ async fn verify_second_factor(
 /// which receives the same response again. A browser sends an empty object and its cookie.
 #[utoipa::path(post, path = "/api/v1/auth/refresh", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = RefreshBody,
-    responses((status = 200, description = "The session", body = SignInBody), Refreshed))]
+    responses((status = 200, description = "The session", body = SignInBody), RefreshRefusals))]
 async fn refresh(
     State(api): State<Api>,
     AnonymousCaller(visitor): AnonymousCaller,
@@ -170,7 +172,7 @@ async fn refresh(
 /// Ends the caller's session, immediately and on every node. A browser session with an expired access token is found by
 /// its refresh cookie. The cookies are removed in any case.
 #[utoipa::path(post, path = "/api/v1/auth/logout", tag = "auth",
-    responses((status = 204, description = "The session has ended"), LoggedOut))]
+    responses((status = 204, description = "The session has ended"), LogoutRefusals))]
 async fn logout(
     State(api): State<Api>,
     caller: Result<Caller, Problem>,
@@ -204,7 +206,7 @@ async fn logout(
 ///
 /// A JWK set (RFC 7517), for services that verify access tokens themselves.
 #[utoipa::path(get, path = "/.well-known/jwks.json", tag = "auth", security(()),
-    responses((status = 200, description = "The JWK set", body = serde_json::Value), Shown))]
+    responses((status = 200, description = "The JWK set", body = serde_json::Value), ReadRefusals))]
 async fn jwks(State(api): State<Api>) -> Result<Response, Problem> {
     let keys = api.app.identity()?.sign_in.jwks();
     let kind = HeaderValue::from_static("application/json");

@@ -25,16 +25,18 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::GroupNotFound];
-    Put: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::GroupNotFound, Code::QuotaExceeded, Code::BeyondOwnRights];
-    Gone: COMMON, IDENTITY, &[Code::InvalidName, Code::GroupNotFound, Code::UserNotFound, Code::BeyondOwnRights, Code::LastAdministrator];
+    ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::GroupNotFound];
+    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::GroupNotFound, Code::QuotaExceeded,
+        Code::BeyondOwnRights];
+    DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::GroupNotFound, Code::UserNotFound,
+        Code::BeyondOwnRights, Code::LastAdministrator];
 }
 
 /// List groups
 ///
 /// Sorted by name.
 #[utoipa::path(get, path = "/api/v1/groups", tag = "users", params(PageQuery),
-    responses((status = 200, description = "A page of groups", body = List<GroupBody>), Listed))]
+    responses((status = 200, description = "A page of groups", body = List<GroupBody>), ListRefusals))]
 async fn list_groups(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -51,7 +53,7 @@ async fn list_groups(
 /// Create or update a group
 #[utoipa::path(put, path = "/api/v1/groups/{group}", tag = "users", params(GroupPath),
     request_body = GroupPut,
-    responses((status = 200, description = "The group", body = GroupBody), Put))]
+    responses((status = 200, description = "The group", body = GroupBody), PutRefusals))]
 async fn put_group(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -67,7 +69,7 @@ async fn put_group(
 ///
 /// Also revokes the roles of the group.
 #[utoipa::path(delete, path = "/api/v1/groups/{group}", tag = "users", params(GroupPath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_group(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -81,7 +83,7 @@ async fn delete_group(
 ///
 /// Only the users who were added to this group itself, sorted by id.
 #[utoipa::path(get, path = "/api/v1/groups/{group}/members", tag = "users", params(GroupPath, PageQuery),
-    responses((status = 200, description = "A page of users", body = List<GroupMemberBody>), Listed))]
+    responses((status = 200, description = "A page of users", body = List<GroupMemberBody>), ListRefusals))]
 async fn list_group_members(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -98,7 +100,7 @@ async fn list_group_members(
 
 /// Add a user to a group
 #[utoipa::path(put, path = "/api/v1/groups/{group}/members/{user}", tag = "users", params(GroupUserPath),
-    responses((status = 204, description = "Added"), Gone))]
+    responses((status = 204, description = "Added"), DeleteRefusals))]
 async fn add_group_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -110,7 +112,7 @@ async fn add_group_member(
 
 /// Remove a user from a group
 #[utoipa::path(delete, path = "/api/v1/groups/{group}/members/{user}", tag = "users", params(GroupUserPath),
-    responses((status = 204, description = "Removed"), Gone))]
+    responses((status = 204, description = "Removed"), DeleteRefusals))]
 async fn remove_group_member(
     State(api): State<Api>,
     Caller(ctx): Caller,

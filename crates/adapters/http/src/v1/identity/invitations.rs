@@ -18,16 +18,18 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, IDENTITY;
-    Made: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::RegistrationClosed, Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights, Code::RoleNotFound, Code::ProjectNotFound, Code::OrganisationNotFound];
-    Revoked: COMMON, IDENTITY, &[Code::InvalidName, Code::InvitationNotFound];
+    ListRefusals: COMMON, IDENTITY;
+    CreateRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::RegistrationClosed, Code::Taken,
+        Code::QuotaExceeded, Code::BeyondOwnRights, Code::RoleNotFound, Code::ProjectNotFound,
+        Code::OrganisationNotFound];
+    RevokeRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::InvitationNotFound];
 }
 
 /// List open invitations
 ///
 /// Newest first, without tokens.
 #[utoipa::path(get, path = "/api/v1/invitations", tag = "users",
-    responses((status = 200, description = "The invitations", body = List<InvitationBody>), Listed))]
+    responses((status = 200, description = "The invitations", body = List<InvitationBody>), ListRefusals))]
 async fn list_invitations(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let invitations = api.app.identity()?.invitations.list(&ctx).await?;
     let items = invitations.iter().map(invitation_body).collect();
@@ -39,7 +41,8 @@ async fn list_invitations(State(api): State<Api>, Caller(ctx): Caller) -> Result
 /// For the platform, or with a role in a project or an organisation. Only this response contains the token.
 #[utoipa::path(post, path = "/api/v1/invitations", tag = "users",
     request_body = NewInvitationBody,
-    responses((status = 201, description = "The invitation with its token", body = CreatedInvitationBody), Made))]
+    responses((status = 201, description = "The invitation with its token", body = CreatedInvitationBody),
+        CreateRefusals))]
 async fn invite(State(api): State<Api>, Caller(ctx): Caller, bytes: JsonBody) -> Result<Response, Problem> {
     let request = invite_request(&bytes.parse()?)?;
     let invited = api.app.identity()?.invitations.create(&ctx, request).await?;
@@ -48,7 +51,7 @@ async fn invite(State(api): State<Api>, Caller(ctx): Caller, bytes: JsonBody) ->
 
 /// Revoke an invitation
 #[utoipa::path(delete, path = "/api/v1/invitations/{invitation}", tag = "users", params(InvitationPath),
-    responses((status = 204, description = "Deleted"), Revoked))]
+    responses((status = 204, description = "Deleted"), RevokeRefusals))]
 async fn revoke_invitation(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -45,21 +45,21 @@ const CHANGED: &[Code] = &[
 ];
 
 refusals! {
-    InProject: COMMON, IDENTITY, LIST, IN_PROJECT;
-    OfProject: COMMON, IDENTITY, IN_PROJECT, &[Code::MemberNotFound];
-    PutInProject: COMMON, IDENTITY, BODY, IN_PROJECT, CHANGED;
-    GoneFromProject: COMMON, IDENTITY, IN_PROJECT, CHANGED;
-    Listed: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
-    Read: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::MemberNotFound];
-    Put: COMMON, IDENTITY, BODY, CHANGED;
-    Gone: COMMON, IDENTITY, CHANGED;
+    ProjectListRefusals: COMMON, IDENTITY, LIST, IN_PROJECT;
+    ProjectRefusals: COMMON, IDENTITY, IN_PROJECT, &[Code::MemberNotFound];
+    ProjectPutRefusals: COMMON, IDENTITY, BODY, IN_PROJECT, CHANGED;
+    ProjectDeleteRefusals: COMMON, IDENTITY, IN_PROJECT, CHANGED;
+    ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
+    ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::MemberNotFound];
+    PutRefusals: COMMON, IDENTITY, BODY, CHANGED;
+    DeleteRefusals: COMMON, IDENTITY, CHANGED;
 }
 
 /// List the role grants in a project
 ///
 /// Grants in exactly this scope, sorted by subject.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/members", tag = "users", params(ProjectPath, PageQuery),
-    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), InProject))]
+    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), ProjectListRefusals))]
 async fn list_project_members(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -72,7 +72,7 @@ async fn list_project_members(
 
 /// Read the role of a subject in a project
 #[utoipa::path(get, path = "/api/v1/projects/{project}/members/{subject}", tag = "users", params(ProjectMemberPath),
-    responses((status = 200, description = "The role", body = RoleMemberBody), OfProject))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), ProjectRefusals))]
 async fn get_project_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -89,7 +89,7 @@ async fn get_project_member(
 /// issued before are refused, and a refresh issues one with the new permissions.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/members/{subject}", tag = "users", params(ProjectMemberPath),
     request_body = MemberPut,
-    responses((status = 200, description = "The role", body = RoleMemberBody), PutInProject))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), ProjectPutRefusals))]
 async fn put_project_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -105,7 +105,7 @@ async fn put_project_member(
 ///
 /// Takes effect immediately on every node.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/members/{subject}", tag = "users", params(ProjectMemberPath),
-    responses((status = 204, description = "Deleted"), GoneFromProject))]
+    responses((status = 204, description = "Deleted"), ProjectDeleteRefusals))]
 async fn remove_project_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -119,7 +119,7 @@ async fn remove_project_member(
 ///
 /// Grants in exactly this scope, sorted by subject.
 #[utoipa::path(get, path = "/api/v1/organisations/{organisation}/members", tag = "users", params(OrganisationPath, PageQuery),
-    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), Listed))]
+    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), ListRefusals))]
 async fn list_organisation_members(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -132,7 +132,7 @@ async fn list_organisation_members(
 
 /// Read the role of a subject in an organisation
 #[utoipa::path(get, path = "/api/v1/organisations/{organisation}/members/{subject}", tag = "users", params(OrganisationMemberPath),
-    responses((status = 200, description = "The role", body = RoleMemberBody), Read))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), ReadRefusals))]
 async fn get_organisation_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -153,7 +153,7 @@ async fn get_organisation_member(
 /// issued before are refused, and a refresh issues one with the new permissions.
 #[utoipa::path(put, path = "/api/v1/organisations/{organisation}/members/{subject}", tag = "users", params(OrganisationMemberPath),
     request_body = MemberPut,
-    responses((status = 200, description = "The role", body = RoleMemberBody), Put))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), PutRefusals))]
 async fn put_organisation_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -170,7 +170,7 @@ async fn put_organisation_member(
 ///
 /// Takes effect immediately on every node.
 #[utoipa::path(delete, path = "/api/v1/organisations/{organisation}/members/{subject}", tag = "users", params(OrganisationMemberPath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn remove_organisation_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -188,7 +188,7 @@ async fn remove_organisation_member(
 ///
 /// Grants in exactly this scope, sorted by subject.
 #[utoipa::path(get, path = "/api/v1/members", tag = "users", params(PageQuery),
-    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), Listed))]
+    responses((status = 200, description = "A page of role grants", body = List<RoleMemberBody>), ListRefusals))]
 async fn list_platform_members(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -200,7 +200,7 @@ async fn list_platform_members(
 
 /// Read the role of a subject on the platform
 #[utoipa::path(get, path = "/api/v1/members/{subject}", tag = "users", params(PlatformMemberPath),
-    responses((status = 200, description = "The role", body = RoleMemberBody), Read))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), ReadRefusals))]
 async fn get_platform_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -216,7 +216,7 @@ async fn get_platform_member(
 /// issued before are refused, and a refresh issues one with the new permissions.
 #[utoipa::path(put, path = "/api/v1/members/{subject}", tag = "users", params(PlatformMemberPath),
     request_body = MemberPut,
-    responses((status = 200, description = "The role", body = RoleMemberBody), Put))]
+    responses((status = 200, description = "The role", body = RoleMemberBody), PutRefusals))]
 async fn put_platform_member(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -232,7 +232,7 @@ async fn put_platform_member(
 ///
 /// Takes effect immediately on every node.
 #[utoipa::path(delete, path = "/api/v1/members/{subject}", tag = "users", params(PlatformMemberPath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn remove_platform_member(
     State(api): State<Api>,
     Caller(ctx): Caller,

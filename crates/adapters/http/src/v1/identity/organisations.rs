@@ -25,16 +25,17 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
-    Put: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::QuotaExceeded, Code::BeyondOwnRights];
-    Gone: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::ProjectNotFound, Code::BeyondOwnRights, Code::Contended];
+    ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
+    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::QuotaExceeded, Code::BeyondOwnRights];
+    DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::ProjectNotFound,
+        Code::BeyondOwnRights, Code::Contended];
 }
 
 /// List organisations
 ///
 /// Sorted by name.
 #[utoipa::path(get, path = "/api/v1/organisations", tag = "users", params(PageQuery),
-    responses((status = 200, description = "A page of organisations", body = List<OrganisationBody>), Listed))]
+    responses((status = 200, description = "A page of organisations", body = List<OrganisationBody>), ListRefusals))]
 async fn list_organisations(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -51,7 +52,7 @@ async fn list_organisations(
 /// Create or update an organisation
 #[utoipa::path(put, path = "/api/v1/organisations/{organisation}", tag = "users", params(OrganisationPath),
     request_body = OrganisationPut,
-    responses((status = 200, description = "The organisation", body = OrganisationBody), Put))]
+    responses((status = 200, description = "The organisation", body = OrganisationBody), PutRefusals))]
 async fn put_organisation(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -67,7 +68,7 @@ async fn put_organisation(
 ///
 /// Also revokes the roles in it. Its projects have no owner afterwards.
 #[utoipa::path(delete, path = "/api/v1/organisations/{organisation}", tag = "users", params(OrganisationPath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_organisation(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -81,7 +82,7 @@ async fn delete_organisation(
 ///
 /// Sorted by name.
 #[utoipa::path(get, path = "/api/v1/organisations/{organisation}/projects", tag = "users", params(OrganisationPath),
-    responses((status = 200, description = "The projects", body = List<OwnedProjectBody>), Listed))]
+    responses((status = 200, description = "The projects", body = List<OwnedProjectBody>), ListRefusals))]
 async fn list_organisation_projects(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -94,7 +95,7 @@ async fn list_organisation_projects(
 
 /// Assign a project to an organisation
 #[utoipa::path(put, path = "/api/v1/organisations/{organisation}/projects/{project}", tag = "users", params(OrganisationProjectPath),
-    responses((status = 204, description = "Assigned"), Gone))]
+    responses((status = 204, description = "Assigned"), DeleteRefusals))]
 async fn add_organisation_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -108,7 +109,7 @@ async fn add_organisation_project(
 ///
 /// The project has no owner afterwards.
 #[utoipa::path(delete, path = "/api/v1/organisations/{organisation}/projects/{project}", tag = "users", params(OrganisationProjectPath),
-    responses((status = 204, description = "Removed"), Gone))]
+    responses((status = 204, description = "Removed"), DeleteRefusals))]
 async fn remove_organisation_project(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -19,17 +19,18 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, IDENTITY;
-    Read: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound];
-    Put: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights];
-    Gone: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound, Code::BeyondOwnRights, Code::LastAdministrator];
+    ListRefusals: COMMON, IDENTITY;
+    ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound];
+    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights];
+    DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound, Code::BeyondOwnRights,
+        Code::LastAdministrator];
 }
 
 /// List roles
 ///
 /// The built-in roles from weakest to strongest, then the custom roles, sorted by name.
 #[utoipa::path(get, path = "/api/v1/roles", tag = "users",
-    responses((status = 200, description = "The roles", body = List<AccessRoleBody>), Listed))]
+    responses((status = 200, description = "The roles", body = List<AccessRoleBody>), ListRefusals))]
 async fn list_roles(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let custom = api.app.identity()?.roles.list(&ctx).await?;
     let built_in = BuiltInRole::ALL.into_iter().map(built_in_role_body);
@@ -39,7 +40,7 @@ async fn list_roles(State(api): State<Api>, Caller(ctx): Caller) -> Result<Respo
 
 /// Read a role
 #[utoipa::path(get, path = "/api/v1/roles/{role}", tag = "users", params(RolePath),
-    responses((status = 200, description = "The role", body = AccessRoleBody), Read))]
+    responses((status = 200, description = "The role", body = AccessRoleBody), ReadRefusals))]
 async fn get_role(State(api): State<Api>, Caller(ctx): Caller, path: RolePath) -> Result<Response, Problem> {
     let role = api.app.identity()?.roles.get(&ctx, &path.role).await?;
     Ok(Reply::json(StatusCode::OK, &custom_role_body(&role))?.done())
@@ -50,7 +51,7 @@ async fn get_role(State(api): State<Api>, Caller(ctx): Caller, path: RolePath) -
 /// The new permissions apply immediately, on every node, to all users and groups with the role.
 #[utoipa::path(put, path = "/api/v1/roles/{role}", tag = "users", params(RolePath),
     request_body = AccessRolePut,
-    responses((status = 200, description = "The role", body = AccessRoleBody), Put))]
+    responses((status = 200, description = "The role", body = AccessRoleBody), PutRefusals))]
 async fn put_role(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -66,7 +67,7 @@ async fn put_role(
 ///
 /// Also revokes it from all users and groups.
 #[utoipa::path(delete, path = "/api/v1/roles/{role}", tag = "users", params(RolePath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_role(
     State(api): State<Api>,
     Caller(ctx): Caller,

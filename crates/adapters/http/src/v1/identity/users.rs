@@ -35,18 +35,20 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Listed: COMMON, IDENTITY, LIST;
-    Created: COMMON, IDENTITY, BODY, &[Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights];
-    Read: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound];
-    Changed: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::UserNotFound, Code::Taken, Code::LastAdministrator, Code::BeyondOwnRights];
-    Gone: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound, Code::SessionNotFound, Code::SecondFactorNotFound, Code::LastAdministrator, Code::BeyondOwnRights];
+    ListRefusals: COMMON, IDENTITY, LIST;
+    CreateRefusals: COMMON, IDENTITY, BODY, &[Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights];
+    ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound];
+    ChangeRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::UserNotFound, Code::Taken,
+        Code::LastAdministrator, Code::BeyondOwnRights];
+    DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound,
+        Code::SessionNotFound, Code::SecondFactorNotFound, Code::LastAdministrator, Code::BeyondOwnRights];
 }
 
 /// List users
 ///
 /// Sorted by id.
 #[utoipa::path(get, path = "/api/v1/users", tag = "users", params(PageQuery),
-    responses((status = 200, description = "A page of users", body = List<UserBody>), Listed))]
+    responses((status = 200, description = "A page of users", body = List<UserBody>), ListRefusals))]
 async fn list_users(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -64,7 +66,7 @@ async fn list_users(
 #[utoipa::path(post, path = "/api/v1/users", tag = "users",
     request_body = NewUserBody,
     responses((status = 201, description = "The user", body = UserBody,
-        headers(("Location" = String, description = "The URL of the new resource"))), Created))]
+        headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_user(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -78,7 +80,7 @@ async fn create_user(
 
 /// Read a user
 #[utoipa::path(get, path = "/api/v1/users/{user}", tag = "users", params(UserPath),
-    responses((status = 200, description = "The user", body = UserBody), Read))]
+    responses((status = 200, description = "The user", body = UserBody), ReadRefusals))]
 async fn get_user(State(api): State<Api>, Caller(ctx): Caller, path: UserPath) -> Result<Response, Problem> {
     let user = api.app.identity()?.users.get(&ctx, &path.user).await?;
     Ok(Reply::json(StatusCode::OK, &user_body(&user))?.done())
@@ -90,7 +92,7 @@ async fn get_user(State(api): State<Api>, Caller(ctx): Caller, path: UserPath) -
 /// `revoke_api_keys` is set; the response to a deactivation lists them.
 #[utoipa::path(patch, path = "/api/v1/users/{user}", tag = "users", params(UserPath),
     request_body = UserChangeBody,
-    responses((status = 200, description = "The user", body = UpdatedUserBody), Changed))]
+    responses((status = 200, description = "The user", body = UpdatedUserBody), ChangeRefusals))]
 async fn update_user(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -109,7 +111,7 @@ async fn update_user(
 /// The record stays, because the history refers to it. API keys that the user created stay valid unless
 /// `revoke_api_keys` is `true`; the response lists them.
 #[utoipa::path(delete, path = "/api/v1/users/{user}", tag = "users", params(UserPath, RevokeKeysQuery),
-    responses((status = 200, description = "The user", body = UpdatedUserBody), Gone))]
+    responses((status = 200, description = "The user", body = UpdatedUserBody), DeleteRefusals))]
 async fn deactivate_user(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -125,7 +127,7 @@ async fn deactivate_user(
 /// In all projects, with the keys that were created by those keys: they stay valid when the user is
 /// deactivated. Only keys that the caller may read are listed; `more` counts the others.
 #[utoipa::path(get, path = "/api/v1/users/{user}/api-keys", tag = "users", params(UserPath),
-    responses((status = 200, description = "The API keys", body = UserApiKeysBody), Read))]
+    responses((status = 200, description = "The API keys", body = UserApiKeysBody), ReadRefusals))]
 async fn list_user_api_keys(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -139,7 +141,7 @@ async fn list_user_api_keys(
 ///
 /// Newest first.
 #[utoipa::path(get, path = "/api/v1/users/{user}/sessions", tag = "users", params(UserPath),
-    responses((status = 200, description = "The sessions", body = List<SessionBody>), Read))]
+    responses((status = 200, description = "The sessions", body = List<SessionBody>), ReadRefusals))]
 async fn list_sessions(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -154,7 +156,8 @@ async fn list_sessions(
 ///
 /// Takes effect immediately on every node.
 #[utoipa::path(delete, path = "/api/v1/users/{user}/sessions", tag = "users", params(UserPath),
-    responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody), Gone))]
+    responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody),
+        DeleteRefusals))]
 async fn end_sessions(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -166,7 +169,7 @@ async fn end_sessions(
 
 /// End one session of a user
 #[utoipa::path(delete, path = "/api/v1/users/{user}/sessions/{session}", tag = "users", params(UserSessionPath),
-    responses((status = 204, description = "The session has ended"), Gone))]
+    responses((status = 204, description = "The session has ended"), DeleteRefusals))]
 async fn end_session(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -180,7 +183,7 @@ async fn end_session(
 ///
 /// Only this response contains the token, with which the user sets a new password.
 #[utoipa::path(post, path = "/api/v1/users/{user}/password-reset", tag = "users", params(UserPath),
-    responses((status = 201, description = "The reset token", body = PasswordResetTokenBody), Gone))]
+    responses((status = 201, description = "The reset token", body = PasswordResetTokenBody), DeleteRefusals))]
 async fn reset_user_password(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -194,7 +197,7 @@ async fn reset_user_password(
 ///
 /// For a user who lost the device.
 #[utoipa::path(delete, path = "/api/v1/users/{user}/second-factor", tag = "users", params(UserPath),
-    responses((status = 204, description = "Deleted"), Gone))]
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn remove_user_second_factor(
     State(api): State<Api>,
     Caller(ctx): Caller,

@@ -27,7 +27,7 @@ async fn data_without_its_state_file_is_refused() {
         cluster_id: config.cluster_id.to_string(),
         node_id: config.node_id,
         on_fatal: Arc::new(|error| panic!("{error}")),
-        observer: Arc::new(Unobserved),
+        observer: Arc::new(NoRaftObserver),
     })
     .expect("a new log");
     let log_id = |index| LogId::new(LeaderId::new(1, 11), index);
