@@ -60,8 +60,8 @@ async fn errors_name_the_place_of_an_invalid_reference() {
         let answer = project.client.post(&project.path("/schemas")).json(&body).send().await;
         let problem = answer.refused(422, "invalid_schema");
         assert_eq!(problem["errors"][0]["pointer"], "/properties/port/$ref", "{reference}");
-        let told = problem["errors"][0]["message"].as_str().expect("a message");
-        assert!(told.contains(message), "{reference}: {told}");
+        let actual = problem["errors"][0]["message"].as_str().expect("a message");
+        assert!(actual.contains(message), "{reference}: {actual}");
     }
     let other = crate::fixture::project().await;
     let body = json!({ "name": "s", "schema": refers("schema:port") });

@@ -105,9 +105,9 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
         _ => {
             let Some(answer) = header(world, "GET", "/livez", "x-request-id", value) else { return };
             let kept = text.filter(|text| RequestId::parse(text).is_ok());
-            let told = answer.header("x-request-id").expect("a request id");
-            assert!(kept.is_none_or(|kept| kept == told), "{kept:?} became {told:?}");
-            assert!(RequestId::parse(told).is_ok(), "{told:?}");
+            let returned = answer.header("x-request-id").expect("a request id");
+            assert!(kept.is_none_or(|kept| kept == returned), "{kept:?} became {returned:?}");
+            assert!(RequestId::parse(returned).is_ok(), "{returned:?}");
         }
     }
 }

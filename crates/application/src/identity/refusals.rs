@@ -207,8 +207,8 @@ mod tests {
             let detail: Value = serde_json::from_str(&record.detail).expect("JSON");
             detail["count"].as_str().and_then(|count| count.parse().ok()).expect("a count")
         };
-        let told: u64 = refusals.take(None).iter().map(counted).sum();
-        assert_eq!(told + at_once as u64, 11_000, "nothing is lost");
+        let summarised: u64 = refusals.take(None).iter().map(counted).sum();
+        assert_eq!(summarised + at_once as u64, 11_000, "nothing is lost");
     }
 
     /// Whatever anonymous clients do for a day, they cause at most 594 records an hour and never suppress

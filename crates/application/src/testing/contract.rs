@@ -157,7 +157,9 @@ async fn check_min_revision(both: &Both<'_>) {
     for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
         let future = Freshness { min_revision: Some(Revision(wanted)), ..freshness };
         match both.reader.view(future).await {
-            Err(ConsensusError::Behind { at, wanted: told }) => assert!(told == wanted && at < wanted),
+            Err(ConsensusError::Behind { at, wanted: reported }) => {
+                assert!(reported == wanted && at < wanted);
+            }
             other => panic!("expected Behind, got {other:?}"),
         }
     }

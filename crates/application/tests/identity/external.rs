@@ -192,9 +192,10 @@ async fn groups_of_the_provider_are_mirrored() {
     let before = world.with_token(&signed(come(&world, "in").await.expect("known"))).await.expect("valid");
     come(&world, "out").await.expect("known");
     assert_eq!((members("engineers").await, members("own").await), (0, 1), "only mapped groups");
-    let told: Vec<_> = world.audited("group.mirror").await.into_iter().map(|one| one.record.detail).collect();
+    let details: Vec<_> =
+        world.audited("group.mirror").await.into_iter().map(|one| one.record.detail).collect();
     assert_eq!(
-        told,
+        details,
         [
             r#"{"joined":"","left":"engineers","provider":"corp"}"#,
             r#"{"joined":"engineers","left":"","provider":"corp"}"#

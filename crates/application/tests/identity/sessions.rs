@@ -64,9 +64,9 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     let forged = world.identity().sign_in.refresh(&visitor(), refresh(&"nonsense".into())).await;
     assert_eq!(refused(forged), "SessionOver");
     let audited = world.audited("auth.refresh").await;
-    let told: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
+    let recorded: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
     assert_eq!(
-        told,
+        recorded,
         [("192.0.2.7", "unknown"), ("192.0.2.7", "unknown"), ("198.51.100.66", ann.id.as_str())],
         "every refusal, the newest first"
     );

@@ -93,7 +93,7 @@ async fn a_config_can_be_read_at_every_revision() {
     assert!(world.read("a", Moment::Revision(newest)).await.is_err(), "it was deleted last");
     let future = world.read("a", Moment::Revision(newest.next())).await;
     assert!(
-        matches!(future, Err(Error::FutureRevision { newest: told, .. }) if told == newest),
+        matches!(future, Err(Error::FutureRevision { newest: reported, .. }) if reported == newest),
         "{future:?}"
     );
     let never = world.read("never", Moment::Revision(newest)).await;

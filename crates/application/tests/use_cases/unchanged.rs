@@ -48,14 +48,14 @@ async fn only_readers_learn_that_a_document_is_unchanged() {
 async fn a_put_without_a_precondition_accepts_any_state() {
     let world = World::new().await;
     let put = async |text: &str| world.put_with("a", text, KEEP, Precondition::Any).await.expect("permitted");
-    let told = async |text: &str| {
+    let put_text = async |text: &str| {
         let written = put(text).await;
         (written.created, written.document.item.version.0)
     };
-    assert_eq!(told("1").await, (true, 1));
-    assert_eq!(told("2").await, (false, 2));
+    assert_eq!(put_text("1").await, (true, 1));
+    assert_eq!(put_text("2").await, (false, 2));
     world.delete("a").await;
-    assert_eq!(told("3").await, (true, 4));
+    assert_eq!(put_text("3").await, (true, 4));
 }
 
 #[tokio::test]

@@ -13,9 +13,9 @@ mod identity;
 mod load;
 mod members;
 mod provider;
+mod redact;
 mod reference;
 mod sections;
-mod shown;
 #[cfg(test)]
 mod tests;
 mod upgrade;

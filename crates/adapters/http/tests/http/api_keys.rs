@@ -37,9 +37,9 @@ async fn both_secrets_of_a_rotated_key_are_valid_during_the_overlap() {
     let second = rotate("").await;
     by(&server, &first, PROJECT).await.is(200);
     by(&server, &second, PROJECT).await.is(200);
-    let told = by(&server, &first, ME).await.is(200).json();
-    assert_eq!(told["secret_expires_at"], told["api_key"]["previous_secret_expires_at"]);
-    assert!(told["secret_expires_at"].is_string(), "{told}");
+    let me = by(&server, &first, ME).await.is(200).json();
+    assert_eq!(me["secret_expires_at"], me["api_key"]["previous_secret_expires_at"]);
+    assert!(me["secret_expires_at"].is_string(), "{me}");
     assert_eq!(by(&server, &second, ME).await.is(200).json()["secret_expires_at"], Value::Null);
     server.test.clock.advance(24 * 60 * 60 * 1000 - 1);
     by(&server, &first, PROJECT).await.is(200);
@@ -63,13 +63,13 @@ async fn a_key_can_read_its_own_permissions_and_expiry() {
         "key_prefixes": ["app."], "expires_at": "2099-01-01T00:00:00Z",
     });
     let (id, secret) = key(&server, &body).await;
-    let told = by(&server, &secret, ME).await.is(200).json();
-    let own = &told["api_key"];
+    let me = by(&server, &secret, ME).await.is(200).json();
+    let own = &me["api_key"];
     assert_eq!((&own["id"], &own["project"]), (&json!(id), &json!("demo")));
     assert_eq!(own["permissions"], json!(["config:document:read"]));
     assert_eq!((&own["environments"], &own["key_prefixes"]), (&json!(["default"]), &json!(["app."])));
     assert_eq!(own["expires_at"], "2099-01-01T00:00:00.000Z");
-    assert_eq!(told["secret_expires_at"], own["expires_at"]);
+    assert_eq!(me["secret_expires_at"], own["expires_at"]);
 }
 
 #[tokio::test]

@@ -82,14 +82,14 @@ pub(super) fn differences(stored: &StoredMembership, members: &[NodeMember]) -> 
             ("api_url", &member.api_url, known.api_url),
         ];
         let differing = fields.into_iter().filter(|(_, declared, known)| *declared != known);
-        let told = differing.map(|(field, declared, known)| {
+        let warnings = differing.map(|(field, declared, known)| {
             format!(
                 "cluster.members: {field} {declared:?} of member {} is ignored: the cluster uses {known:?}. The setting \
                  is only read when a cluster forms; to move a member see docs/operations.md",
                 member.id
             )
         });
-        Some(told.collect::<Vec<_>>())
+        Some(warnings.collect::<Vec<_>>())
     };
     members.iter().filter_map(differing).flatten().collect()
 }

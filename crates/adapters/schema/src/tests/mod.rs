@@ -109,12 +109,12 @@ async fn errors_name_the_place_in_an_invalid_schema() {
 async fn violations_have_a_place_and_a_message() {
     let schema = "{\"properties\":{\"a/b\":{\"items\":{\"type\":\"integer\"}}},\"required\":[\"c\"]}";
     let found = violations(schema, "{\"a/b\":[1,\"x\"]}").await;
-    let told = |pointer: &str, schema_pointer: &str, keyword: &str| {
+    let assert_violation = |pointer: &str, schema_pointer: &str, keyword: &str| {
         let same = |v: &&Violation| v.pointer == pointer && v.schema_pointer == schema_pointer;
         assert_eq!(found.iter().find(same).map(|v| v.keyword.as_str()), Some(keyword), "{found:#?}");
     };
-    told("/a~1b/1", "/properties/a~1b/items/type", "type");
-    told("", "/required", "required");
+    assert_violation("/a~1b/1", "/properties/a~1b/items/type", "type");
+    assert_violation("", "/required", "required");
     assert_eq!(found.len(), 2);
     let (many, long) = (format!("[{}1]", "1,".repeat(5000)), format!("\"{}\"", "é".repeat(300_000)));
     assert_eq!(violations("{\"items\":{\"type\":\"string\"}}", &many).await.len(), 100);

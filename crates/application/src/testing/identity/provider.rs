@@ -85,8 +85,8 @@ pub struct Notebook(Mutex<Vec<Observation>>);
 impl Notebook {
     /// The number of times that an event was recorded.
     pub fn count(&self, observation: Observation) -> usize {
-        let told = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        told.iter().filter(|one| **one == observation).count()
+        let observations = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        observations.iter().filter(|one| **one == observation).count()
     }
 }
 

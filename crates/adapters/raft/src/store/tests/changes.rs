@@ -226,7 +226,7 @@ fn changes_are_deleted_after_the_retained_number_of_revisions() {
 }
 
 /// Whether a watcher of the environment `default` is notified by a command.
-fn told_by(command: Command) -> bool {
+fn notifies(command: Command) -> bool {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());
     let environment = |name: &str| EnvironmentId {
@@ -243,9 +243,9 @@ fn told_by(command: Command) -> bool {
     let outcomes = store.apply(items(&[command], 5)).expect("applies");
     assert!(matches!(outcomes[..], [Some(Outcome::Accepted { .. })]), "{outcomes:?}");
     let woken = futures::FutureExt::now_or_never(store.wake_followers()).is_some();
-    let told = futures::FutureExt::now_or_never(signal.changed()) == Some(true);
-    assert_eq!(woken, told, "a watcher is notified if and only if there are watchers to notify");
-    told
+    let notified = futures::FutureExt::now_or_never(signal.changed()) == Some(true);
+    assert_eq!(woken, notified, "a watcher is notified if and only if there are watchers to notify");
+    notified
 }
 
 #[test]
@@ -271,18 +271,18 @@ fn watchers_are_notified_only_of_relevant_changes() {
         },
         message,
     };
-    assert!(!told_by(other), "a write in another environment");
-    assert!(told_by(put(1, "1", Precondition::Absent)), "a write");
+    assert!(!notifies(other), "a write in another environment");
+    assert!(notifies(put(1, "1", Precondition::Absent)), "a write");
     let project = config_id(1).project;
-    assert!(told_by(Command::DeleteProject { name: project.clone() }), "the project was deleted");
+    assert!(notifies(Command::DeleteProject { name: project.clone() }), "the project was deleted");
     let id = EnvironmentName::parse("default").expect("a name");
     let id = EnvironmentId { project: project.clone(), name: id };
-    assert!(told_by(Command::DeleteEnvironment { id }), "the environment was deleted");
-    assert!(told_by(Command::RaiseEpochs { users: vec![user(1)] }), "a user's rights were revoked");
+    assert!(notifies(Command::DeleteEnvironment { id }), "the environment was deleted");
+    assert!(notifies(Command::RaiseEpochs { users: vec![user(1)] }), "a user's rights were revoked");
     let key = domain::KeyRef { project: Some(project), id: new_key(1).id };
-    assert!(told_by(Command::RevokeApiKey { key }), "an API key was revoked");
+    assert!(notifies(Command::RevokeApiKey { key }), "an API key was revoked");
     let admin = domain::KeyRef { project: None, id: new_key(0).id };
-    assert!(told_by(Command::RevokeApiKey { key: admin }), "an API key of the platform was revoked");
+    assert!(notifies(Command::RevokeApiKey { key: admin }), "an API key of the platform was revoked");
 }
 
 #[test]

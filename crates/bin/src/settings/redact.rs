@@ -10,9 +10,9 @@ const HIDDEN: &str = "(hidden)";
 impl Settings {
     /// All settings, without the values that may contain a secret (`writeOnly`).
     pub(crate) fn without_secrets(&self) -> Json {
-        let mut shown = serde_json::to_value(self).unwrap_or_default();
-        hide(&mut shown, &schema());
-        shown
+        let mut values = serde_json::to_value(self).unwrap_or_default();
+        hide(&mut values, &schema());
+        values
     }
 }
 
