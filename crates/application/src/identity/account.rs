@@ -84,7 +84,7 @@ impl Account {
     }
 
     /// Ends a session of the caller.
-    pub async fn end_session(&self, ctx: &RequestContext, session: &SessionId) -> Result<(), Error> {
+    pub async fn revoke_session(&self, ctx: &RequestContext, session: &SessionId) -> Result<(), Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         if !self.sessions.end(&user.id, session).await? {
             return Err(Error::not_found(ResourceKind::Session, session));

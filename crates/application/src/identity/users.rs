@@ -164,7 +164,7 @@ impl Users {
     }
 
     /// Ends a session of a user, or all with `None`. Returns the number.
-    pub async fn end_sessions(
+    pub async fn revoke_sessions(
         &self,
         ctx: &RequestContext,
         user: &UserId,

@@ -234,8 +234,8 @@ async fn records_of_user_changes_name_the_changed_fields() {
     let ann = world.person("ann").await;
     let signed = world.signed("ann").await;
     let (users, key) = (&world.identity().users, &world.test.admin);
-    users.end_sessions(key, &ann.id, Some(&signed.session.id)).await.expect("permitted");
-    users.end_sessions(key, &ann.id, None).await.expect("permitted");
+    users.revoke_sessions(key, &ann.id, Some(&signed.session.id)).await.expect("permitted");
+    users.revoke_sessions(key, &ann.id, None).await.expect("permitted");
     let change = UserChange {
         email: Some(email("ann")),
         name: Some(label("Ann B.")),

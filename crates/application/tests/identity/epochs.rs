@@ -35,7 +35,7 @@ async fn epochs_with_an_unknown_outcome_are_raised_again() {
         world
             .identity()
             .users
-            .end_sessions(&world.test.admin, &ann.id, None)
+            .revoke_sessions(&world.test.admin, &ann.id, None)
             .await
             .expect("the sessions end");
         world.test.node.set_fault(None);

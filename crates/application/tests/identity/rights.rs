@@ -168,7 +168,7 @@ async fn managing_users_is_limited_to_the_rights_of_the_caller() {
     assert_eq!(refused(users.change(&helper, &boss.id, change.clone(), false).await), "BeyondOwnRights");
     assert_eq!(refused(users.reset_password(&helper, &boss.id).await), "BeyondOwnRights");
     assert_eq!(refused(users.deactivate(&helper, &boss.id, false).await), "BeyondOwnRights");
-    assert_eq!(refused(users.end_sessions(&helper, &boss.id, None).await), "BeyondOwnRights");
+    assert_eq!(refused(users.revoke_sessions(&helper, &boss.id, None).await), "BeyondOwnRights");
     let factors = &world.identity().factors;
     assert_eq!(refused(factors.remove_of(&helper, &boss.id).await), "BeyondOwnRights");
     users.change(&helper, &ann.id, change, false).await.expect("no further rights");

@@ -172,8 +172,8 @@ async fn users_can_end_only_their_own_sessions() {
     let ctx = world.with_token(&two).await.expect("valid");
     let account = &world.identity().account;
     assert_eq!(account.sessions(&ctx).await.expect("the right password").len(), 2);
-    assert_eq!(refused(account.end_session(&ctx, &bobs.session.id).await), "NotFound");
-    account.end_session(&ctx, &one.session.id).await.expect("the right password");
+    assert_eq!(refused(account.revoke_session(&ctx, &bobs.session.id).await), "NotFound");
+    account.revoke_session(&ctx, &one.session.id).await.expect("the right password");
     assert_eq!(refused(account.sessions(&ctx).await), "Unauthenticated", "every older token is refused");
     let two = world
         .identity()

@@ -57,9 +57,8 @@ pub fn case(operation: &str) -> Option<Case> {
             body(r#"{"password":"PASSWORD"}"#)
         }
         // Administration of users.
-        "list_users" | "get_user" | "deactivate_user" | "list_sessions" | "end_sessions" | "end_session" => {
-            PLAIN
-        }
+        "list_users" | "get_user" | "deactivate_user" | "list_sessions" | "revoke_sessions"
+        | "revoke_session" => PLAIN,
         "list_user_api_keys"
         | "reset_user_password"
         | "remove_user_second_factor"

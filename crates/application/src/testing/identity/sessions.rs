@@ -56,7 +56,7 @@ impl SessionStore for MemoryIdentityStore {
             let kept = (new.sessions_max as usize).saturating_sub(1);
             let over: Vec<SessionId> =
                 live.into_iter().skip(kept).map(|session| session.id.clone()).collect();
-            let ended = tables.end_sessions(|session| over.contains(&session.id));
+            let ended = tables.revoke_sessions(|session| over.contains(&session.id));
             if !ended.is_empty() {
                 tables.raise([user.clone()]);
             }
@@ -117,7 +117,7 @@ impl SessionStore for MemoryIdentityStore {
 
     async fn end(&self, user: &UserId, session: &SessionId) -> Result<bool, IdentityError> {
         self.change(|tables| {
-            let ended = tables.end_sessions(|one| one.user == *user && one.id == *session);
+            let ended = tables.revoke_sessions(|one| one.user == *user && one.id == *session);
             tables.raise(ended.first().map(|_| user.clone()));
             Ok(!ended.is_empty())
         })
@@ -125,7 +125,7 @@ impl SessionStore for MemoryIdentityStore {
 
     async fn end_all(&self, user: &UserId, keep: Option<&SessionId>) -> Result<u64, IdentityError> {
         self.change(|tables| {
-            let ended = tables.end_sessions(|one| one.user == *user && Some(&one.id) != keep);
+            let ended = tables.revoke_sessions(|one| one.user == *user && Some(&one.id) != keep);
             tables.raise(ended.first().map(|_| user.clone()));
             Ok(ended.len() as u64)
         })
@@ -205,7 +205,7 @@ impl SecondFactorStore for MemoryIdentityStore {
             };
             (factor.confirmed, factor.last_step) = (true, Some(step));
             *codes = recovery.iter().copied().collect();
-            tables.end_sessions(|session| session.user == *user && Some(&session.id) != keep);
+            tables.revoke_sessions(|session| session.user == *user && Some(&session.id) != keep);
             tables.raise([user.clone()]);
             Ok(true)
         })

@@ -150,7 +150,7 @@ impl Tables {
     }
 
     /// Ends the matching sessions and returns their ids.
-    pub(super) fn end_sessions(&mut self, ends: impl Fn(&Session) -> bool) -> Vec<SessionId> {
+    pub(super) fn revoke_sessions(&mut self, ends: impl Fn(&Session) -> bool) -> Vec<SessionId> {
         let mut ended = Vec::new();
         for kept in self.sessions.values_mut() {
             if !kept.ended && ends(&kept.session) {

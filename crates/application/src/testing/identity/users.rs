@@ -83,7 +83,7 @@ impl UserStore for MemoryIdentityStore {
                 change.second_factor_required.unwrap_or(user.second_factor_required);
             let status = change.status.unwrap_or(user.status);
             if user.status == UserStatus::Active && status == UserStatus::Deactivated {
-                tables.end_sessions(|session| session.user == *id);
+                tables.revoke_sessions(|session| session.user == *id);
                 let giver = Actor::User(id.clone());
                 tables.invitations.retain(|_, invitation| invitation.invited_by != giver);
                 tables.raise([id.clone()]);
@@ -121,7 +121,7 @@ impl UserStore for MemoryIdentityStore {
                 SessionsOnPassword::EndExcept(session) => Some(session),
             };
             user.updated_at = at;
-            tables.end_sessions(|session| session.user == *id && Some(&session.id) != keep);
+            tables.revoke_sessions(|session| session.user == *id && Some(&session.id) != keep);
             tables.raise([id.clone()]);
             Ok(true)
         })

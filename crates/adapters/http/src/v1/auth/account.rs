@@ -63,7 +63,7 @@ async fn list_own_sessions(State(api): State<Api>, Caller(ctx): Caller) -> Resul
     Ok(Reply::json(StatusCode::OK, &List::<SessionBody>::whole(items))?.done())
 }
 
-/// End all sessions of the caller
+/// Revoke all sessions of the caller
 ///
 /// Every node refuses access tokens that were issued before.
 #[utoipa::path(delete, path = "/api/v1/auth/sessions", tag = "auth", params(ExceptCurrentQuery),
@@ -81,16 +81,16 @@ async fn revoke_own_sessions(
     Ok(if own { signed_out(response) } else { response })
 }
 
-/// End one session of the caller
+/// Revoke one session of the caller
 #[utoipa::path(delete, path = "/api/v1/auth/sessions/{session}", tag = "auth", params(SessionPath),
-    responses((status = 204, description = "The session has ended"), RevokeRefusals))]
+    responses((status = 204, description = "The session is revoked"), RevokeRefusals))]
 async fn revoke_own_session(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: SessionPath,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    api.app.identity()?.account.end_session(&ctx, &path.session).await?;
+    api.app.identity()?.account.revoke_session(&ctx, &path.session).await?;
     let response = Reply::empty(StatusCode::NO_CONTENT).done();
     let own = ctx.session.as_ref() == Some(&path.session) && by_cookie(&headers);
     Ok(if own { signed_out(response) } else { response })

@@ -28,8 +28,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(list_users, create_user))
         .routes(routes!(get_user, update_user, deactivate_user))
         .routes(routes!(list_user_api_keys))
-        .routes(routes!(list_sessions, end_sessions))
-        .routes(routes!(end_session))
+        .routes(routes!(list_sessions, revoke_sessions))
+        .routes(routes!(revoke_session))
         .routes(routes!(reset_user_password))
         .routes(routes!(remove_user_second_factor))
 }
@@ -152,30 +152,30 @@ async fn list_sessions(
     Ok(Reply::json(StatusCode::OK, &List::<SessionBody>::whole(items))?.done())
 }
 
-/// End all sessions of a user
+/// Revoke all sessions of a user
 ///
 /// Takes effect immediately on every node.
 #[utoipa::path(delete, path = "/api/v1/users/{user}/sessions", tag = "users", params(UserPath),
     responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody),
         DeleteRefusals))]
-async fn end_sessions(
+async fn revoke_sessions(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: UserPath,
 ) -> Result<Response, Problem> {
-    let revoked = api.app.identity()?.users.end_sessions(&ctx, &path.user, None).await?;
+    let revoked = api.app.identity()?.users.revoke_sessions(&ctx, &path.user, None).await?;
     Ok(Reply::json(StatusCode::OK, &RevokedSessionsBody { revoked })?.done())
 }
 
-/// End one session of a user
+/// Revoke one session of a user
 #[utoipa::path(delete, path = "/api/v1/users/{user}/sessions/{session}", tag = "users", params(UserSessionPath),
-    responses((status = 204, description = "The session has ended"), DeleteRefusals))]
-async fn end_session(
+    responses((status = 204, description = "The session is revoked"), DeleteRefusals))]
+async fn revoke_session(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: UserSessionPath,
 ) -> Result<Response, Problem> {
-    api.app.identity()?.users.end_sessions(&ctx, &path.user, Some(&path.session)).await?;
+    api.app.identity()?.users.revoke_sessions(&ctx, &path.user, Some(&path.session)).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }
 
