@@ -12,7 +12,6 @@ pub const BOOTSTRAP_TOKEN: &str = "once-and-never-again-0123456789";
 
 static CLUSTER: OnceCell<TestCluster> = OnceCell::const_new();
 
-/// The cluster.
 pub async fn cluster() -> &'static TestCluster {
     let often = ("http.watch_heartbeat_ms".to_owned(), HEARTBEAT_MS.to_string());
     let own = [

@@ -5,7 +5,6 @@ use tokio::sync::OnceCell;
 
 static CLUSTER: OnceCell<DevCluster> = OnceCell::const_new();
 
-/// The cluster.
 pub async fn cluster() -> &'static DevCluster {
     CLUSTER.get_or_init(DevCluster::start).await
 }

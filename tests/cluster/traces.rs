@@ -24,7 +24,6 @@ const READ: u128 = 0x4bf9_2f35_77b3_4da6_a3ce_929d_0e0e_4736;
 const EXPORTED_WITHIN: Duration = Duration::from_secs(30);
 const STOPPED_WITHIN: Duration = Duration::from_secs(30);
 
-/// An exported span.
 #[derive(Clone, Debug)]
 struct ExportedSpan {
     /// The name of the node.

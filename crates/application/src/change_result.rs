@@ -4,7 +4,6 @@ use crate::effects::LayerEffects;
 use crate::{Effect, Error};
 use domain::{ConfigId, Receipt, Revision};
 
-/// The result of a change.
 #[derive(Clone, Debug)]
 pub struct ChangeResult<T> {
     /// The changed entity.

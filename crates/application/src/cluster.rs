@@ -30,7 +30,6 @@ pub struct Cluster {
     backups: Arc<dyn BackupSource>,
 }
 
-/// An added member.
 #[derive(Clone, Debug)]
 pub struct AddedMember {
     /// The member as this node sees it.

@@ -37,7 +37,6 @@ impl Origin {
 #[derive(Clone, Debug)]
 pub struct RequestContext {
     pub actor: Actor,
-    /// The id of the request.
     pub request_id: RequestId,
     /// Whether a change is a dry run: all checks run, and nothing is committed.
     pub dry_run: bool,

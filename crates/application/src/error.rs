@@ -128,7 +128,6 @@ pub enum Error {
     /// An effective document would be too large.
     #[error("the merged document of config {config} would have {bytes} bytes")]
     MergeTooLarge {
-        /// The config.
         config: ConfigId,
         /// The size of the document, in bytes.
         bytes: usize,
@@ -164,7 +163,6 @@ pub enum Error {
     /// The base that an environment had at the requested moment was deleted later.
     #[error("environment {} had the base {base} then, which was deleted later", .environment.name)]
     BaseDeleted {
-        /// The environment.
         environment: EnvironmentId,
         /// The deleted base.
         base: EnvironmentName,
@@ -289,7 +287,6 @@ pub enum Error {
     /// The node has no identity database, or it is unavailable. Nothing was changed; retry later.
     #[error("the identity database is not available")]
     IdentityUnavailable(#[source] Option<Box<dyn std::error::Error + Send + Sync>>),
-    /// An internal error.
     #[error("internal error")]
     Internal(#[source] Box<dyn std::error::Error + Send + Sync>),
 }

@@ -13,7 +13,6 @@ pub struct DocumentFailure {
     pub version: Version,
     /// The layers of the document; empty in an environment without a base.
     pub layers: Vec<LayerRef>,
-    /// The violations.
     pub violations: Vec<Violation>,
 }
 
@@ -31,7 +30,6 @@ pub struct BrokenDocuments {
 pub struct StepFailure {
     /// The index of the operation, from 0.
     pub step: usize,
-    /// The violations.
     pub violations: Vec<Violation>,
 }
 

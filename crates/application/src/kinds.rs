@@ -11,7 +11,6 @@ pub enum ResourceKind {
     Schema,
     /// A version of a config.
     Version,
-    /// A version of a schema.
     SchemaVersion,
     ApiKey,
     User,

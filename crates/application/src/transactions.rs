@@ -100,7 +100,6 @@ pub struct RestoreEnvironment {
     pub message: Message,
 }
 
-/// The result of a transaction.
 #[derive(Clone, Debug)]
 pub struct TransactionResult {
     /// One result for each operation, in order.

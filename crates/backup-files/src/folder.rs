@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use tokio::fs::{self, File};
 use tokio::io::AsyncReadExt as _;
 
-/// A folder.
 #[derive(Clone, Debug)]
 pub(crate) struct Folder {
     pub(crate) path: PathBuf,

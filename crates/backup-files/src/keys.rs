@@ -13,7 +13,6 @@ pub(crate) const KEY_BYTES: usize = 32;
 const PUBLIC: &str = "age";
 const SECRET: &str = "age-secret-key-";
 
-/// A public key.
 pub(crate) type PublicKey = [u8; KEY_BYTES];
 
 /// The keys of a file. Backups are encrypted for all of them, and any secret key decrypts them.

@@ -26,9 +26,7 @@ const SECRETS_FOLDER: &str = "secrets";
 /// The plan of a new cluster.
 #[derive(Clone, Debug)]
 pub struct ClusterPlan {
-    /// The cluster id.
     pub cluster_id: ClusterId,
-    /// The members.
     pub members: Vec<MemberPlan>,
     /// `log.format` of every member.
     pub log_format: &'static str,
@@ -36,7 +34,6 @@ pub struct ClusterPlan {
     pub identity: IdentitySection,
 }
 
-/// The plan of a member.
 #[derive(Clone, Debug)]
 pub struct MemberPlan {
     /// The name; also the name of its folder.

@@ -1,6 +1,5 @@
 //! The exit statuses of client commands. They are part of the interface: scripts depend on them.
 
-/// Done.
 pub const DONE: u8 = 0;
 /// Any failure without a specific status.
 pub const FAILED: u8 = 1;

@@ -24,17 +24,14 @@ impl Invocation {
         Ok(Self { target: Target::find(options)?, out: Output::new(options.output) })
     }
 
-    /// The client.
     pub fn client(&self) -> Result<Client> {
         self.target.client()
     }
 
-    /// The project.
     pub fn project(&self) -> Result<ProjectClient> {
         self.target.project()
     }
 
-    /// The environment.
     pub fn environment(&self) -> Result<EnvironmentClient> {
         self.target.environment()
     }
@@ -67,7 +64,6 @@ impl Invocation {
 pub struct Confirmation {
     /// The name of the changed object.
     pub name: String,
-    /// The text.
     pub text: String,
 }
 

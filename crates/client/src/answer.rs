@@ -10,9 +10,7 @@ use serde::de::DeserializeOwned;
 pub struct ApiResponse {
     /// The HTTP status: 200 to 299, or 304.
     pub status: u16,
-    /// The headers.
     pub headers: HeaderMap,
-    /// The body.
     pub body: Vec<u8>,
 }
 

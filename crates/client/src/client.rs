@@ -23,7 +23,6 @@ impl Client {
         Self(Arc::new(transport))
     }
 
-    /// A project.
     pub fn project(&self, name: impl Into<String>) -> ProjectClient {
         ProjectClient::new(self.0.clone(), name.into())
     }

@@ -15,7 +15,6 @@ pub enum Credential {
     /// No credential, for operations that need none.
     #[default]
     None,
-    /// An API key.
     ApiKey(Secret),
     /// An API key in a file. It is read for each call, so that it can be replaced.
     ApiKeyFile(PathBuf),

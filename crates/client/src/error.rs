@@ -25,7 +25,6 @@ pub enum Error {
     /// succeed.
     #[error("it is not known whether the change was made")]
     OutcomeUnknown {
-        /// The id of the request.
         request_id: String,
         /// The last failure.
         source: Box<dyn StdError + Send + Sync>,
@@ -52,7 +51,6 @@ pub enum Error {
     /// A file with a credential cannot be used.
     #[error("{path} cannot be used: {source}")]
     CredentialFile {
-        /// The path.
         path: String,
         /// The reason.
         source: io::Error,

@@ -21,7 +21,6 @@ impl ProjectClient {
         Self { transport, name }
     }
 
-    /// Its name.
     pub fn name(&self) -> &str {
         &self.name
     }

@@ -74,7 +74,6 @@ impl SessionFile {
         Self { path: path.into() }
     }
 
-    /// The path.
     pub fn path(&self) -> &Path {
         &self.path
     }

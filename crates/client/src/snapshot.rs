@@ -30,7 +30,6 @@ pub struct SnapshotState {
 pub struct Item {
     /// The document.
     pub content: Document,
-    /// The version.
     pub version: u64,
     /// The revision that made the version.
     pub revision: u64,
@@ -62,7 +61,6 @@ impl SnapshotState {
         self.items.iter().map(|(key, item)| (key.as_str(), item.as_ref()))
     }
 
-    /// The revision.
     pub fn revision(&self) -> u64 {
         self.revision
     }

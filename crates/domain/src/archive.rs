@@ -90,7 +90,6 @@ pub struct SchemaRevision {
     pub revision: Revision,
     /// The JSON Schema.
     pub schema: Content,
-    /// Its dialect.
     pub dialect: Dialect,
     /// When it was registered.
     pub at: Timestamp,

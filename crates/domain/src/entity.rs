@@ -217,7 +217,6 @@ pub struct Binding {
 pub struct SchemaRef {
     /// The schema's name.
     pub name: SchemaName,
-    /// Its version.
     pub version: SchemaVersion,
 }
 

@@ -16,7 +16,6 @@ pub struct Environment {
     /// Its version: 1 when it is created, larger after each change.
     #[serde(default = "first", skip_serializing_if = "is_first")]
     pub version: Version,
-    /// The description.
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
     /// The bases that it has had, the oldest first. Empty if it never had a base and was never abstract. Never removed,
@@ -58,7 +57,6 @@ impl Environment {
         Self { id, created_at, revision, version: first(), description, links }
     }
 
-    /// The base.
     pub fn base(&self) -> Option<&EnvironmentName> {
         self.links.last().and_then(|link| link.base.as_ref())
     }

@@ -118,7 +118,6 @@ pub struct NewEnvironmentVersion {
     /// Whether it is abstract.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
-    /// The description.
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
 }
@@ -183,7 +182,6 @@ pub struct Commit {
     pub at: Timestamp,
     /// The actor that issued the command.
     pub actor: Actor,
-    /// The id of the request.
     pub request_id: RequestId,
     /// The origin of the request.
     pub provenance: Provenance,

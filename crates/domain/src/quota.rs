@@ -121,7 +121,6 @@ impl Retention {
     }
 }
 
-/// The size of a history.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct HistorySize {
     /// Number of versions.

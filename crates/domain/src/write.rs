@@ -44,7 +44,6 @@ pub struct EnvironmentDefinition {
     /// Whether it is abstract: only a base, whose documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
-    /// The description.
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
 }

@@ -40,7 +40,6 @@ pub struct ThreeVersions<'n, 'a> {
     pub ours: Option<&'n JsonNode<'a>>,
 }
 
-/// A three-way merge.
 #[derive(Debug, Default)]
 pub struct ThreeWayMerge {
     /// Pointers to values of `ours` that do not change.

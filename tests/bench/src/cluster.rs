@@ -65,7 +65,6 @@ pub trait Client: Send + 'static {
 pub trait Cluster {
     type Client: Client;
 
-    /// The system.
     fn system(&self) -> System;
     /// Process ids of the nodes.
     fn pids(&self) -> &[u32];

@@ -98,12 +98,10 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// A node.
     pub fn node(&self, at: usize) -> &Node {
         &self.nodes[at]
     }
 
-    /// The nodes.
     pub fn nodes(&self) -> &[Node] {
         &self.nodes
     }

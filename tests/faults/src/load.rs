@@ -84,7 +84,6 @@ impl Load {
         &self.callers[at]
     }
 
-    /// The scene.
     pub fn scene(&self) -> &Scene {
         &self.scene
     }

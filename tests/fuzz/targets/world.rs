@@ -25,7 +25,6 @@ use tower::ServiceExt as _;
 
 /// The existing project.
 pub const PROJECT: &str = "/api/v1/projects/demo";
-/// Its configs.
 pub const CONFIGS: &str = "/api/v1/projects/demo/environments/default/configs";
 
 /// The stable codes with their statuses, as guardian-api declares them.

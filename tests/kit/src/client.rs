@@ -83,27 +83,22 @@ impl TestClient {
         Call { method, path: path.to_owned(), request, documented: true }
     }
 
-    /// GET.
     pub fn get(&self, path: &str) -> Call {
         self.call(Method::GET, path)
     }
 
-    /// PUT.
     pub fn put(&self, path: &str) -> Call {
         self.call(Method::PUT, path)
     }
 
-    /// POST.
     pub fn post(&self, path: &str) -> Call {
         self.call(Method::POST, path)
     }
 
-    /// PATCH.
     pub fn patch(&self, path: &str) -> Call {
         self.call(Method::PATCH, path)
     }
 
-    /// DELETE.
     pub fn delete(&self, path: &str) -> Call {
         self.call(Method::DELETE, path)
     }

@@ -184,7 +184,6 @@ impl TestCluster {
         self.nodes.len()
     }
 
-    /// A node.
     pub fn node(&self, at: usize) -> &Node {
         &self.nodes[at]
     }

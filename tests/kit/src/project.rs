@@ -14,7 +14,6 @@ pub fn fresh_name(kind: &str) -> String {
 #[derive(Clone, Debug)]
 pub struct Project {
     pub client: TestClient,
-    /// The project name.
     pub name: String,
 }
 

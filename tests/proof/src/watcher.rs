@@ -10,7 +10,6 @@ use serde_json::Value;
 /// A watcher and its events over all connections.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Watcher {
-    /// The number of the watcher.
     pub number: usize,
     /// The prefix of the watched keys, with the environment as in keys.
     pub prefix: String,
@@ -32,7 +31,6 @@ pub enum WatchRecord {
     },
     /// The whole state.
     Reset {
-        /// Its revision.
         revision: u64,
         /// Its configs.
         items: Vec<WatchedVersion>,

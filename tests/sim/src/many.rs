@@ -58,7 +58,6 @@ struct Run {
     child: Child,
 }
 
-/// The result of a run.
 struct RunResult {
     seed: u64,
     good: bool,

@@ -38,7 +38,6 @@ const PEER_PORT: u16 = 9090;
 /// The creation time of the certificates, in milliseconds after 1970. For TLS, every simulation starts at
 /// this time.
 const CERTIFICATES_MS: i64 = 3_600_000;
-/// Timeout of a request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Small, so that a short simulation also makes snapshots because of the log's size.
 const SNAPSHOT_EVERY_BYTES: u64 = 256 * 1024;

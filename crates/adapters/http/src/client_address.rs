@@ -18,7 +18,6 @@ pub struct TlsConnection {
 /// The client, as far as it is known.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub(crate) struct Client {
-    /// The address.
     pub(crate) address: Option<IpAddr>,
     /// Whether the client connected through TLS.
     pub(crate) https: bool,

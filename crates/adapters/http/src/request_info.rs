@@ -20,7 +20,6 @@ const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 pub(crate) struct RequestInfo {
     /// The request id.
     pub(crate) id: RequestId,
-    /// The client.
     pub(crate) client: Client,
     /// The `User-Agent` header.
     user_agent: Option<HeaderValue>,

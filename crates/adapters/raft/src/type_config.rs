@@ -27,7 +27,6 @@ pub type LogId = LogIdOf<TypeConfig>;
 pub type Vote = VoteOf<TypeConfig>;
 /// A leader, by term and node.
 pub type LeaderId = LeaderIdOf<TypeConfig>;
-/// An entry of the log.
 pub type LogEntry = openraft::type_config::alias::EntryOf<TypeConfig>;
 /// The voters and learners of the cluster.
 pub type RaftMembership = openraft::Membership<NodeId, PeerInfo>;

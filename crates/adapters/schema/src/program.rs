@@ -22,7 +22,6 @@ pub(crate) enum ValuePart {
     AnyElement,
 }
 
-/// A sub-schema.
 #[derive(Debug)]
 pub(crate) struct SubSchema {
     /// Index of its document.
@@ -31,7 +30,6 @@ pub(crate) struct SubSchema {
     pub pointer: String,
     /// Index of its schema resource.
     pub resource: usize,
-    /// Its content.
     pub content: SubSchemaContent,
     /// The sub-schemas that it applies to the same value; one that is applied twice is listed twice.
     pub in_place: Vec<usize>,
@@ -39,7 +37,6 @@ pub(crate) struct SubSchema {
     pub inner: Vec<(ValuePart, usize)>,
 }
 
-/// The content of a sub-schema.
 #[derive(Debug)]
 pub(crate) enum SubSchemaContent {
     /// `true` or `false`.

@@ -26,7 +26,6 @@ impl Row {
         .map_err(SqlError::from)
     }
 
-    /// A text.
     pub(crate) fn text(&self, column: &str) -> Result<String, SqlError> {
         self.get(column)
     }
@@ -50,7 +49,6 @@ impl Row {
         text.map(|text| parse(&text).map_err(|_| SqlError::corrupt(column))).transpose()
     }
 
-    /// A time.
     pub(crate) fn time(&self, column: &str) -> Result<Timestamp, SqlError> {
         self.get(column).map(Timestamp)
     }
@@ -60,7 +58,6 @@ impl Row {
         T::try_from(self.get::<i64>(column)?).map_err(|_| SqlError::corrupt(column))
     }
 
-    /// A digest.
     pub(crate) fn digest(&self, column: &str) -> Result<Digest, SqlError> {
         let bytes: Vec<u8> = self.get(column)?;
         bytes.try_into().map(Digest).map_err(|_| SqlError::corrupt(column))

@@ -10,7 +10,6 @@ pub(crate) struct Statement {
 }
 
 impl Statement {
-    /// The kind of the statement.
     pub(crate) fn kind(self) -> &'static str {
         match self.postgres.split_whitespace().next() {
             Some("SELECT") => "select",

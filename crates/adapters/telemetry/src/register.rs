@@ -22,13 +22,11 @@ pub type MetricLabel = (&'static str, &'static [&'static str]);
 /// The declaration of a metric.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct MetricInfo {
-    /// The name.
     pub name: String,
     /// `counter`, `gauge` or `histogram`.
     pub kind: &'static str,
     /// What it measures.
     pub help: String,
-    /// Its labels.
     pub labels: Vec<MetricLabel>,
 }
 

@@ -11,7 +11,6 @@ const BUCKETS_SECONDS: [f64; 10] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1
 pub struct FileSizes {
     /// The Raft log.
     pub log: u64,
-    /// The state.
     pub state: u64,
     /// The newest snapshot, and snapshots in progress.
     pub snapshots: u64,

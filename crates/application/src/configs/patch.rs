@@ -30,7 +30,6 @@ pub enum Patch {
     Operations(Content),
 }
 
-/// A patch of a config.
 #[derive(Clone, Debug)]
 pub struct PatchConfig {
     /// The config.

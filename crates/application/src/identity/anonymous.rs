@@ -6,7 +6,6 @@ use domain::RequestId;
 /// The context of a request without a credential.
 #[derive(Clone, Debug)]
 pub struct AnonymousCaller {
-    /// The id of the request.
     pub request_id: RequestId,
     /// The origin of the request.
     pub origin: Origin,

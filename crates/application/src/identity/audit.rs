@@ -39,7 +39,6 @@ pub enum BulkRead {
     AuditFile(String),
 }
 
-/// A refused request.
 #[derive(Clone, Debug)]
 pub struct RefusedRequest {
     /// The id of the operation in the API contract.

@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The validity of a challenge.
 pub(super) const CHALLENGE_VALIDITY: Duration = Duration::from_mins(5);
 /// Maximum number of attempts for one challenge.
 pub(super) const CHALLENGE_ATTEMPTS_MAX: u32 = 5;

@@ -24,7 +24,6 @@ pub struct CreateInvitation {
     pub role: Option<(RoleName, RoleScope)>,
 }
 
-/// A created invitation.
 #[derive(Clone, Debug)]
 pub struct CreatedInvitation {
     pub invitation: Invitation,

@@ -42,7 +42,6 @@ pub struct CreateUser {
     pub second_factor_required: bool,
 }
 
-/// A changed user.
 #[derive(Clone, Debug)]
 pub struct ChangedUser {
     pub user: User,
@@ -50,7 +49,6 @@ pub struct ChangedUser {
     pub keys: Option<CreatedKeys>,
 }
 
-/// A password reset.
 #[derive(Clone, Debug)]
 pub struct PasswordReset {
     /// The token with which the user sets a password; returned only once, valid once.

@@ -46,7 +46,6 @@ pub struct ShownConfig {
 pub struct LayerRef {
     /// The environment that has it.
     pub environment: EnvironmentName,
-    /// Its version.
     pub version: Version,
     /// How the layer combines with the layers below.
     pub mode: LayerMode,
@@ -55,7 +54,6 @@ pub struct LayerRef {
 /// The entity tag of a config: `7`, or `7.1042` with a base.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct ConfigTag {
-    /// The version.
     pub version: Version,
     /// In an environment with a base, the highest revision of any change that can affect the document.
     pub revision: Option<Revision>,

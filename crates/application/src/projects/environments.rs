@@ -20,7 +20,6 @@ pub struct CreateEnvironment {
     pub base: Option<EnvironmentName>,
     /// Whether it is abstract: only a base, whose documents may be incomplete.
     pub is_abstract: bool,
-    /// The description.
     pub description: Description,
 }
 
@@ -52,7 +51,6 @@ pub struct UpdateEnvironment {
     pub base: BaseChange,
     /// Whether it is abstract.
     pub is_abstract: Option<bool>,
-    /// The description.
     pub description: Option<Description>,
 }
 
@@ -174,7 +172,6 @@ impl Projects {
         Ok(self.core.commit(ctx, Command::DeleteEnvironment { id }).await?.done())
     }
 
-    /// An environment.
     pub async fn environment(
         &self,
         ctx: &RequestContext,

@@ -112,7 +112,6 @@ impl SingleNode {
         self.inner().state.clone()
     }
 
-    /// The archive.
     pub fn archive(&self) -> &Arc<MemoryArchive> {
         &self.archive
     }

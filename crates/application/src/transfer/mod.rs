@@ -64,7 +64,6 @@ pub struct Totals {
     pub configs: u64,
 }
 
-/// A record of an export.
 #[derive(Clone, Debug)]
 pub enum ExportRecord {
     /// An environment. A base comes before the environments above it.
@@ -79,13 +78,11 @@ pub enum ExportRecord {
 /// An environment.
 #[derive(Clone, Debug)]
 pub struct EnvironmentRecord {
-    /// The name.
     pub name: EnvironmentName,
     /// Its base; `None` for none.
     pub base: Option<EnvironmentName>,
     /// Whether it is abstract.
     pub is_abstract: bool,
-    /// The description.
     pub description: Description,
 }
 

@@ -105,7 +105,6 @@ async fn a_patch_of_any_version_is_retried_after_a_concurrent_change() {
     assert_eq!(world.test.node.proposals() - before, 16);
 }
 
-/// A node that is behind patches the current document.
 #[tokio::test]
 async fn a_node_that_is_behind_patches_the_current_document() {
     let world = World::new().await;

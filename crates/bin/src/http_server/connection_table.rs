@@ -29,7 +29,6 @@ pub(super) struct ConnectionLimits {
     pub(super) probes: usize,
 }
 
-/// The state of a connection.
 #[derive(Debug)]
 pub(super) struct ConnectionState {
     client: SocketAddr,

@@ -167,7 +167,6 @@ fn builder(rules: &ConnectionRules) -> Builder<StreamExecutor> {
     builder
 }
 
-/// The accept loop.
 struct AcceptLoop {
     serve: ConnectionServer,
     table: Arc<ConnectionTable>,

@@ -43,9 +43,7 @@ pub enum ClientTlsError {
     /// A file cannot be read.
     #[error("{file} cannot be read: {cause}")]
     Read {
-        /// The file.
         file: PathBuf,
-        /// The cause.
         #[source]
         cause: io::Error,
     },

@@ -8,7 +8,6 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use tokio::sync::watch;
 
-/// The state of a target.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TargetState {
@@ -41,12 +40,9 @@ impl TargetState {
     }
 }
 
-/// The status of a target.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct TargetStatus {
-    /// The path.
     pub path: String,
-    /// The state.
     pub state: TargetState,
     /// The revision of the content; 0 if the target was never written.
     pub revision: u64,
@@ -74,7 +70,6 @@ pub struct Entry {
 /// The outcome of an update of a target.
 #[derive(Clone, Debug)]
 pub struct UpdateOutcome {
-    /// The state.
     pub state: TargetState,
     /// The reason; `None` for [`TargetState::Applied`].
     pub reason: Option<String>,

@@ -23,7 +23,6 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The work of an agent.
 #[derive(Debug)]
 pub struct Plan {
-    /// The project.
     pub project: String,
     /// The default environment of targets.
     pub environment: String,
@@ -51,10 +50,8 @@ pub struct Core {
     closing: watch::Sender<bool>,
 }
 
-/// A followed environment.
 #[derive(Clone, Debug)]
 pub struct FollowedEnvironment {
-    /// The name.
     pub name: String,
     /// The followed configs.
     pub patterns: Vec<Pattern>,

@@ -14,7 +14,6 @@ use std::path::Path;
 pub enum Format {
     /// The unchanged JSON text.
     Json,
-    /// YAML.
     Yaml,
     /// TOML; for objects without `null`.
     Toml,

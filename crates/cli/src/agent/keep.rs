@@ -18,7 +18,6 @@ const RETRY_MAX: Duration = Duration::from_mins(5);
 
 /// Updates one target.
 pub struct Keeper {
-    /// The target.
     pub target: Arc<Target>,
     /// Its index on the board.
     pub index: usize,

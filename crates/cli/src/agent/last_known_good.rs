@@ -67,7 +67,6 @@ impl LastKnownGood {
 pub struct Saver {
     /// The name of the copy.
     pub name: String,
-    /// Its folder.
     pub folder: Arc<StateFolder>,
     /// The environment.
     pub replica: watch::Receiver<Replica>,

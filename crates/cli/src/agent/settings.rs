@@ -37,7 +37,6 @@ pub struct AgentSettings {
 pub struct ApiSettings {
     /// The path of a Unix socket.
     pub socket: Option<PathBuf>,
-    /// The mode of the socket.
     pub socket_mode: Option<String>,
     /// The owner of the socket: `user`, `user:group` or `:group`.
     pub socket_owner: Option<String>,

@@ -30,7 +30,6 @@ pub enum Kind {
 /// A file or a folder that the agent writes.
 #[derive(Debug)]
 pub struct Target {
-    /// The path.
     pub path: PathBuf,
     /// The environment; `None` for the default environment of the agent.
     pub environment: Option<String>,

@@ -2,7 +2,6 @@
 
 use diffy::{ConflictStyle, MergeOptions};
 
-/// The result of a merge.
 #[derive(Debug)]
 pub struct MergeResult {
     /// The text, with marks around lines that both changes affect.

@@ -39,10 +39,8 @@ pub struct Context {
     /// The URLs of the nodes.
     #[serde(default)]
     pub servers: Vec<String>,
-    /// The project.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// The environment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// A file with an API key. A relative path begins at the folder of the contexts.
@@ -60,7 +58,6 @@ pub struct Context {
 #[derive(Clone, Debug)]
 pub struct ContextFile {
     path: PathBuf,
-    /// Its content.
     pub content: Contexts,
     /// Locked until the last clone is dropped; only for a change.
     _lock: Option<Arc<File>>,

@@ -40,7 +40,6 @@ impl Target {
         Self { options: options.clone(), file: ContextFile::empty(path.to_owned()), name: None, context }
     }
 
-    /// The name of the context.
     pub fn context_name(&self) -> Option<&str> {
         self.name.as_deref()
     }
@@ -60,7 +59,6 @@ impl Target {
         Ok(own)
     }
 
-    /// The name of the project.
     pub fn project_name(&self) -> Result<&str> {
         let name = self.options.project.as_ref().or(self.context.project.as_ref());
         let missing =
@@ -121,12 +119,10 @@ impl Target {
         Ok(builder.build()?)
     }
 
-    /// The project.
     pub fn project(&self) -> Result<ProjectClient> {
         Ok(self.client()?.project(self.project_name()?))
     }
 
-    /// The environment.
     pub fn environment(&self) -> Result<EnvironmentClient> {
         Ok(self.client()?.environment(self.project_name()?, self.environment_name()))
     }

@@ -27,9 +27,7 @@ pub enum Action {
 pub struct PlannedChange {
     /// What happens.
     pub action: Action,
-    /// The environment.
     pub environment: String,
-    /// The key.
     pub key: String,
     /// The file; `None` for a deletion.
     pub path: Option<PathBuf>,

@@ -9,7 +9,6 @@ use std::iter::successors;
 /// An environment that does not exist on the server, or has another base there.
 #[derive(Clone, Debug)]
 pub struct EnvironmentDifference {
-    /// The name.
     pub name: String,
     /// Whether it must be created.
     pub is_new: bool,

@@ -14,7 +14,6 @@ const DEPTH_MAX: usize = 128;
 /// A document in a file.
 #[derive(Clone, Debug)]
 pub struct DocumentFile {
-    /// The path.
     pub path: PathBuf,
     /// The document.
     pub content: Document,

@@ -17,7 +17,6 @@ const SCHEMAS: &str = "schemas";
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
-    /// The project.
     pub project: String,
     /// The environments. Each has a folder of the same name.
     #[serde(default)]
@@ -31,7 +30,6 @@ pub struct Manifest {
     pub bindings: BTreeMap<String, Option<String>>,
 }
 
-/// The settings of an environment.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct EnvironmentSettings {

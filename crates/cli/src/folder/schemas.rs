@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 /// A schema that differs from the one on the server.
 #[derive(Clone, Debug)]
 pub struct SchemaDifference {
-    /// The name.
     pub name: String,
     /// The file.
     pub path: PathBuf,

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 /// A config on the server.
 #[derive(Clone, Debug)]
 pub struct ServerConfig {
-    /// The version.
     pub version: u64,
     /// The document.
     pub content: Document,
@@ -36,7 +35,6 @@ pub struct ServerConfigs {
     pub has_base: bool,
 }
 
-/// An environment.
 pub async fn environment(project: &ProjectClient, name: &str) -> Result<EnvironmentBody> {
     Ok(project.call(Method::GET, &["environments", name]).json().await?)
 }
@@ -108,12 +106,10 @@ async fn pins(
     Ok(pins)
 }
 
-/// The environments.
 pub async fn environments(project: &ProjectClient) -> Result<Vec<EnvironmentBody>> {
     Ok(project.call(Method::GET, &["environments"]).pages().all().await?)
 }
 
-/// The schemas.
 pub async fn schemas(project: &ProjectClient) -> Result<Vec<SchemaItem>> {
     Ok(project.call(Method::GET, &["schemas"]).query("page_size", PAGE_SIZE_MAX).pages().all().await?)
 }

@@ -21,7 +21,6 @@ pub type Configs = BTreeMap<String, Arc<WatchPut>>;
 pub struct ReplicaState {
     /// The origin of the configs.
     pub origin: ConfigOrigin,
-    /// The revision.
     pub revision: u64,
     /// The configs, including retained ones.
     pub configs: Configs,
@@ -53,9 +52,7 @@ impl RetentionReason {
 pub struct EventBatch {
     /// Whether the events are a snapshot, as at the start of a watch. All other configs are then missing.
     pub whole: bool,
-    /// The changes.
     pub changes: Vec<WatchUpdate>,
-    /// The revision.
     pub revision: u64,
     /// The cluster.
     pub origin: Arc<ConfigOrigin>,

@@ -22,7 +22,6 @@ pub use origin::ConfigOrigin;
 /// total. The default is every config.
 #[derive(Clone, Debug, Default)]
 pub struct Selection {
-    /// Keys.
     pub keys: Vec<String>,
     /// Prefixes of keys.
     pub prefixes: Vec<String>,
@@ -58,7 +57,6 @@ pub enum WatchUpdate {
     Deleted(ConfigDeletion),
     /// All changes up to this revision were delivered. The first one ends the initial state.
     Synced {
-        /// The revision.
         revision: u64,
         /// The cluster. It changes if another cluster responds at the same address.
         origin: Arc<ConfigOrigin>,
@@ -68,7 +66,6 @@ pub enum WatchUpdate {
 /// A deleted config.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ConfigDeletion {
-    /// The key.
     pub key: String,
     /// The revision of the deletion, or a later one.
     pub revision: u64,

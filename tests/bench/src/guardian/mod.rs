@@ -99,7 +99,6 @@ impl Guardian {
         Ok(())
     }
 
-    /// The API key.
     pub fn api_key(&self) -> &str {
         &self.dev.api_key
     }

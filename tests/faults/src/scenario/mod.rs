@@ -20,7 +20,6 @@ use std::fmt;
 
 type ScenarioFn = for<'a> fn(&'a mut Stage) -> LocalBoxFuture<'a, anyhow::Result<()>>;
 
-/// A scenario.
 pub struct Scenario {
     /// The id in the fault matrix.
     pub id: &'static str,

@@ -64,7 +64,6 @@ impl<'a> World<'a> {
         versions.partition_point(|one| one.revision <= revision).checked_sub(1).map(|at| &versions[at])
     }
 
-    /// A version of a schema.
     pub(super) fn schema_version(&self, name: &str, version: u64) -> Option<&'a SchemaVersion> {
         let versions = self.schema(name);
         place(versions, version, |one| one.version).map(|at| &versions[at])

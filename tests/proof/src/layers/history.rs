@@ -11,7 +11,6 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The members of an object, in order.
 pub(super) type Members = Vec<(String, Value)>;
 
-/// A layer.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Layer {
     Replace(Members),

@@ -39,7 +39,6 @@ pub struct Truth {
 /// A pruning of a config.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Pruning {
-    /// The revision of the pruning.
     pub revision: u64,
     /// The oldest retained version.
     pub oldest: u64,
@@ -78,7 +77,6 @@ pub struct Content {
     pub limit: Option<u64>,
 }
 
-/// A version of a schema.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct SchemaVersion {
     pub version: u64,

@@ -12,7 +12,6 @@ use crate::wire::{Caller, Request, Response};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The page size.
 const PAGE_SIZE: usize = 100;
 
 /// Reads the truth. Clients should have stopped; later writes are omitted.

@@ -4,7 +4,6 @@ use guardian_api::{AuditRecordBody, HistoryItem, SchemaItem};
 
 /// An item of a response that names its actor.
 pub(crate) trait NamesActor {
-    /// The actor.
     fn actor(&self) -> &str;
 
     /// Sets the e-mail address of the actor.

@@ -14,7 +14,6 @@ use guardian_api::{
     LayerModeBody, SchemaRefBody,
 };
 
-/// The mode of a layer.
 pub(crate) fn layer_mode(body: LayerModeBody) -> LayerMode {
     match body {
         LayerModeBody::Replace => LayerMode::Replace,

@@ -29,7 +29,6 @@ pub struct LoggedRequest {
 }
 
 impl LoggedRequest {
-    /// The request id.
     pub fn request_id(&self) -> &str {
         self.info.id.as_str()
     }
@@ -64,7 +63,6 @@ impl LoggedRequest {
 /// The response.
 #[derive(Clone, Copy, Debug)]
 pub struct LoggedResponse {
-    /// The status.
     pub status: u16,
     /// The code of a problem; empty otherwise.
     pub code: &'static str,

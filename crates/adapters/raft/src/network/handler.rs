@@ -27,11 +27,9 @@ pub enum ProposeError {
     DiskFull,
 }
 
-/// The status of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct NodeStatus {
-    /// The id of the node.
     pub node_id: NodeId,
     /// The index of its last applied log entry.
     pub applied_index: u64,

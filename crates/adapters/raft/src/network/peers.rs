@@ -81,7 +81,6 @@ impl Peers {
         self.shared.space.heard(node, name, level);
     }
 
-    /// The id of this node.
     pub fn node_id(&self) -> NodeId {
         self.shared.tls.node_id()
     }

@@ -94,7 +94,6 @@ impl SnapshotFile {
         Ok(file)
     }
 
-    /// The path.
     pub fn path(&self) -> &Path {
         &self.path
     }

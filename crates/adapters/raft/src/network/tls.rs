@@ -78,7 +78,6 @@ pub(super) fn certificate_names(
 /// The member that credentials are for.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct PeerIdentity {
-    /// The id of the cluster.
     pub cluster_id: String,
     /// The name of the member.
     pub name: String,

@@ -8,7 +8,6 @@ use std::sync::{Mutex, PoisonError};
 pub(super) struct MissingMembers(Mutex<Vec<String>>);
 
 impl MissingMembers {
-    /// The names.
     pub(super) fn names(&self) -> Vec<String> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

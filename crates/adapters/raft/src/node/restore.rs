@@ -17,7 +17,6 @@ use std::path::PathBuf;
 /// The member whose data folder receives the backup.
 #[derive(Clone, Debug)]
 pub struct RestoredMember {
-    /// Its id.
     pub id: NodeId,
     /// Its data folder, which must be new.
     pub data_dir: PathBuf,

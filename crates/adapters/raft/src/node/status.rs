@@ -24,7 +24,6 @@ const DISK_SILENCE_MS_MAX: u64 = 60_000;
 /// Maximum number of committed but unapplied log entries with which a node counts as ready.
 pub const READY_LAG_ENTRIES_MAX: u64 = 1000;
 
-/// The health of the node.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate check of a probe")]
 pub struct NodeHealth {

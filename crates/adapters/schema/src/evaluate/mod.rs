@@ -33,7 +33,6 @@ pub(crate) enum Stop {
     Cancelled,
 }
 
-/// The result of a check.
 #[derive(Debug)]
 pub(crate) struct CheckResult {
     /// The first violations; empty if the document is valid.

@@ -9,7 +9,6 @@ use std::sync::Arc;
 /// The creation of the first administrator.
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
-    /// The bootstrap token.
     pub token: SecretString,
     /// The e-mail address.
     pub email: Email,
@@ -61,7 +60,6 @@ pub struct AnswerChallenge {
 /// A refresh of a session.
 #[derive(Clone, Debug)]
 pub struct Refresh {
-    /// The refresh token.
     pub token: SecretString,
 }
 

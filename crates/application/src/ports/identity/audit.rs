@@ -38,7 +38,6 @@ pub struct NewAuditRecord {
     /// The project that the action concerned, if any.
     pub project: Option<String>,
     pub outcome: AuditOutcome,
-    /// The id of the request.
     pub request_id: String,
     /// The id of the trace; may be empty.
     pub trace_id: String,

@@ -4,7 +4,6 @@ use super::IdentityError;
 use async_trait::async_trait;
 use domain::{GroupName, KeyLabel, Timestamp, UserId};
 
-/// A group.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Group {
     pub name: GroupName,

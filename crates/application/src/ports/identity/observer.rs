@@ -5,7 +5,6 @@
 pub enum Observation {
     /// A user signed in.
     SignedIn,
-    /// A sign-in failed.
     SignInFailed,
     /// An attempt was refused by a throttle.
     Throttled,

@@ -4,7 +4,6 @@ use super::IdentityError;
 use async_trait::async_trait;
 use domain::{EnvironmentId, KeyLabel, OrganisationName, ProjectName, Timestamp};
 
-/// An organisation.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Organisation {
     pub name: OrganisationName,

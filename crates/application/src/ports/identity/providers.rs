@@ -30,7 +30,6 @@ pub struct ExternalProfile {
 pub struct PendingSignIn {
     /// The digest of `state`, which the redirect returns.
     pub state: Digest,
-    /// The provider.
     pub provider: ProviderName,
     /// The nonce that the provider's token must contain.
     pub nonce: SecretString,

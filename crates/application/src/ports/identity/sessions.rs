@@ -18,7 +18,6 @@ pub struct ClientInfo {
 /// A session of a user.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Session {
-    /// The session id.
     pub id: SessionId,
     pub user: UserId,
     /// The client that opened it.

@@ -24,7 +24,6 @@ pub use status::targets;
 /// The data of the local API.
 #[derive(Debug)]
 pub struct Source {
-    /// The project.
     pub project: String,
     /// The environments by name.
     pub followed: BTreeMap<String, FollowedEnvironment>,

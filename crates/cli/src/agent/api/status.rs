@@ -14,18 +14,14 @@ use std::sync::Arc;
 /// The status of the agent.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct Status {
-    /// The project.
     pub project: String,
-    /// The environments.
     pub environments: Vec<EnvironmentStatus>,
     /// The files and folders.
     pub targets: Vec<TargetStatus>,
 }
 
-/// The status of an environment.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct EnvironmentStatus {
-    /// The name.
     pub name: String,
     /// The id of the cluster that sent the configs; empty without configs.
     pub cluster_id: String,

@@ -14,12 +14,10 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The content of a path.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum PathContent {
     /// Nothing: no file.
     Nothing,
-    /// A file.
     File(Vec<u8>),
     /// A folder with files, by relative path.
     Tree(BTreeMap<PathBuf, Vec<u8>>),
@@ -30,7 +28,6 @@ pub enum PathContent {
 pub enum StagedContent {
     /// No file.
     Nothing(PathBuf),
-    /// A file.
     File(NewFile),
     /// A folder.
     Tree(NewTree),
