@@ -7,8 +7,8 @@ use crate::statement::{for_update, int, values};
 use crate::{Database, audit_search};
 use application::identity::next_head;
 use application::ports::identity::{
-    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
-    ProjectionProgress,
+    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, IdentityError,
+    NewAuditRecord, ProjectionProgress,
 };
 use async_trait::async_trait;
 use domain::{Digest, Revision};
@@ -125,6 +125,10 @@ impl AuditLog for Database {
         let row = self.read_one("SELECT projected FROM audit_chain WHERE id = 1", &[]).await?;
         let row = row.ok_or_else(|| SqlError::corrupt("audit_chain"))?;
         Ok(ProjectionProgress { revision: Revision(row.count("projected")?) })
+    }
+
+    async fn created_or_deleted(&self, after: Revision) -> Result<Vec<DeletedResource>, IdentityError> {
+        audit_search::created_or_deleted(self, after).await
     }
 
     async fn search(

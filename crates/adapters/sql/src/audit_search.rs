@@ -1,14 +1,14 @@
-//! Reading the audit log: by a filter, and in order for verification.
+//! Reading the audit log: by a filter, by revision, and in order for verification.
 
 use crate::Database;
 use crate::error::SqlError;
 use crate::row::Row;
 use crate::statement::{int, values};
 use application::ports::identity::{
-    AuditCursor, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, IdentityError,
-    NewAuditRecord,
+    AuditCursor, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource,
+    IdentityError, NewAuditRecord,
 };
-use domain::{Revision, Timestamp};
+use domain::{ChangeAction, Revision, Timestamp};
 
 /// The columns that [`record`] reads.
 macro_rules! select_records {
@@ -98,6 +98,30 @@ pub(crate) async fn search(
     ];
     let rows = database.read(SEARCH, &values).await?;
     Ok(rows.iter().map(record).collect::<Result<_, _>>()?)
+}
+
+const CREATED_OR_DELETED: &str = "SELECT action, resource FROM audit
+    WHERE revision > $1 AND action IN ($2, $3, $4, $5) ORDER BY revision, revision_index";
+
+/// The projects and environments that were created or deleted after a revision, the oldest change first.
+pub(crate) async fn created_or_deleted(
+    database: &Database,
+    after: Revision,
+) -> Result<Vec<DeletedResource>, IdentityError> {
+    let values = values![
+        int(after.0),
+        ChangeAction::ProjectCreate.as_str(),
+        ChangeAction::ProjectDelete.as_str(),
+        ChangeAction::EnvironmentCreate.as_str(),
+        ChangeAction::EnvironmentDelete.as_str(),
+    ];
+    let rows = database.read(CREATED_OR_DELETED, &values).await?;
+    let mut resources = Vec::new();
+    for row in &rows {
+        let action = ChangeAction::parse(&row.text("action")?).ok_or_else(|| SqlError::corrupt("action"))?;
+        resources.extend(DeletedResource::parse(action, &row.text("resource")?));
+    }
+    Ok(resources)
 }
 
 /// Each record with the start and the end of the chain; one row without a record if there is none.

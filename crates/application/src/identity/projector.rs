@@ -7,9 +7,7 @@ use super::callers::AuthorizedCaller;
 use super::debug_by_name;
 use super::epochs::Epochs;
 use crate::ResourceKind;
-use crate::ports::identity::{
-    AuditLog, AuditOutcome, AuditQuery, DeletedResource, NewAuditRecord, OrganisationStore,
-};
+use crate::ports::identity::{AuditLog, AuditOutcome, DeletedResource, NewAuditRecord, OrganisationStore};
 use crate::{Core, Error};
 use domain::{AuditEntry, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, Revision, Timestamp};
 use serde::Deserialize;
@@ -20,8 +18,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Maximum number of revisions that are copied in one transaction.
 const PROJECTION_BATCH_MAX: usize = 500;
-/// Number of lost changes that are read at a time.
-const LOST_BATCH_MAX: u32 = 200;
 /// Maximum number of batches that a change to role bindings waits for.
 const PROJECTION_BATCHES_MAX: usize = 50;
 
@@ -99,7 +95,10 @@ impl Projector {
         }
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
-            deleted.extend(self.lost(Revision(gaps.member(gaps.rank(from.0)))).await?);
+            // A restore lost the changes after the backup, but the audit log has them. Roles in the projects and
+            // environments of these changes must not apply to those that have the same names now.
+            let backup = Revision(gaps.member(gaps.rank(from.0)));
+            deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }
         self.forget_deleted(from, &deleted).await?;
         if self.progress.log.project(from, through, &records).await? {
@@ -120,36 +119,6 @@ impl Projector {
         }
         self.epochs.flush_epochs().await;
         Ok(())
-    }
-
-    /// The projects and environments that were created or deleted after the revision `kept`. The cluster lost these
-    /// changes when it was restored from a backup, but the audit log has them. Roles in these projects must not apply
-    /// to projects of the same names that exist now.
-    async fn lost(&self, kept: Revision) -> Result<Vec<DeletedResource>, Error> {
-        let mut lost = Vec::new();
-        for action in [
-            ChangeAction::ProjectCreate,
-            ChangeAction::ProjectDelete,
-            ChangeAction::EnvironmentCreate,
-            ChangeAction::EnvironmentDelete,
-        ] {
-            let query = AuditQuery { action: Some(action.as_str().to_owned()), ..AuditQuery::default() };
-            let mut before = None;
-            loop {
-                let page = self.progress.log.search(&query, before, LOST_BATCH_MAX).await?;
-                let is_later = |revision: Option<(Revision, u32)>| revision.is_some_and(|(at, _)| at > kept);
-                let later = page.iter().take_while(|found| is_later(found.record.revision));
-                let found: Vec<DeletedResource> =
-                    later.filter_map(|found| concerned(&found.record)).collect();
-                before = page.last().map(|found| found.number);
-                let more = !found.is_empty() && found.len() == page.len();
-                lost.extend(found);
-                if !more {
-                    break;
-                }
-            }
-        }
-        Ok(lost)
     }
 
     /// Waits until the roles of earlier projects and environments of the same name are removed. Rights that
@@ -182,16 +151,8 @@ impl Projector {
 /// The project or environment whose deletion a record describes.
 fn gone(record: &NewAuditRecord) -> Option<DeletedResource> {
     let deletions = [ChangeAction::ProjectDelete, ChangeAction::EnvironmentDelete];
-    if deletions.iter().any(|action| action.as_str() == record.action) { concerned(record) } else { None }
-}
-
-/// The project or environment that the resource of a record names; `None` for other resources.
-fn concerned(record: &NewAuditRecord) -> Option<DeletedResource> {
-    let Some((project, name)) = record.resource.split_once('/') else {
-        return ProjectName::parse(&record.resource).ok().map(DeletedResource::Project);
-    };
-    let (project, name) = (ProjectName::parse(project).ok()?, EnvironmentName::parse(name).ok()?);
-    Some(DeletedResource::Environment(EnvironmentId { project, name }))
+    let action = ChangeAction::parse(&record.action).filter(|action| deletions.contains(action))?;
+    DeletedResource::parse(action, &record.resource)
 }
 
 /// The record of an entry, in the form of [`domain::audit`].

@@ -4,7 +4,7 @@
 //! changes to users are recorded where they happen. All records form one hash chain in the order of their
 //! insertion.
 
-use super::IdentityError;
+use super::{DeletedResource, IdentityError};
 use async_trait::async_trait;
 use domain::{AuditPosition, Digest, Revision, Timestamp};
 
@@ -116,6 +116,10 @@ pub trait AuditLog: Send + Sync {
 
     /// The progress of copying the replicated chain.
     async fn projected(&self) -> Result<ProjectionProgress, IdentityError>;
+
+    /// The projects and environments that were created or deleted after a revision: one item per change, the
+    /// oldest first. For the changes that a cluster lost in a restore.
+    async fn created_or_deleted(&self, after: Revision) -> Result<Vec<DeletedResource>, IdentityError>;
 
     /// The records that match the query and have numbers below `before`, the newest first, at most `limit`.
     async fn search(

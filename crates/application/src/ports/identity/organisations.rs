@@ -2,7 +2,9 @@
 
 use super::IdentityError;
 use async_trait::async_trait;
-use domain::{EnvironmentId, KeyLabel, OrganisationName, ProjectName, Timestamp};
+use domain::{
+    ChangeAction, EnvironmentId, EnvironmentName, KeyLabel, OrganisationName, ProjectName, Timestamp,
+};
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Organisation {
@@ -21,6 +23,24 @@ pub enum DeletedResource {
     /// A project with all its contents.
     Project(ProjectName),
     Environment(EnvironmentId),
+}
+
+impl DeletedResource {
+    /// Decodes the resource of an audit record. `None` if the action does not create or delete a project or an
+    /// environment, or if the text is not a valid name of that kind.
+    pub fn parse(action: ChangeAction, resource: &str) -> Option<Self> {
+        match action {
+            ChangeAction::ProjectCreate | ChangeAction::ProjectDelete => {
+                ProjectName::parse(resource).ok().map(Self::Project)
+            }
+            ChangeAction::EnvironmentCreate | ChangeAction::EnvironmentDelete => {
+                let (project, name) = resource.split_once('/')?;
+                let (project, name) = (ProjectName::parse(project).ok()?, EnvironmentName::parse(name).ok()?);
+                Some(Self::Environment(EnvironmentId { project, name }))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The result of changing the owner of a project.

@@ -4,11 +4,12 @@ use super::MemoryIdentityStore;
 use super::tables::{Failure, Tables};
 use crate::identity::next_head;
 use crate::ports::identity::{
-    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, IdentityError, KeyUseStore,
-    NewAuditRecord, PENDING_MS_MAX, ProjectionProgress, ThrottleRule, ThrottleStore, ThrottledAttempt,
+    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, IdentityError,
+    KeyUseStore, NewAuditRecord, PENDING_MS_MAX, ProjectionProgress, ThrottleRule, ThrottleStore,
+    ThrottledAttempt,
 };
 use async_trait::async_trait;
-use domain::{ApiKeyId, KeyRef, ProjectName, Revision, Timestamp};
+use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
 use std::future::poll_fn;
 use std::task::Poll;
 
@@ -217,6 +218,18 @@ impl AuditLog for MemoryIdentityStore {
 
     async fn projected(&self) -> Result<ProjectionProgress, IdentityError> {
         self.read(|tables| tables.projected)
+    }
+
+    async fn created_or_deleted(&self, after: Revision) -> Result<Vec<DeletedResource>, IdentityError> {
+        self.read(|tables| {
+            let records = tables.audit.iter().map(|one| &one.record);
+            records
+                .filter(|record| record.revision.is_some_and(|(revision, _)| revision > after))
+                .filter_map(|record| {
+                    DeletedResource::parse(ChangeAction::parse(&record.action)?, &record.resource)
+                })
+                .collect()
+        })
     }
 
     async fn search(

@@ -3,9 +3,9 @@
 use super::{Stores, at, digest, together};
 use crate::identity::verify_audit;
 use crate::ports::identity::{
-    AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, NewAuditRecord,
+    AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, NewAuditRecord,
 };
-use domain::Revision;
+use domain::{ChangeAction, Revision};
 
 /// Runs all checks of this port.
 pub async fn all(open: &impl AsyncFn() -> Stores) {
@@ -13,6 +13,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
     check_many_records_keep_their_order(&open().await).await;
     check_concurrent_writers_form_one_chain(&open().await).await;
     check_one_projector_writes(&open().await).await;
+    check_created_or_deleted(&open().await).await;
     check_search(&open().await).await;
     check_search_escapes_special_characters(&open().await).await;
     check_pruning_keeps_the_chain(&open().await).await;
@@ -109,6 +110,30 @@ async fn check_one_projector_writes(stores: &Stores) {
     assert!(empty, "revisions without records count too");
     assert_eq!(stores.audit.projected().await.expect("a read").revision, Revision(9));
     assert!(!stores.audit.project(Revision(5), Revision(9), &batch).await.expect("a result"));
+}
+
+async fn check_created_or_deleted(stores: &Stores) {
+    let change = |revision: u64, action: ChangeAction, resource: &str| NewAuditRecord {
+        action: action.as_str().into(),
+        resource: resource.into(),
+        ..of_revision(revision, 0)
+    };
+    let records = [
+        change(1, ChangeAction::ProjectCreate, "early"),
+        change(2, ChangeAction::ProjectCreate, "a"),
+        change(3, ChangeAction::EnvironmentCreate, "a/new"),
+        change(4, ChangeAction::ProjectUpdate, "updated"),
+        NewAuditRecord { revision: None, ..change(0, ChangeAction::ProjectDelete, "refused") },
+        change(5, ChangeAction::EnvironmentDelete, "a/old"),
+        change(6, ChangeAction::ProjectDelete, "b"),
+    ];
+    stores.audit.append(&records).await.expect("written");
+    let resources = stores.audit.created_or_deleted(Revision(1)).await.expect("a read");
+    let names = resources.iter().map(|resource| match resource {
+        DeletedResource::Project(name) => name.to_string(),
+        DeletedResource::Environment(id) => id.to_string(),
+    });
+    assert_eq!(names.collect::<Vec<_>>(), ["a", "a/new", "a/old", "b"]);
 }
 
 async fn found(stores: &Stores, query: &AuditQuery, before: Option<u64>, limit: u32) -> Vec<u64> {
