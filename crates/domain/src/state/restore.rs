@@ -53,7 +53,7 @@ impl State {
         let message = Message::parse("The document broke its schema when a backup was restored");
         let message = message.expect("the constant is valid");
         let removed = self.to_remove(&restore.invalid).into_iter();
-        events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, (revision, at), &message)));
+        events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, revision, at, &message)));
         let commit = Commit {
             revision,
             at,
@@ -110,7 +110,8 @@ impl State {
         &self,
         id: ConfigId,
         hides: bool,
-        (revision, at): (Revision, Timestamp),
+        revision: Revision,
+        at: Timestamp,
         message: &Message,
     ) -> Option<Event> {
         let (created_at, near) = (self.config(&id).map(|config| config.created_at), BTreeSet::new());

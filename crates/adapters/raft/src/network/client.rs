@@ -30,19 +30,19 @@ impl RaftNetworkFactory<TypeConfig> for Peers {
     async fn new_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.append.clone();
-        PeerNetwork::new(self.clone(), (target, &node.name), append, channels)
+        PeerNetwork::new(self.clone(), target, &node.name, append, channels)
     }
 
     async fn new_heartbeat_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.control.clone();
-        PeerNetwork::new(self.clone(), (target, &node.name), append, channels)
+        PeerNetwork::new(self.clone(), target, &node.name, append, channels)
     }
 
     async fn new_snapshot_client(&mut self, target: NodeId, node: &PeerInfo) -> PeerNetwork {
         let channels = self.channels(target, node);
         let append = channels.snapshot.clone();
-        PeerNetwork::new(self.clone(), (target, &node.name), append, channels)
+        PeerNetwork::new(self.clone(), target, &node.name, append, channels)
     }
 }
 
@@ -67,12 +67,7 @@ struct AppendStream {
 }
 
 impl PeerNetwork {
-    fn new(
-        peers: Peers,
-        (target, name): (NodeId, &str),
-        append: PeerConnection,
-        channels: PeerChannels,
-    ) -> Self {
+    fn new(peers: Peers, target: NodeId, name: &str, append: PeerConnection, channels: PeerChannels) -> Self {
         let (control, snapshot) = (channels.control, channels.snapshot);
         Self { peers, target, name: name.to_owned(), append, control, snapshot, stream: None }
     }
