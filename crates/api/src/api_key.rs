@@ -42,8 +42,6 @@ pub const PERMISSIONS: &[&str] = &[
 /// The pattern of a prefix of config keys in the scope of a role or an API key.
 pub const KEY_PREFIX_PATTERN: &str = "^[A-Za-z0-9._:@+~/-]{1,255}$";
 #[cfg(feature = "openapi")]
-const NAME_PATTERN: &str = "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$";
-#[cfg(feature = "openapi")]
 const NAME_BYTES_MAX: usize = 63;
 #[cfg(feature = "openapi")]
 const CONFIG_KEY_BYTES_MAX: usize = 255;
@@ -147,7 +145,7 @@ pub(crate) fn permission_list() -> Array {
 
 #[cfg(feature = "openapi")]
 pub(crate) fn environment_list() -> Array {
-    names("The environments in scope; all if left out.", NAME_PATTERN, NAME_BYTES_MAX)
+    names("The environments in scope; all if left out.", "name", NAME_BYTES_MAX)
 }
 
 #[cfg(feature = "openapi")]

@@ -13,13 +13,18 @@ use utoipa::IntoParams;
 /// The prefix that distinguishes a group from a user.
 const GROUP: &str = "group:";
 
+/// The pattern of a user id, or of a group name with its prefix. Both have the same characters.
+fn subject_pattern() -> String {
+    format!("^({GROUP})?{}", GroupName::PATTERN.trim_start_matches('^'))
+}
+
 name_params! {
     GroupNameParam: GroupName::PATTERN, GroupName::BYTES_MAX;
     OrganisationNameParam: OrganisationName::PATTERN, OrganisationName::BYTES_MAX;
     ProviderNameParam: ProviderName::PATTERN, ProviderName::BYTES_MAX;
     RoleNameParam: RoleName::PATTERN, RoleName::BYTES_MAX;
     SessionIdParam: SessionId::PATTERN, SessionId::BYTES_MAX;
-    SubjectParam: "^(group:)?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$", GROUP.len() + GroupName::BYTES_MAX;
+    SubjectParam: subject_pattern(), GROUP.len() + GroupName::BYTES_MAX;
     UserIdParam: UserId::PATTERN, UserId::BYTES_MAX;
 }
 

@@ -355,7 +355,15 @@ async fn documented_limits_match_the_domain() {
         assert_eq!(schemas[body]["properties"][member]["maxLength"], max, "{body} {member}");
     }
     assert_eq!(schemas["JsonPatch"]["maxItems"], application::PATCH_OPERATIONS_MAX);
-    for member in ["environments", "key_prefixes"] {
+    let key_bytes_max = domain::limits::CONFIG_KEY_BYTES_MAX;
+    let prefix = domain::ConfigKey::PREFIX_PATTERN.replace("*$", &format!("{{1,{key_bytes_max}}}$"));
+    for (member, pattern, bytes_max) in [
+        ("environments", domain::EnvironmentName::PATTERN, domain::limits::NAME_BYTES_MAX),
+        ("key_prefixes", prefix.as_str(), key_bytes_max),
+    ] {
+        let item = &schemas["NewApiKey"]["properties"][member]["items"];
+        assert_eq!(item["pattern"], pattern, "{member}");
+        assert_eq!(item["maxLength"], bytes_max, "{member}");
         let max = &schemas["NewApiKey"]["properties"][member]["maxItems"];
         assert_eq!(*max, domain::limits::API_KEY_SCOPES_MAX);
     }
