@@ -94,7 +94,11 @@ async fn startupz(State(api): State<Api>) -> Result<Response, Problem> {
 #[utoipa::path(get, path = "/metrics", tag = "operations", security(()),
     extensions(("x-handling" = json!("probe"))),
     responses((status = 200, description = "The metrics", content(
-        (String = "application/openmetrics-text"), (String = "text/plain"))), InternalRefusals))]
+        (String = "application/openmetrics-text",
+            example = json!("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n# EOF\n")),
+        (String = "text/plain",
+            example = json!("# TYPE guardian_raft_has_leader gauge\nguardian_raft_has_leader 1\n")))),
+        InternalRefusals))]
 async fn metrics(State(api): State<Api>, headers: HeaderMap) -> Response {
     let (format, kind) = if prefers_openmetrics(&headers) {
         (MetricsFormat::OpenMetrics, "application/openmetrics-text; version=1.0.0; charset=utf-8")

@@ -206,7 +206,9 @@ async fn logout(
 ///
 /// A JWK set (RFC 7517), for services that verify access tokens themselves.
 #[utoipa::path(get, path = "/.well-known/jwks.json", tag = "auth", security(()),
-    responses((status = 200, description = "The JWK set", body = serde_json::Value), ReadRefusals))]
+    responses((status = 200, description = "The JWK set", body = serde_json::Value,
+        example = json!({"keys": [{"kty": "OKP", "crv": "Ed25519", "use": "sig", "alg": "EdDSA", "kid": "kPrK_qmxVWaY",
+            "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]})), ReadRefusals))]
 async fn jwks(State(api): State<Api>) -> Result<Response, Problem> {
     let keys = api.app.identity()?.sign_in.jwks();
     let kind = HeaderValue::from_static("application/json");
