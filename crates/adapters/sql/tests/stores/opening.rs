@@ -1,8 +1,9 @@
 //! Opening a database: required schema version, committed schema, and concurrent migration.
 
-use crate::databases::{DatabaseKind, TestDatabases};
+use crate::databases::{DatabaseKind, TestDatabases, stores};
 use adapter_sql::{Database, DatabaseSettings, OpenError, migrate, schema_version};
 use application::ports::identity::UserStore;
+use application::testing::identity_contract;
 use domain::{Timestamp, UserId};
 use sqlx::migrate::Migrator;
 use sqlx::{Connection, PgConnection, SqliteConnection};
@@ -51,6 +52,31 @@ pub async fn run(kind: DatabaseKind<'_>, settings: &DatabaseSettings, statement:
     }
 }
 
+/// Applies a migration that the next release could have: new columns and a new table.
+async fn migrate_to_next_version(kind: DatabaseKind<'_>, settings: &DatabaseSettings) {
+    for statement in [
+        "ALTER TABLE users ADD COLUMN next_locale TEXT NOT NULL DEFAULT 'en'",
+        "ALTER TABLE audit ADD COLUMN next_region TEXT",
+        "CREATE TABLE next_devices (id TEXT PRIMARY KEY, user_id TEXT NOT NULL REFERENCES users (id))",
+        "INSERT INTO _sqlx_migrations (version, description, success, checksum, execution_time)
+         SELECT MAX(version) + 1, 'next', TRUE, '', 0 FROM _sqlx_migrations",
+    ] {
+        run(kind, settings, statement).await;
+    }
+}
+
+/// The stores whose tables the next version changes still satisfy their contracts.
+async fn check_stores_work_with_the_next_version(kind: DatabaseKind<'_>) {
+    let databases = TestDatabases::new(kind);
+    let open = async || {
+        let settings = databases.migrated().await;
+        migrate_to_next_version(kind, &settings).await;
+        stores(&Database::open(&settings, false).await.expect("the next version is accepted"))
+    };
+    Box::pin(identity_contract::users::all(&open)).await;
+    Box::pin(identity_contract::audit::all(&open)).await;
+}
+
 async fn check_schema_must_be_known(kind: DatabaseKind<'_>) {
     let databases = TestDatabases::new(kind);
     let settings = databases.empty();
@@ -65,9 +91,7 @@ async fn check_schema_must_be_known(kind: DatabaseKind<'_>) {
     Database::open(&settings, true).await.expect("migrated").ping().await.expect("the database responds");
     Database::open(&settings, true).await.expect("migrated again");
     Database::open(&settings, false).await.expect("the schema is current");
-    let next = "INSERT INTO _sqlx_migrations (version, description, success, checksum, execution_time)
-                SELECT MAX(version) + 1, 'next', TRUE, '', 0 FROM _sqlx_migrations";
-    run(kind, &settings, next).await;
+    migrate_to_next_version(kind, &settings).await;
     for migrates in [false, true] {
         let opened = Database::open(&settings, migrates).await.expect("the next version is accepted");
         opened.ping().await.expect("the database responds");
@@ -177,6 +201,12 @@ async fn postgres_opens_only_with_a_known_schema_version() {
 #[tokio::test(flavor = "multi_thread")]
 async fn sqlite_opens_only_with_a_known_schema_version() {
     check_schema_must_be_known(DatabaseKind::Sqlite).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stores_work_with_the_next_schema_version() {
+    check_stores_work_with_the_next_version(DatabaseKind::postgres()).await;
+    check_stores_work_with_the_next_version(DatabaseKind::Sqlite).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
