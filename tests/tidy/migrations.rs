@@ -1,4 +1,4 @@
-//! Migrations do not remove anything that the previous release uses, so its nodes work with the new schema.
+//! Migrations do not remove or change what the previous release uses, so its nodes work with the new schema.
 
 use std::fs;
 use std::path::PathBuf;
@@ -64,4 +64,64 @@ fn dropping_and_renaming_need_a_reason() {
     check("-- Unused since \nALTER TABLE users DROP COLUMN name;", true);
     check("-- Unused since 0.4.\nDROP TABLE a;\nDROP TABLE b;", true);
     check("-- Drop nothing.\nCREATE TABLE dropped (id BIGINT);", false);
+}
+
+/// The clauses of all `ALTER TABLE` statements, in upper case, without comments and text in parentheses or quotes.
+fn alterations(text: &str) -> Vec<String> {
+    let lines: Vec<&str> =
+        text.lines().map(|line| line.split_once("--").map_or(line, |(code, _)| code)).collect();
+    let (mut code, mut depth, mut quoted) = (String::new(), 0, false);
+    for c in lines.join(" ").chars() {
+        match c {
+            '\'' => quoted = !quoted,
+            '(' if !quoted => depth += 1,
+            ')' if !quoted => depth -= 1,
+            _ if depth == 0 && !quoted => code.push(c.to_ascii_uppercase()),
+            _ => code.push(' '),
+        }
+    }
+    let mut clauses = Vec::new();
+    for statement in code.split(';') {
+        let words: Vec<&str> = statement.split_whitespace().collect();
+        if let ["ALTER", "TABLE", rest @ ..] = words.as_slice() {
+            clauses.extend(rest.join(" ").split(',').map(str::to_owned));
+        }
+    }
+    clauses
+}
+
+/// Whether a clause changes the type of a column, or requires a value that the previous release does not write.
+fn is_incompatible(clause: &str) -> bool {
+    let words: Vec<&str> = clause.split_whitespace().filter(|word| *word != "COLUMN").collect();
+    let has = |phrase: &[&str]| words.windows(phrase.len()).any(|window| window == phrase);
+    let changes_type =
+        words.windows(3).any(|window| matches!(window, ["ALTER", _, "TYPE"] | ["SET", "DATA", "TYPE"]));
+    let has_default = has(&["DEFAULT"]) && !has(&["DEFAULT", "NULL"]);
+    changes_type || (has(&["NOT", "NULL"]) && !has(&["DROP"]) && !has_default)
+}
+
+#[test]
+fn no_migration_changes_a_type_or_requires_a_new_value() {
+    for (path, text) in migrations() {
+        for clause in alterations(&text) {
+            assert!(!is_incompatible(&clause), "{}: {clause}; see migrations/README.md", path.display());
+        }
+    }
+}
+
+#[test]
+fn type_changes_and_required_columns_are_refused() {
+    for (text, refused) in [
+        ("ALTER TABLE a ALTER COLUMN b TYPE BIGINT;", true),
+        ("alter table a\n    alter b set data type text;", true),
+        ("ALTER TABLE a ALTER COLUMN b SET NOT NULL;", true),
+        ("ALTER TABLE a ADD COLUMN b TEXT -- no default\n    NOT NULL;", true),
+        ("ALTER TABLE a ADD b TEXT NOT NULL, ADD c TEXT DEFAULT '';", true),
+        ("ALTER TABLE a ADD b NUMERIC(9, 2) NOT NULL DEFAULT 0;", false),
+        ("ALTER TABLE a ADD b TEXT DEFAULT 'x,y' NOT NULL;", false),
+        ("ALTER TABLE a ADD COLUMN type TEXT;", false),
+        ("CREATE TABLE a (b TEXT NOT NULL);", false),
+    ] {
+        assert_eq!(alterations(text).iter().any(|clause| is_incompatible(clause)), refused, "{text}");
+    }
 }
