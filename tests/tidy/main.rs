@@ -1,11 +1,12 @@
 //! Checks beyond the compiler: dependencies between crates, circles of imports, migrations, paths in the
-//! documentation, forbidden words, file layout, alert rules.
+//! documentation, forbidden words, type names, file layout, alert rules.
 
 mod circles;
 mod dependencies;
 mod documents;
 mod migrations;
 mod monitoring;
+mod names;
 mod promql;
 mod sources;
 mod words;

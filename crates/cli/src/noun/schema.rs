@@ -23,7 +23,7 @@ pub enum SchemaCommand {
     List,
     /// Print a schema
     #[command(after_help = "Example: guardian schema get limits@3")]
-    Get(SchemaName),
+    Get(SchemaNameArg),
     /// Create a schema, or a new version of it
     ///
     /// The documents that follow the schema are checked. The version is refused if one of them fails, unless the mode is
@@ -32,7 +32,7 @@ pub enum SchemaCommand {
     Set(SetArgs),
     /// List the versions of a schema
     #[command(after_help = "Example: guardian schema versions limits")]
-    Versions(SchemaName),
+    Versions(SchemaNameArg),
     /// Bind configs to a schema
     #[command(after_help = "Example: guardian schema bind limits --prefix checkout.")]
     Bind(BindArgs),
@@ -41,10 +41,10 @@ pub enum SchemaCommand {
     Unbind(UnbindArgs),
     /// List the configs that are bound to a schema
     #[command(after_help = "Example: guardian schema configs limits")]
-    Configs(SchemaName),
+    Configs(SchemaNameArg),
     /// List the documents that fail the newest version of a schema
     #[command(after_help = "Example: guardian schema failures limits")]
-    Failures(SchemaName),
+    Failures(SchemaNameArg),
     /// Delete a schema that no config uses
     #[command(after_help = "Example: guardian schema delete limits")]
     Delete(DeleteArgs),
@@ -52,13 +52,13 @@ pub enum SchemaCommand {
 
 /// The name of a schema.
 #[derive(Args, Debug)]
-pub struct SchemaName {
+pub struct SchemaNameArg {
     /// Schema; @N names a version
     #[arg(value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
     schema: BindingField,
 }
 
-impl SchemaName {
+impl SchemaNameArg {
     fn parts(&self) -> (&str, Option<u64>) {
         match &self.schema {
             BindingField::Named(binding) => (&binding.name, binding.version),
@@ -104,7 +104,7 @@ pub struct DeleteArgs {
 #[derive(Args, Debug)]
 pub struct BindArgs {
     #[command(flatten)]
-    schema: SchemaName,
+    schema: SchemaNameArg,
     #[command(flatten)]
     configs: UnbindArgs,
 }
@@ -180,7 +180,7 @@ fn versions(
         .column("BY", |schema| schema.actor_email.clone().unwrap_or_else(|| schema.created_by.clone()))
 }
 
-async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaName) -> Result {
+async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNameArg) -> Result {
     let (name, version) = schema.parts();
     let call = match version {
         Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),

@@ -1,0 +1,69 @@
+//! No two crates have a public struct, enum or trait of the same name, so a search for a name finds one type.
+
+use crate::sources::rust_files;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+/// Names that every crate may use.
+const IDIOMATIC: &[&str] = &["Error", "Result"];
+/// Macros declare many types of the domain. Their names are read from the exports in this file.
+const DOMAIN_EXPORTS: &str = "crates/domain/src/lib.rs";
+/// The folders of a crate that contain sources.
+const SOURCE_FOLDERS: &[&str] = &["benches", "examples", "src", "tests"];
+
+/// The folder of the crate that a file belongs to.
+fn crate_of(path: &Path) -> PathBuf {
+    path.iter().take_while(|part| !part.to_str().is_some_and(|name| SOURCE_FOLDERS.contains(&name))).collect()
+}
+
+/// The public type names in one line of a file.
+fn public_names<'a>(path: &Path, line: &'a str) -> Vec<&'a str> {
+    let code = line.split_once("//").map_or(line, |(code, _)| code).trim_start();
+    let words: Vec<&str> = code.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').collect();
+    let mut names = match words.as_slice() {
+        ["pub", "struct" | "enum" | "trait", name, ..] => vec![*name],
+        all if path == Path::new(DOMAIN_EXPORTS) => all.to_vec(),
+        _ => Vec::new(),
+    };
+    names.retain(|name| name.starts_with(char::is_uppercase) && !IDIOMATIC.contains(name));
+    names
+}
+
+/// The names that several crates declare, with these crates.
+fn duplicates(files: &[(PathBuf, String)]) -> BTreeMap<&str, BTreeSet<PathBuf>> {
+    let mut owners: BTreeMap<&str, BTreeSet<PathBuf>> = BTreeMap::new();
+    for (path, text) in files {
+        for name in text.lines().flat_map(|line| public_names(path, line)) {
+            owners.entry(name).or_default().insert(crate_of(path));
+        }
+    }
+    owners.retain(|_, crates| crates.len() > 1);
+    owners
+}
+
+#[test]
+fn public_type_names_are_unique_across_crates() {
+    let files = rust_files("crates");
+    let found = duplicates(&files);
+    assert!(found.is_empty(), "rename the type that is used less: {found:#?}");
+}
+
+/// A file beside a crate `a` that declares `Limit` and `Error`, and whether it is refused.
+fn check(path: &str, text: &str, refused: bool) {
+    let files = [
+        (PathBuf::from("crates/a/src/lib.rs"), "pub struct Limit;\npub enum Error {}".to_owned()),
+        (PathBuf::from(path), text.to_owned()),
+    ];
+    assert_eq!(!duplicates(&files).is_empty(), refused, "{path}: {text}");
+}
+
+#[test]
+fn only_public_names_of_other_crates_are_refused() {
+    check("crates/b/src/lib.rs", "pub enum Limit {}", true);
+    check("crates/b/tests/main.rs", "    pub trait Limit<T> {}", true);
+    check(DOMAIN_EXPORTS, "pub use number::{Limit, Version};", true);
+    check("crates/b/src/lib.rs", "pub(crate) struct Limit;", false);
+    check("crates/b/src/lib.rs", "pub struct Limits;", false);
+    check("crates/b/src/lib.rs", "pub struct Error;", false);
+    check("crates/a/src/other.rs", "pub struct Limit;", false);
+}
