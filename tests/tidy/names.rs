@@ -48,7 +48,7 @@ fn public_type_names_are_unique_across_crates() {
     assert!(found.is_empty(), "rename the type that is used less: {found:#?}");
 }
 
-/// A file beside a crate `a` that declares `Limit` and `Error`, and whether it is refused.
+/// Checks whether a file is refused, given that the crate `a` declares `Limit` and `Error`.
 fn check(path: &str, text: &str, refused: bool) {
     let files = [
         (PathBuf::from("crates/a/src/lib.rs"), "pub struct Limit;\npub enum Error {}".to_owned()),

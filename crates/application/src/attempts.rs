@@ -1,6 +1,6 @@
 //! The retry rule for every change that is prepared on a view which may be outdated.
 //!
-//! - The first attempt may use the state that this node has applied. An error of its preparation counts only
+//! - The first attempt may use the state that this node has applied. A failed preparation is final only
 //!   on a linearizable view.
 //! - A commit that is rejected because the preparation is outdated is attempted again, on a linearizable view.
 //! - While a change to a schema or to layers holds writes, an attempt waits.
@@ -11,7 +11,7 @@ use crate::ports::{Consistency, Freshness};
 use crate::{Core, Error, RequestContext};
 use domain::{ConfigId, EnvironmentId, ProjectName, Rejection};
 
-/// Maximum number of attempts at a change whose preparation concurrent changes outdate.
+/// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
 const ATTEMPTS_MAX: usize = 16;
 /// Number of outdated checks of layers after which concurrent changes are held back. The hold is repeated after the
 /// same number.
@@ -70,8 +70,8 @@ impl Attempts {
         }
     }
 
-    /// The result of the commit; `None` if it was rejected because the preparation was outdated, as `is_outdated` or a
-    /// check of documents found. Waits while writes are held back.
+    /// The result of the commit; `None` if the preparation was outdated. Either `is_outdated` or a check of documents
+    /// decides that. Waits while writes are held back.
     pub(crate) async fn committed<T>(
         &mut self,
         result: Result<T, Error>,
@@ -90,7 +90,7 @@ impl Attempts {
         done
     }
 
-    /// Returns if the change can be attempted again; otherwise fails with the error.
+    /// Succeeds if the change can be attempted again; otherwise fails with the error.
     async fn outdated(&mut self, error: Error, is_outdated: fn(&Rejection) -> bool) -> Result<(), Error> {
         let Error::Rejected(rejection) = &error else { return Err(error) };
         let rejection = match rejection {

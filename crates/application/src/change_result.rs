@@ -12,8 +12,8 @@ pub struct ChangeResult<T> {
     pub revision: Revision,
     /// How the result came about.
     pub mode: CommitMode,
-    /// The first configs above the changed environment that lose their inherited schema. Only configs that the caller
-    /// may read.
+    /// Configs in the environments above that lose their inherited schema. The list is truncated, and has only configs
+    /// that the caller may read.
     pub unbound: Vec<ConfigId>,
 }
 

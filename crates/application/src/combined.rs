@@ -1,4 +1,4 @@
-//! Use cases that also concern identity data or its audit, on a node that has them.
+//! Use cases that also change identity data or write to the audit log, if the node has an identity database.
 
 use crate::{Application, ChangeResult, Error, RequestContext};
 use domain::{MemberId, ProjectName, Revision};

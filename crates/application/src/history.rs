@@ -31,8 +31,8 @@ impl PageCost {
 /// Number of versions that are read at a time.
 const VERSIONS_BATCH: usize = 32;
 
-/// Number of later versions that a read at a time also examines, because recorded times could decrease in earlier
-/// releases.
+/// Number of extra versions that a read by timestamp examines. In earlier releases, a later version could have an
+/// earlier time.
 const SKEWED_VERSIONS_MAX: u64 = 16;
 
 /// A resolved moment of a read.
@@ -173,7 +173,7 @@ pub(crate) async fn list_at(
 
 /// The configs that may be in the list, in order, at most `max`: live ones, and those deleted after the
 /// instant's revision. A config deleted before that is skipped without a read. For an instant given by a
-/// time, every config is a candidate. For a list of deleted configs the roles are swapped.
+/// time, every config is a candidate. For a list of deleted configs live and deleted configs swap places.
 pub(crate) fn candidates(
     view: &View,
     environment: &EnvironmentId,
@@ -315,7 +315,7 @@ pub(crate) async fn made_by(
     Ok(made)
 }
 
-/// A config with its newest version and the revision of that.
+/// A config with its newest version and the revision of that version.
 type ConfigEntry<'a> = (&'a ConfigId, Version, Revision);
 
 /// Merges two ordered iterators that share no key.

@@ -16,7 +16,7 @@ const CA_VALIDITY: Duration = Duration::days(3650);
 const NODE_VALIDITY: Duration = Duration::days(1826);
 /// Validity of a certificate for clients, the longest that all browsers accept.
 const SERVER_VALIDITY: Duration = Duration::days(825);
-/// Certificates are valid from this much earlier, for nodes whose clock is behind.
+/// How far certificates are backdated, for nodes whose clock is behind.
 const CLOCK_SKEW: Duration = Duration::hours(1);
 /// The last line of a certificate in PEM.
 const PEM_END: &str = "-----END CERTIFICATE-----\n";

@@ -9,7 +9,7 @@ use guardian_api::{TransactionAnswer, TransactionBody};
 use reqwest::Method;
 use std::sync::Arc;
 
-/// A project.
+/// The client of one project.
 #[derive(Clone, Debug)]
 pub struct ProjectClient {
     transport: Arc<Transport>,

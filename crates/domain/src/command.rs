@@ -321,8 +321,8 @@ pub enum Command {
     DeleteConfig { id: ConfigId, expected: Precondition, message: Message },
     /// Applies all operations as one revision, or none of them.
     Transact { operations: Vec<Operation>, message: Message },
-    /// Permanently removes old versions from the history; the newest version stays. System actor only, as the
-    /// retention of each project requires.
+    /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes it,
+    /// to enforce the retention of each project.
     PruneHistory { pruned: Vec<PruneRange> },
     /// Creates an API key of a project; with `None`, of the platform.
     CreateApiKey { project: Option<ProjectName>, key: NewApiKey },
@@ -353,7 +353,7 @@ pub enum Command {
     /// A change to environments with a base, or to their bases. Its effects on all effective documents were checked at
     /// the revision `checked`.
     Layered { checked: Revision, command: Box<Command> },
-    /// Holds back the changes of other requests to layers in a project, or releases them. A change to a base does this
+    /// Blocks or unblocks other requests that change layers in a project. A change to a base does this
     /// for a moment when concurrent changes repeatedly outdate its check.
     HoldLayers { project: ProjectName, hold: bool },
     /// Makes the cluster read-only for maintenance, or writable again. A read-only cluster accepts only upkeep.

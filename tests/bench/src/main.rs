@@ -2,7 +2,7 @@
 //! is behind `scripts/bench-agents`, `overload` behind `scripts/bench-overload`, and `snapshots` behind
 //! `scripts/bench-snapshot`.
 //!
-//! Except for these three and `scale`, it uses two running clusters. It loads them in turns with the same kind of
+//! All commands except these three and `scale` use two running clusters. Each loads them in turns with the same kind of
 //! client, checks every response, and prints one table. A run with a wrong response fails.
 #![expect(clippy::print_stdout, reason = "a command-line report")]
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
-/// The program to test; without it, the first test builds one.
+/// The environment variable that names the program to test. If it is not set, the first test builds the program.
 const PROGRAM: &str = "GUARDIAN_BIN";
 
 /// The path of the program under test.

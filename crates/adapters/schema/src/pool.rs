@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 
 /// Maximum number of waiting jobs of one project.
 pub const PROJECT_WAITING_MAX: usize = 256;
-/// Number of waiting jobs from which each project is limited to an equal share of them.
+/// Once this many jobs wait, each project may use only an equal share of the queue.
 pub const WAITING_MAX: usize = 4096;
 /// Maximum time of one job, including its wait.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);

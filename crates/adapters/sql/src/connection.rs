@@ -186,7 +186,7 @@ impl Connection {
     }
 }
 
-// The transactions of the pool do not release their connection, and one that hangs must be closed. So
+// A connection that hangs must be closed, but a transaction of the pool does not release its connection. So
 // transactions are begun and ended by plain statements.
 impl Drop for Connection {
     fn drop(&mut self) {

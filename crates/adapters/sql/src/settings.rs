@@ -15,7 +15,7 @@ pub struct DatabaseSettings {
     pub url: SecretString,
     /// Maximum number of connections of this process. A SQLite database has one more, for writing.
     pub connections_max: u32,
-    /// Maximum wait for a free or new connection, and of a SQLite writer for other processes.
+    /// Maximum wait for a free or new connection. Also limits how long a SQLite writer waits for other processes.
     pub acquire_timeout: Duration,
     /// Maximum run time of one statement, enforced by PostgreSQL. The client waits `ANSWER_SLACK` longer.
     pub statement_timeout: Duration,

@@ -41,7 +41,7 @@ impl Peers {
         self.round_trip.with_label_values(&[peer]).observe(seconds);
     }
 
-    /// Reports the lag of each other member, and removes the series of all others.
+    /// Reports the lag of each peer, and removes the series of members that are not in `peers`.
     pub(crate) fn report(&self, peers: &[(String, u64)]) {
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let now: BTreeSet<String> = peers.iter().map(|(name, _)| name.clone()).collect();

@@ -3,7 +3,7 @@
 use domain::Timestamp;
 use std::time::Duration;
 
-/// The time `by` later.
+/// Adds a duration to a time.
 pub(super) fn later(at: Timestamp, by: Duration) -> Timestamp {
     Timestamp(at.0.saturating_add(millis(by)))
 }

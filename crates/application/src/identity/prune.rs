@@ -97,7 +97,7 @@ impl Pruner {
     }
 
     /// Anchors the audit log in the replicated state, and prunes expired records. Never prunes records that
-    /// the anchor does not cover, nor any if the chain is altered.
+    /// the anchor does not cover. Prunes nothing if the chain was altered.
     async fn forget_records(&self) -> Result<u64, Error> {
         let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
         let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;

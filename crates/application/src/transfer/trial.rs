@@ -1,7 +1,8 @@
 //! A trial state: a snapshot of the real state plus the planned schemas of an import, in memory only. Use cases run on
 //! it as on the real state.
 //!
-//! Nothing computed here may be cached: after the import, another version may have the number of a planned one.
+//! Nothing computed here may be cached: after the import, the number of a planned version may belong to a different
+//! schema text.
 
 use crate::ports::{
     Archive, ChangeSignal, CompiledSchema, Consensus, ConsensusError, Freshness, SchemaEngine, SchemaFault,

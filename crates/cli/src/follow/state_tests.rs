@@ -69,7 +69,7 @@ fn deleted_and_missing_configs_are_removed() {
 fn the_last_config_of_a_target_stays() {
     check(&["a", "x*"], &["all +a +x1 +x2", "-a -x1"], "(a) x2");
     check(&["a", "x*"], &["all +a +x1 +x2", "-x1 -x2", "all"], "(a) (x1) (x2)");
-    // It is removed when the target has another config, and is a normal config after it is written.
+    // A retained config is removed once the target has another config. A write makes it a normal config again.
     check(&["x*"], &["all +x1", "-x1", "+x2"], "x2");
     check(&["x*"], &["all +x1", "-x1", "+x1"], "x1");
 }

@@ -1,8 +1,8 @@
 //! Refusals: some state that the operation may have observed must explain each of them.
 //!
-//! Refusals currently have no revision, so the state is searched between the revisions returned before the
-//! operation began and those of changes that began after it ended. A refusal with a revision is checked at
-//! that revision.
+//! Refusals currently have no revision, so a range of revisions is searched. It starts at the revisions returned before
+//! the operation began. It ends at the changes that began after the operation ended. A refusal with a revision is
+//! checked at that revision.
 
 use super::bounds::RevisionBounds;
 use super::explain::{StateRange, explains};

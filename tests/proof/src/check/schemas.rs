@@ -1,7 +1,7 @@
 //! Documents and schemas: the history is replayed and validated without a schema library.
 //!
-//! A binding follows the newest version of a schema or is pinned to one. Histories do not contain this
-//! difference, but the operations that made the versions do.
+//! A binding follows the newest version of a schema or is pinned to one. The history does not say which, so it is read
+//! from the operation that wrote the version.
 
 use super::commits::Commits;
 use super::report::{Findings, Rule};

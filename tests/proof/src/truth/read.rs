@@ -1,4 +1,4 @@
-//! Reads the truth, up to the revision of the first page of the list.
+//! Reads the truth: the history that the cluster stores. It ends at the revision at which the configs are listed.
 //!
 //! Later changes are omitted, so a change with an unknown outcome may still be applied meanwhile.
 
@@ -135,8 +135,8 @@ async fn schema_history<C: Caller>(
     Ok(versions)
 }
 
-/// All items of a list, and the revision of its first page; `None` if the list does not exist. `path` ends so
-/// that a parameter can be appended.
+/// All items of a list, and the revision of its first page; `None` if the list does not exist. `path` must end with `?`
+/// or `&`.
 pub(crate) async fn all<C: Caller>(caller: &C, path: &str) -> Result<Option<(u64, Vec<Value>)>, String> {
     let (mut items, mut first, mut token) = (Vec::new(), None, String::new());
     loop {

@@ -21,7 +21,7 @@ use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
-/// Maximum number of principals and addresses with a bucket of their own. Near it, all of them share
+/// Maximum number of principals and addresses with a bucket of their own. Near this limit, they all share
 /// [`SHARED_KEYS`] buckets.
 const KEYS_MAX: usize = 100_000;
 /// Number of shared buckets.

@@ -95,7 +95,7 @@ struct ImportTarget {
 }
 
 /// Starts an import after its first line. Only a caller who may import and has sent the first line occupies a
-/// slot, of the project first, then of the node.
+/// slot. The slot of the project is taken before that of the node.
 async fn begin<'a>(
     api: &'a Api,
     ctx: &RequestContext,

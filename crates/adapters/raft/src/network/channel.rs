@@ -22,7 +22,7 @@ use super::{
 use crate::codec::proto::peer_client::PeerClient;
 use crate::type_config::{NodeId, PeerInfo};
 
-/// Time limit for the address in the membership, if the settings have another one to try next.
+/// Time limit for connecting to the address in the membership. Applies only if the settings have a second address.
 const FIRST_ADDRESS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A gRPC client of one peer.

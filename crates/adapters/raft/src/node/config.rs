@@ -47,7 +47,7 @@ pub struct NodeConfig {
     pub admin_key: NewApiKey,
     /// Number of log entries between two snapshots.
     pub snapshot_every_entries: u64,
-    /// Size of commands between two snapshots, in bytes; whichever limit is reached first.
+    /// Size of commands between two snapshots, in bytes. Reaching this or the number of entries starts a snapshot.
     pub snapshot_every_bytes: u64,
     /// Rate of large documents of one project through this node, in bytes per second; 0 means unlimited.
     pub large_bytes_per_second: u64,

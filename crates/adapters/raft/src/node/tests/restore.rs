@@ -21,7 +21,7 @@ async fn back_up(node: &RaftNode, to: &Path) -> VerifiedBackup {
     verified
 }
 
-/// The backup in this folder with all later changes that a node has.
+/// Extends the backup in `dir` with all later changes in the log of `node`.
 async fn continued(node: &RaftNode, backup: &VerifiedBackup, dir: &Path) -> VerifiedBackup {
     let position = backup.origin().position.as_ref().expect("every new backup has a position");
     let made = node.increment(position).await.expect("the log can be read");
