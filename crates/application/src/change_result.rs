@@ -4,7 +4,6 @@ use crate::effects::LayerEffects;
 use crate::{Effect, Error};
 use domain::{ConfigId, Receipt, Revision};
 
-/// The result of a change.
 #[derive(Clone, Debug)]
 pub struct ChangeResult<T> {
     /// The changed entity.
@@ -13,8 +12,8 @@ pub struct ChangeResult<T> {
     pub revision: Revision,
     /// How the result came about.
     pub mode: CommitMode,
-    /// The first configs above the changed environment that lose their inherited schema. Only configs that the caller
-    /// may read.
+    /// Configs in the environments above that lose their inherited schema. The list is truncated, and has only configs
+    /// that the caller may read.
     pub unbound: Vec<ConfigId>,
 }
 

@@ -5,7 +5,7 @@ mod from;
 use crate::document::DocumentFault;
 use crate::ports::{MemberRefusal, Violation};
 use crate::{BrokenDocuments, IdentityLimit, PromotionConflicts, ResourceKind, StepFailure, UniqueField};
-use domain::access::Denied;
+use domain::access::Denial;
 use domain::{
     ApiKeyId, ConfigId, EnvironmentId, EnvironmentName, Rejection, Revision, SchemaId, SchemaVersion,
     Timestamp, Version,
@@ -19,7 +19,7 @@ pub enum Error {
     Unauthenticated(String),
     /// The caller lacks a permission.
     #[error("{0}")]
-    Forbidden(Denied),
+    Forbidden(Denial),
     /// A named entity does not exist.
     #[error("{what} {name} does not exist")]
     NotFound {
@@ -128,7 +128,6 @@ pub enum Error {
     /// An effective document would be too large.
     #[error("the merged document of config {config} would have {bytes} bytes")]
     MergeTooLarge {
-        /// The config.
         config: ConfigId,
         /// The size of the document, in bytes.
         bytes: usize,
@@ -164,7 +163,6 @@ pub enum Error {
     /// The base that an environment had at the requested moment was deleted later.
     #[error("environment {} had the base {base} then, which was deleted later", .environment.name)]
     BaseDeleted {
-        /// The environment.
         environment: EnvironmentId,
         /// The deleted base.
         base: EnvironmentName,
@@ -289,7 +287,6 @@ pub enum Error {
     /// The node has no identity database, or it is unavailable. Nothing was changed; retry later.
     #[error("the identity database is not available")]
     IdentityUnavailable(#[source] Option<Box<dyn std::error::Error + Send + Sync>>),
-    /// An internal error.
     #[error("internal error")]
     Internal(#[source] Box<dyn std::error::Error + Send + Sync>),
 }

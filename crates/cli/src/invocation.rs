@@ -5,7 +5,7 @@ use crate::context::{Options, Target};
 use crate::failure::Result;
 use crate::output::Output;
 use guardian_client::api::DryRunBody;
-use guardian_client::{Call, Client, Environment, Method, Project};
+use guardian_client::{Call, Client, EnvironmentClient, Method, ProjectClient};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -24,18 +24,15 @@ impl Invocation {
         Ok(Self { target: Target::find(options)?, out: Output::new(options.output) })
     }
 
-    /// The client.
     pub fn client(&self) -> Result<Client> {
         self.target.client()
     }
 
-    /// The project.
-    pub fn project(&self) -> Result<Project> {
+    pub fn project(&self) -> Result<ProjectClient> {
         self.target.project()
     }
 
-    /// The environment.
-    pub fn environment(&self) -> Result<Environment> {
+    pub fn environment(&self) -> Result<EnvironmentClient> {
         self.target.environment()
     }
 
@@ -49,7 +46,7 @@ impl Invocation {
         &self,
         call: Call,
         args: &ChangeArgs,
-        done: impl FnOnce(&T) -> Done,
+        done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
@@ -57,21 +54,20 @@ impl Invocation {
             return self.out.dry_run(&answer);
         }
         let answer: T = call.json().await?;
-        let Done { name, text } = done(&answer);
+        let Confirmation { name, text } = done(&answer);
         self.out.value(&answer, &name, || text)
     }
 }
 
 /// The message after a change.
 #[derive(Debug)]
-pub struct Done {
+pub struct Confirmation {
     /// The name of the changed object.
     pub name: String,
-    /// The text.
     pub text: String,
 }
 
-impl Done {
+impl Confirmation {
     /// The confirmation of a change to a named object.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
         Self { name: name.into(), text: text.into() }

@@ -45,7 +45,9 @@ pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
 pub use change_action::ChangeAction;
-pub use command::{BindingChange, Command, NewApiKey, Operation, Precondition, Provenance, Pruned, Stamped};
+pub use command::{
+    BindingChange, Command, NewApiKey, Operation, Precondition, Provenance, PruneRange, Stamped,
+};
 pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;
@@ -65,7 +67,7 @@ pub use name::{
     OrganisationName, ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
 };
 pub use number::{Epoch, Revision, SchemaVersion, Timestamp, Version};
-pub use outcome::{Answer, Outcome, Receipt, WriteReceipt};
+pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};

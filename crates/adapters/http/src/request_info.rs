@@ -1,7 +1,7 @@
 //! Metadata of a request, shared by the edge and the extractors.
 
 use crate::client_address::Client;
-use crate::limit::{Class, Exceeded, LimitState};
+use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::request_slots::RequestSlot;
@@ -20,7 +20,6 @@ const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 pub(crate) struct RequestInfo {
     /// The request id.
     pub(crate) id: RequestId,
-    /// The client.
     pub(crate) client: Client,
     /// The `User-Agent` header.
     user_agent: Option<HeaderValue>,
@@ -98,7 +97,7 @@ impl RequestInfo {
 
     /// The refusal of a request over a rate limit. The headers of the response state the limit, unless an
     /// earlier count already set it.
-    pub(crate) fn rate_limited(&self, exceeded: Exceeded) -> Problem {
+    pub(crate) fn rate_limited(&self, exceeded: LimitExcess) -> Problem {
         let _ = self.limit_state.set(exceeded.limit_state);
         exceeded.into()
     }

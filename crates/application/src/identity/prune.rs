@@ -26,7 +26,7 @@ const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 /// The audit log differs from its anchor, so none of it is pruned.
 #[derive(Debug, thiserror::Error)]
 #[error("the audit differs from the anchor of the cluster; run 'guardian audit verify'")]
-struct Tampered;
+struct AnchorMismatch;
 
 /// Prunes expired records.
 #[derive(Clone)]
@@ -97,7 +97,7 @@ impl Pruner {
     }
 
     /// Anchors the audit log in the replicated state, and prunes expired records. Never prunes records that
-    /// the anchor does not cover, nor any if the chain is altered.
+    /// the anchor does not cover. Prunes nothing if the chain was altered.
     async fn forget_records(&self) -> Result<u64, Error> {
         let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
         let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;
@@ -111,12 +111,12 @@ impl Pruner {
         loop {
             let page = self.audit.chain(1, PRUNE_BATCH_MAX).await?;
             if anchor.is_some_and(|anchor| !holds(&anchor, &page)) {
-                return Err(Error::Internal(Box::new(Tampered)));
+                return Err(Error::Internal(Box::new(AnchorMismatch)));
             }
             let mut cut = page.forgotten;
             for record in page.records.iter().take_while(|record| record.record.at < before) {
                 if !follows(cut, record) {
-                    return Err(Error::Internal(Box::new(Tampered)));
+                    return Err(Error::Internal(Box::new(AnchorMismatch)));
                 }
                 cut = ChainPosition { number: record.number, head: record.head };
             }

@@ -13,18 +13,17 @@ use std::ops::Bound;
 
 /// An environment to create.
 #[derive(Clone, Debug)]
-pub struct NewEnvironment {
+pub struct CreateEnvironment {
     /// The environment.
     pub id: EnvironmentId,
     /// Its base; `None` for none.
     pub base: Option<EnvironmentName>,
     /// Whether it is abstract: only a base, whose documents may be incomplete.
     pub is_abstract: bool,
-    /// The description.
     pub description: Description,
 }
 
-impl From<EnvironmentId> for NewEnvironment {
+impl From<EnvironmentId> for CreateEnvironment {
     /// An environment without a base.
     fn from(id: EnvironmentId) -> Self {
         Self { id, base: None, is_abstract: false, description: Description::default() }
@@ -52,7 +51,6 @@ pub struct UpdateEnvironment {
     pub base: BaseChange,
     /// Whether it is abstract.
     pub is_abstract: Option<bool>,
-    /// The description.
     pub description: Option<Description>,
 }
 
@@ -78,9 +76,9 @@ impl Projects {
     pub async fn create_environment(
         &self,
         ctx: &RequestContext,
-        new: impl Into<NewEnvironment>,
+        new: impl Into<CreateEnvironment>,
     ) -> Result<ChangeResult<Environment>, Error> {
-        let NewEnvironment { id, base, is_abstract, description } = new.into();
+        let CreateEnvironment { id, base, is_abstract, description } = new.into();
         if base.is_none() && !is_abstract && description.is_empty() {
             return self.core.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }
@@ -174,7 +172,6 @@ impl Projects {
         Ok(self.core.commit(ctx, Command::DeleteEnvironment { id }).await?.done())
     }
 
-    /// An environment.
     pub async fn environment(
         &self,
         ctx: &RequestContext,

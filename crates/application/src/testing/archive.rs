@@ -1,6 +1,6 @@
 //! A fake archive in memory.
 
-use crate::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, Changes, Selection};
+use crate::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{
     AuditEntry, Commit, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
 };
@@ -26,7 +26,7 @@ struct Tables {
 /// The error of a broken archive.
 #[derive(Debug, thiserror::Error)]
 #[error("the test broke the archive")]
-struct Broken;
+struct BrokenArchive;
 
 impl MemoryArchive {
     /// Stores the versions of these events.
@@ -72,7 +72,7 @@ impl MemoryArchive {
 
     fn read<T>(&self, get: impl FnOnce(&Tables) -> T) -> Result<T, ArchiveError> {
         let tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if tables.broken { Err(ArchiveError(Box::new(Broken))) } else { Ok(get(&tables)) }
+        if tables.broken { Err(ArchiveError(Box::new(BrokenArchive))) } else { Ok(get(&tables)) }
     }
 }
 
@@ -103,7 +103,7 @@ impl Archive for MemoryArchive {
             if wanted.after < ChangePosition::end_of(tables.forgotten) {
                 return Changes::Gone;
             }
-            let mut selection = Selection::new(wanted);
+            let mut selection = ChangeSelector::new(wanted);
             let range = (Bound::Excluded(wanted.after), Bound::Unbounded);
             for (place, (id, version)) in tables.changes.range(range) {
                 let shown = || {

@@ -64,9 +64,9 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     let forged = world.identity().sign_in.refresh(&visitor(), refresh(&"nonsense".into())).await;
     assert_eq!(refused(forged), "SessionOver");
     let audited = world.audited("auth.refresh").await;
-    let told: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
+    let recorded: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
     assert_eq!(
-        told,
+        recorded,
         [("192.0.2.7", "unknown"), ("192.0.2.7", "unknown"), ("198.51.100.66", ann.id.as_str())],
         "every refusal, the newest first"
     );
@@ -172,8 +172,8 @@ async fn users_can_end_only_their_own_sessions() {
     let ctx = world.with_token(&two).await.expect("valid");
     let account = &world.identity().account;
     assert_eq!(account.sessions(&ctx).await.expect("the right password").len(), 2);
-    assert_eq!(refused(account.end_session(&ctx, &bobs.session.id).await), "NotFound");
-    account.end_session(&ctx, &one.session.id).await.expect("the right password");
+    assert_eq!(refused(account.revoke_session(&ctx, &bobs.session.id).await), "NotFound");
+    account.revoke_session(&ctx, &one.session.id).await.expect("the right password");
     assert_eq!(refused(account.sessions(&ctx).await), "Unauthenticated", "every older token is refused");
     let two = world
         .identity()

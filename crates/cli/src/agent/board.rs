@@ -8,7 +8,6 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use tokio::sync::watch;
 
-/// The state of a target.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TargetState {
@@ -41,12 +40,9 @@ impl TargetState {
     }
 }
 
-/// The status of a target.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct TargetStatus {
-    /// The path.
     pub path: String,
-    /// The state.
     pub state: TargetState,
     /// The revision of the content; 0 if the target was never written.
     pub revision: u64,
@@ -73,8 +69,7 @@ pub struct Entry {
 
 /// The outcome of an update of a target.
 #[derive(Clone, Debug)]
-pub struct Outcome {
-    /// The state.
+pub struct UpdateOutcome {
     pub state: TargetState,
     /// The reason; `None` for [`TargetState::Applied`].
     pub reason: Option<String>,
@@ -105,9 +100,9 @@ impl Board {
     }
 
     /// Stores the outcome of an update of a target.
-    pub fn set(&self, target: usize, outcome: Outcome) {
+    pub fn set(&self, target: usize, outcome: UpdateOutcome) {
         self.change(target, |entry| {
-            let Outcome { mut state, mut reason, applied, handled } = outcome;
+            let UpdateOutcome { mut state, mut reason, applied, handled } = outcome;
             entry.handled = handled;
             if let Some((revision, version, configs)) = applied {
                 (entry.status.revision, entry.status.version) = (revision, version);

@@ -1,7 +1,7 @@
 //! Updates a target: writes new content, runs its check, and replaces the old content.
 
-use super::board::{Board, Outcome, TargetState};
-use super::disk::Staged;
+use super::board::{Board, TargetState, UpdateOutcome};
+use super::disk::StagedContent;
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
 use super::target::Target;
@@ -18,7 +18,6 @@ const RETRY_MAX: Duration = Duration::from_mins(5);
 
 /// Updates one target.
 pub struct Keeper {
-    /// The target.
     pub target: Arc<Target>,
     /// Its index on the board.
     pub index: usize,
@@ -72,9 +71,9 @@ impl Keeper {
     }
 
     /// Updates the target to the state of the environment.
-    async fn update(&mut self, replica: &Replica) -> Outcome {
+    async fn update(&mut self, replica: &Replica) -> UpdateOutcome {
         let handled = replica.generation();
-        let outcome = |state, reason| Outcome { state, reason, applied: None, handled };
+        let outcome = |state, reason| UpdateOutcome { state, reason, applied: None, handled };
         let Some(state) = &replica.state else {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return outcome(TargetState::Pending, reason);
@@ -105,7 +104,7 @@ impl Keeper {
         let reason = state.retained_among(&configs);
         let applied = Some((state.revision, self.target.version(&configs), configs));
         let state = if reason.is_some() { TargetState::Pending } else { TargetState::Applied };
-        Outcome { state, reason, applied, handled }
+        UpdateOutcome { state, reason, applied, handled }
     }
 
     async fn is_written(&self, configs: &Arc<Configs>) -> bool {
@@ -141,7 +140,7 @@ impl Keeper {
 }
 
 /// Replaces the old content, and requests a reload of the application.
-fn replace(staged: Staged, reloader: Option<&Reloader>) -> Result<(), String> {
+fn replace(staged: StagedContent, reloader: Option<&Reloader>) -> Result<(), String> {
     let announced = reloader.map_or(Ok(()), Reloader::announce);
     let replaced = announced.and_then(|()| staged.replace());
     if let Some(reloader) = reloader {

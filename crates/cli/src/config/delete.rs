@@ -5,13 +5,13 @@ use crate::change::ChangeArgs;
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
-use crate::invocation::{Done, Invocation};
+use crate::invocation::{Confirmation, Invocation};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{
     BindingField, ConfigBody, ConfigPut, Document, LayerModeBody, NoBody, RollbackBody,
 };
-use guardian_client::{Environment, Method, Precondition};
+use guardian_client::{CallPrecondition, EnvironmentClient, Method};
 
 /// `guardian delete`.
 #[derive(Args, Debug)]
@@ -55,14 +55,15 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         };
         let call = environment.call(Method::PUT, &["configs", &key]).precondition(existing(args.if_version));
         let done = |_: &ConfigBody| {
-            Done::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
+            Confirmation::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
         };
         let hidden = invocation.change(call.body(&body), &args.change, done).await;
         return suggest(&environment, &key, hidden).await;
     }
     let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
-    let done =
-        |_: &NoBody| Done::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"));
+    let done = |_: &NoBody| {
+        Confirmation::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"))
+    };
     suggest(&environment, &key, invocation.change(call, &args.change, done).await).await
 }
 
@@ -79,15 +80,15 @@ pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
 }
 
 /// The precondition for restoring a deleted config. In an environment with a base, the config may be inherited again.
-async fn deleted(environment: &Environment, key: &str) -> Precondition {
+async fn deleted(environment: &EnvironmentClient, key: &str) -> CallPrecondition {
     match environment.config(key).await {
-        Ok(config) if config.meta.inherited == Some(true) => Precondition::Version(0),
-        Ok(_) | Err(_) => Precondition::Absent,
+        Ok(config) if config.meta.inherited == Some(true) => CallPrecondition::Version(0),
+        Ok(_) | Err(_) => CallPrecondition::Absent,
     }
 }
 
 /// The version before the deletion.
-async fn last_version(environment: &Environment, key: &str) -> Result<u64> {
+async fn last_version(environment: &EnvironmentClient, key: &str) -> Result<u64> {
     let mut history = environment.history(key);
     match history.next().await.transpose()? {
         Some(item) if item.kind == "delete" => {}

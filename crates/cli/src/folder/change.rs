@@ -24,12 +24,10 @@ pub enum Action {
 
 /// A config that differs.
 #[derive(Clone, Debug)]
-pub struct ConfigChange {
+pub struct PlannedChange {
     /// What happens.
     pub action: Action,
-    /// The environment.
     pub environment: String,
-    /// The key.
     pub key: String,
     /// The file; `None` for a deletion.
     pub path: Option<PathBuf>,
@@ -40,7 +38,7 @@ pub struct ConfigChange {
     schema: BindingField,
 }
 
-impl ConfigChange {
+impl PlannedChange {
     /// Compares a config; `None` if nothing differs.
     pub fn between(
         environment: &str,

@@ -11,7 +11,7 @@ use crate::output::{compact, counted, pretty};
 use crate::replacement::replace;
 use clap::{Args, ValueEnum};
 use guardian_client::api::{BaseField, Document, EnvironmentBody, LayerModeBody, SchemaVersionBody};
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -35,7 +35,7 @@ enum FileFormat {
 
 /// The files that differ from the server.
 #[derive(Default)]
-struct Written {
+struct PullCounts {
     written: usize,
     removed: usize,
 }
@@ -49,7 +49,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         None => whole_project(&client.project(invocation.target.project_name()?)).await?,
     };
     let project = client.project(&manifest.project);
-    let mut written = Written::default();
+    let mut written = PullCounts::default();
     let schemas = schemas(&project).await?;
     written.replace(&folder.join(&manifest.schemas), &schemas, format)?;
     for environment in server::environments(&project).await? {
@@ -75,7 +75,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         }
     }
     manifest.write(&folder)?;
-    let Written { written, removed } = written;
+    let PullCounts { written, removed } = written;
     invocation.out.text(&format!(
         "{}: {} written, {removed} removed.",
         folder.display(),
@@ -84,7 +84,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
 }
 
 /// A manifest with every environment of a project.
-async fn whole_project(project: &Project) -> Result<Manifest> {
+async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
     let mut manifest = Manifest::new(project.name());
     for EnvironmentBody { name, .. } in server::environments(project).await? {
         if !is_folder(&name) {
@@ -100,7 +100,7 @@ async fn whole_project(project: &Project) -> Result<Manifest> {
 }
 
 /// The newest version of each schema.
-async fn schemas(project: &Project) -> Result<BTreeMap<String, Document>> {
+async fn schemas(project: &ProjectClient) -> Result<BTreeMap<String, Document>> {
     let mut schemas = BTreeMap::new();
     for item in server::schemas(project).await? {
         let schema: SchemaVersionBody = project.call(Method::GET, &["schemas", &item.name]).json().await?;
@@ -130,7 +130,7 @@ impl Manifest {
     }
 }
 
-impl Written {
+impl PullCounts {
     /// Replaces the documents in a folder. Files that differ only in white space stay unchanged.
     fn replace(
         &mut self,

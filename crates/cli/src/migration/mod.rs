@@ -49,7 +49,7 @@ pub struct Migration {
 
 /// A config of another system.
 #[derive(Debug)]
-pub struct Found {
+pub struct ForeignConfig {
     /// Its name in the other system.
     pub name: String,
     /// The environment of a profile; `None` for the environment of the command, which is the base of all profiles.
@@ -74,7 +74,7 @@ impl Migration {
         }
         let mut names = Names::default();
         let (base, mut layers) = (invocation.target.environment_name(), Layers::default());
-        for Found { name, environment, content } in found {
+        for ForeignConfig { name, environment, content } in found {
             if environment.as_deref() == Some(base) {
                 let clash = Failure::usage(format!("the profile {base} of {name} would be its own base"));
                 return Err(
@@ -105,14 +105,14 @@ impl Migration {
 }
 
 /// Reads the documents in a folder. A properties file becomes an object of strings.
-fn folder(path: &Path) -> Result<Vec<Found>> {
+fn folder(path: &Path) -> Result<Vec<ForeignConfig>> {
     if !path.is_dir() {
         return Err(Failure::usage(format!("{} is not a folder", path.display())));
     }
     let found = files::find_by(path, |path| Syntax::of(path).is_some() || is_properties(path))?;
     found
         .into_iter()
-        .map(|(name, path)| Ok(Found { name, environment: None, content: document(&path)? }))
+        .map(|(name, path)| Ok(ForeignConfig { name, environment: None, content: document(&path)? }))
         .collect()
 }
 

@@ -3,8 +3,8 @@
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::folder::server::{self, ServerConfigs};
-use crate::folder::{ConfigChange, DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan};
-use guardian_client::Project;
+use crate::folder::{DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, PlannedChange};
+use guardian_client::ProjectClient;
 use guardian_client::api::{BaseField, BindingField, Document, LayerModeBody};
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ pub struct Layers {
 
 impl Layers {
     /// The remaining changes. `base` is the environment of the command.
-    pub async fn plan(self, project: &Project, base: &str) -> Result<Plan> {
+    pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
         let Self { common, profiles } = self;
         let mut plan = Plan { environments: Vec::new(), schemas: Vec::new(), configs: Vec::new(), extra: 0 };
         let below = server::configs(project, base, false).await?;
@@ -49,7 +49,7 @@ impl Layers {
 /// because a new base would also change configs that are not imported.
 async fn add_environment(
     plan: &mut Plan,
-    project: &Project,
+    project: &ProjectClient,
     profile: &str,
     base: &str,
 ) -> Result<ServerConfigs> {
@@ -73,9 +73,9 @@ fn changes(
     environment: &str,
     files: &BTreeMap<String, DocumentFile>,
     present: &ServerConfigs,
-) -> Vec<ConfigChange> {
+) -> Vec<PlannedChange> {
     let differing = files.iter().filter_map(|(key, file)| {
-        ConfigChange::between(environment, key, present.own.get(key), Some(file), BindingField::Missing)
+        PlannedChange::between(environment, key, present.own.get(key), Some(file), BindingField::Missing)
     });
     differing.map(|change| if present.has_base { change.in_layers() } else { change }).collect()
 }

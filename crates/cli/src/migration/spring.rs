@@ -1,7 +1,7 @@
 //! Reads the folder of a Spring Cloud Config server: `web.yml` is a config, and `web-prod.yml` overrides its values in
 //! the environment `prod`.
 
-use super::{Found, folder};
+use super::{ForeignConfig, folder};
 use crate::document::{leaves, yaml};
 use crate::failure::{Failure, Result};
 use guardian_client::api::Document;
@@ -14,7 +14,7 @@ const SPLIT_ADVICE: &str =
     "put the values of each profile into a file NAME-PROFILE.yml, without the condition";
 
 /// Reads the files. A profile becomes an environment.
-pub fn read(path: &Path) -> Result<Vec<Found>> {
+pub fn read(path: &Path) -> Result<Vec<ForeignConfig>> {
     let mut found = folder(path).map_err(|failure| {
         if failure.message().ends_with(yaml::SEVERAL_DOCUMENTS) {
             failure.advise(SPLIT_ADVICE)
@@ -36,7 +36,9 @@ pub fn read(path: &Path) -> Result<Vec<Found>> {
     Ok(found
         .into_iter()
         .map(|found| match profile(&found.name, &names) {
-            Some((name, profile)) => Found { name, environment: Some(profile), content: found.content },
+            Some((name, profile)) => {
+                ForeignConfig { name, environment: Some(profile), content: found.content }
+            }
             None => found,
         })
         .collect())

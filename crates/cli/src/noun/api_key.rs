@@ -4,8 +4,8 @@ use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::failure::Result;
-use crate::invocation::{Done, Invocation};
-use crate::output::{Format, Table, ago};
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
@@ -87,7 +87,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     match command {
         ApiKeyCommand::List => {
             let keys = whole(project.call(Method::GET, &["api-keys"])).pages::<ApiKeyBody>().all().await?;
-            let table = Table::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
+            let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
                 .column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
                 .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default())
@@ -115,7 +115,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
         }
         ApiKeyCommand::Revoke(RevokeArgs { id, change }) => {
             let call = project.call(Method::DELETE, &["api-keys", &id]);
-            let done = |_: &NoBody| Done::new(&id, format!("Revoked the API key {id}."));
+            let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
             invocation.change(call, &change, done).await
         }
     }
@@ -130,7 +130,7 @@ async fn issue(invocation: &Invocation, call: Call, change: &ChangeArgs) -> Resu
     }
     let done = |key: &CreatedApiKeyBody| {
         let (id, secret) = (&key.item.id, key.key.expose());
-        Done::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
+        Confirmation::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
     };
     invocation.change(call, change, done).await
 }

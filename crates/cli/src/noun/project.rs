@@ -3,8 +3,8 @@
 use super::{NameArg, whole};
 use crate::change::ChangeArgs;
 use crate::failure::{Failure, Result};
-use crate::invocation::{Done, Invocation};
-use crate::output::{Table, ago};
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
@@ -99,7 +99,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::List => {
             let projects =
                 whole(invocation.call(Method::GET, &["projects"])?).pages::<ProjectBody>().all().await?;
-            let table = Table::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
+            let table = ListTable::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
                 .column("DISPLAY NAME", |project| project.display_name.clone())
                 .column("CREATED", |project| ago(&project.created_at));
             invocation.out.list(&projects, &table)
@@ -113,14 +113,14 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
             let call = invocation.call(Method::POST, &["projects"])?.body(&body);
             invocation
                 .change(call, &change, |project: &ProjectBody| {
-                    Done::new(&project.name, format!("Created the project {}.", project.name))
+                    Confirmation::new(&project.name, format!("Created the project {}.", project.name))
                 })
                 .await
         }
         ProjectCommand::Update(args) => update(invocation, args).await,
         ProjectCommand::Delete(DeleteArgs { name, change }) => {
             let call = invocation.call(Method::DELETE, &["projects", &name])?;
-            let done = |_: &NoBody| Done::new(&name, format!("Deleted the project {name}."));
+            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the project {name}."));
             invocation.change(call, &change, done).await
         }
     }
@@ -143,7 +143,7 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
         body.retention = Some(retention).filter(|_| keep_versions.is_some() || keep_days.is_some());
     }
     let call = invocation.call(Method::PATCH, &["projects", &name])?.body(&body);
-    let done = |_: &ProjectBody| Done::new(&name, format!("Changed the project {name}."));
+    let done = |_: &ProjectBody| Confirmation::new(&name, format!("Changed the project {name}."));
     invocation.change(call, &change, done).await
 }
 

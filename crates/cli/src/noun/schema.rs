@@ -6,14 +6,14 @@ use crate::complete;
 use crate::config::binding;
 use crate::document;
 use crate::failure::{Result, failing};
-use crate::invocation::{Done, Invocation};
-use crate::output::{Table, ago, counted};
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
     BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, NewSchema, NoBody,
     SchemaChange, SchemaItem, SchemaModeBody, SchemaVersionBody, TransactionAnswer,
 };
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 
 /// `guardian schema`.
 #[derive(Debug, Subcommand)]
@@ -23,7 +23,7 @@ pub enum SchemaCommand {
     List,
     /// Print a schema
     #[command(after_help = "Example: guardian schema get limits@3")]
-    Get(SchemaName),
+    Get(SchemaNameArg),
     /// Create a schema, or a new version of it
     ///
     /// The documents that follow the schema are checked. The version is refused if one of them fails, unless the mode is
@@ -32,7 +32,7 @@ pub enum SchemaCommand {
     Set(SetArgs),
     /// List the versions of a schema
     #[command(after_help = "Example: guardian schema versions limits")]
-    Versions(SchemaName),
+    Versions(SchemaNameArg),
     /// Bind configs to a schema
     #[command(after_help = "Example: guardian schema bind limits --prefix checkout.")]
     Bind(BindArgs),
@@ -41,10 +41,10 @@ pub enum SchemaCommand {
     Unbind(UnbindArgs),
     /// List the configs that are bound to a schema
     #[command(after_help = "Example: guardian schema configs limits")]
-    Configs(SchemaName),
+    Configs(SchemaNameArg),
     /// List the documents that fail the newest version of a schema
     #[command(after_help = "Example: guardian schema failures limits")]
-    Failures(SchemaName),
+    Failures(SchemaNameArg),
     /// Delete a schema that no config uses
     #[command(after_help = "Example: guardian schema delete limits")]
     Delete(DeleteArgs),
@@ -52,13 +52,13 @@ pub enum SchemaCommand {
 
 /// The name of a schema.
 #[derive(Args, Debug)]
-pub struct SchemaName {
+pub struct SchemaNameArg {
     /// Schema; @N names a version
     #[arg(value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
     schema: BindingField,
 }
 
-impl SchemaName {
+impl SchemaNameArg {
     fn parts(&self) -> (&str, Option<u64>) {
         match &self.schema {
             BindingField::Named(binding) => (&binding.name, binding.version),
@@ -104,7 +104,7 @@ pub struct DeleteArgs {
 #[derive(Args, Debug)]
 pub struct BindArgs {
     #[command(flatten)]
-    schema: SchemaName,
+    schema: SchemaNameArg,
     #[command(flatten)]
     configs: UnbindArgs,
 }
@@ -143,7 +143,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         SchemaCommand::Unbind(configs) => bind(invocation, BindingField::Null, configs).await,
         SchemaCommand::Configs(schema) => {
             let call = whole(project.call(Method::GET, &["schemas", schema.parts().0, "configs"]));
-            let table = Table::new("configs", "CONFIG", |item: &BoundConfigBody| {
+            let table = ListTable::new("configs", "CONFIG", |item: &BoundConfigBody| {
                 format!("{}/{}", item.environment, item.key)
             })
             .column("VERSION", |item| item.version.to_string())
@@ -154,7 +154,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         }
         SchemaCommand::Failures(schema) => {
             let call = whole(project.call(Method::GET, &["schemas", schema.parts().0, "failures"]));
-            let table = Table::new("failing documents", "CONFIG", |item: &DocumentFailureBody| {
+            let table = ListTable::new("failing documents", "CONFIG", |item: &DocumentFailureBody| {
                 format!("{}/{}", item.environment, item.key)
             })
             .column("VIOLATIONS", failing);
@@ -162,21 +162,25 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         }
         SchemaCommand::Delete(DeleteArgs { name, change }) => {
             let call = project.call(Method::DELETE, &["schemas", &name]).header("If-Match", "*");
-            let done = |_: &NoBody| Done::new(&name, format!("Deleted the schema {name}."));
+            let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the schema {name}."));
             invocation.change(call, &change, done).await
         }
     }
 }
 
-fn versions(what: &'static str, heading: &'static str, name: fn(&SchemaItem) -> String) -> Table<SchemaItem> {
-    Table::new(what, heading, name)
+fn versions(
+    what: &'static str,
+    heading: &'static str,
+    name: fn(&SchemaItem) -> String,
+) -> ListTable<SchemaItem> {
+    ListTable::new(what, heading, name)
         .column("VERSION", |schema| schema.version.to_string())
         .column("CONFIGS", |schema| schema.bound_documents.to_string())
         .column("CREATED", |schema| ago(&schema.created_at))
         .column("BY", |schema| schema.actor_email.clone().unwrap_or_else(|| schema.created_by.clone()))
 }
 
-async fn get(invocation: &Invocation, project: &Project, schema: &SchemaName) -> Result {
+async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNameArg) -> Result {
     let (name, version) = schema.parts();
     let call = match version {
         Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),
@@ -192,7 +196,7 @@ async fn get(invocation: &Invocation, project: &Project, schema: &SchemaName) ->
 }
 
 /// Creates the schema, or a version after the newest one.
-async fn set(invocation: &Invocation, project: &Project, args: SetArgs) -> Result {
+async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) -> Result {
     let schema: Document = document::argument(&args.schema)?;
     let mode = args.mode.map(|mode| match mode {
         Mode::Strict => SchemaModeBody::Strict,
@@ -211,7 +215,7 @@ async fn set(invocation: &Invocation, project: &Project, args: SetArgs) -> Resul
         Err(error) => return Err(error.into()),
     };
     let done = |schema: &SchemaVersionBody| {
-        Done::new(&name, format!("The schema {name} has version {}.", schema.item.version))
+        Confirmation::new(&name, format!("The schema {name} has version {}.", schema.item.version))
     };
     invocation.change(call, &args.change, done).await
 }
@@ -222,7 +226,7 @@ async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs
     let call = invocation.environment()?.call(Method::POST, &["bindings"]).body(&body);
     let done = |answer: &TransactionAnswer| {
         let changed = answer.results.iter().filter(|result| result.unchanged != Some(true)).count();
-        Done::new("", format!("Changed the binding of {}.", counted(&changed, "config")))
+        Confirmation::new("", format!("Changed the binding of {}.", counted(&changed, "config")))
     };
     invocation.change(call, &change, done).await
 }

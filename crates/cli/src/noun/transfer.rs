@@ -1,6 +1,6 @@
 //! `guardian export` and `guardian import`: projects and environments as files.
 
-use super::download::{Content, STANDARD_OUTPUT, save};
+use super::download::{DownloadBody, STANDARD_OUTPUT, save};
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, System};
@@ -8,7 +8,7 @@ use crate::output::Progress;
 use clap::{Args, ValueEnum};
 use futures_util::{StreamExt as _, stream};
 use guardian_client::api::{ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
-use guardian_client::{Method, Project};
+use guardian_client::{Method, ProjectClient};
 use std::fs::File;
 use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
@@ -101,12 +101,12 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
     let file = args.file.as_deref().filter(|file| *file != Path::new(STANDARD_OUTPUT));
     let has_bar = args.all && io::stderr().is_terminal();
     let usage = if has_bar { read_usage(&invocation.project()?).await } else { None };
-    let content = Content::new(call.download().await?, None);
+    let content = DownloadBody::new(call.download().await?, None);
     save(invocation, content, Progress::bytes("Exporting", usage.as_ref().map(export_bytes)), file).await
 }
 
 /// The usage of a project; `None` if it cannot be read, which must not prevent an export.
-async fn read_usage(project: &Project) -> Option<UsageBody> {
+async fn read_usage(project: &ProjectClient) -> Option<UsageBody> {
     project.call(Method::GET, &[]).timeout(ESTIMATE_TIMEOUT).json::<ProjectBody>().await.ok()?.usage
 }
 

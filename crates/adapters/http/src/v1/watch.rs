@@ -8,7 +8,7 @@ use crate::reply::Reply;
 use crate::state::Api;
 use crate::watchers::{WatchSlot, event_text};
 use application::ports::{Consistency, Freshness};
-use application::{OpenWatch, Watch, WatchPart};
+use application::{ActiveWatch, OpenWatch, WatchPart};
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    Watched: COMMON, READ, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
+    WatchRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
 }
 
 /// Watch configs
@@ -56,7 +56,7 @@ refusals! {
     responses((status = 200, description = "The stream of events. The schema is that of the `data` of an event",
         body = WatchEvent, content_type = "text/event-stream",
         headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"))),
-        Watched))]
+        WatchRefusals))]
 async fn watch_configs(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -98,7 +98,7 @@ pub(super) async fn enter(api: &Api, actor: &Actor, project: &ProjectName) -> Re
 /// The event stream of one watch.
 struct Events {
     api: Api,
-    watch: Watch,
+    watch: ActiveWatch,
     watching: WatchSlot,
     /// The form of the initial state.
     snapshot: Snapshot,

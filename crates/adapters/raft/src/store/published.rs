@@ -4,14 +4,14 @@ use super::backlog::Backlog;
 use super::change_ring::ChangeRing;
 use super::log_position::LogPosition;
 use super::marker::Marker;
-use super::{Engine, Progress};
+use super::{ApplyProgress, Engine};
 use crate::type_config::LogId;
 use domain::State;
 use std::sync::Arc;
 
 /// The snapshot that readers use. Immutable; replaced by the next one.
 #[derive(Clone, Debug)]
-pub struct Published {
+pub struct PublishedState {
     pub state: Arc<State>,
     /// The last applied log id, and the membership.
     pub(crate) marker: Marker,
@@ -26,7 +26,7 @@ pub struct Published {
     pub(super) engine: Arc<dyn Engine>,
 }
 
-impl Published {
+impl PublishedState {
     pub(super) fn new(state: State, marker: Marker, engine: Arc<dyn Engine>) -> Self {
         Self {
             change_ring: ChangeRing::new(state.revision()),
@@ -54,8 +54,8 @@ impl Published {
         LogPosition::new(&self.marker, self.state.header())
     }
 
-    pub(super) fn progress(&self) -> Progress {
-        Progress {
+    pub(super) fn progress(&self) -> ApplyProgress {
+        ApplyProgress {
             applied_index: self.marker.applied.map_or(0, |log_id| log_id.index),
             revision: self.state.revision().0,
         }

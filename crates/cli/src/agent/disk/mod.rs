@@ -14,12 +14,10 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The content of a path.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Content {
+pub enum PathContent {
     /// Nothing: no file.
     Nothing,
-    /// A file.
     File(Vec<u8>),
     /// A folder with files, by relative path.
     Tree(BTreeMap<PathBuf, Vec<u8>>),
@@ -27,16 +25,15 @@ pub enum Content {
 
 /// New content at a temporary path. It is removed if it does not replace the old content.
 #[derive(Debug)]
-pub enum Staged {
+pub enum StagedContent {
     /// No file.
     Nothing(PathBuf),
-    /// A file.
     File(NewFile),
     /// A folder.
     Tree(NewTree),
 }
 
-impl Content {
+impl PathContent {
     /// Whether a path already has this content.
     pub fn is_at(&self, path: &Path, attributes: Attributes) -> bool {
         match self {
@@ -47,16 +44,16 @@ impl Content {
     }
 
     /// Writes the content to a temporary path.
-    pub fn stage(&self, path: &Path, attributes: Attributes) -> io::Result<Staged> {
+    pub fn stage(&self, path: &Path, attributes: Attributes) -> io::Result<StagedContent> {
         match self {
-            Self::Nothing => Ok(Staged::Nothing(path.to_owned())),
-            Self::File(content) => NewFile::write(path, content, attributes).map(Staged::File),
-            Self::Tree(files) => NewTree::write(path, files, attributes).map(Staged::Tree),
+            Self::Nothing => Ok(StagedContent::Nothing(path.to_owned())),
+            Self::File(content) => NewFile::write(path, content, attributes).map(StagedContent::File),
+            Self::Tree(files) => NewTree::write(path, files, attributes).map(StagedContent::Tree),
         }
     }
 }
 
-impl Staged {
+impl StagedContent {
     /// The temporary path of the new content; `None` without content.
     pub fn path(&self) -> Option<&Path> {
         match self {
@@ -99,8 +96,8 @@ mod tests {
     use super::*;
     use std::os::unix::fs::PermissionsExt as _;
 
-    fn files(names: &[&str]) -> Content {
-        Content::Tree(names.iter().map(|name| (PathBuf::from(name), name.as_bytes().to_vec())).collect())
+    fn files(names: &[&str]) -> PathContent {
+        PathContent::Tree(names.iter().map(|name| (PathBuf::from(name), name.as_bytes().to_vec())).collect())
     }
 
     fn attributes(mode: &str) -> Attributes {
