@@ -95,7 +95,10 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "uuid",
         ],
     ),
-    ("domain", &["hex", "imbl", "serde", "serde_json", "sha2", "thiserror", "unicode-normalization"]),
+    (
+        "domain",
+        &["arcstr", "hex", "imbl", "serde", "serde_json", "sha2", "thiserror", "unicode-normalization"],
+    ),
     ("exact-json", &["memchr", "serde", "serde_json", "similar", "thiserror"]),
     (
         "application",

@@ -5,9 +5,10 @@ use crate::limits::{
     REQUEST_ID_BYTES_MAX, SCHEMA_NAME_BYTES_MAX, TRACE_ID_BYTES,
 };
 use crate::parse_str::parse_str;
+use arcstr::ArcStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::cmp::Ordering;
 use std::fmt;
-use std::sync::Arc;
 
 /// The text is not an allowed name. The message names the field, the limit and the allowed form.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
@@ -63,8 +64,24 @@ fn is_email(text: &str) -> bool {
 macro_rules! name_type {
     ($(#[$doc:meta])* $type:ident, $field:literal, $max:expr, $pattern:literal, $valid:expr) => {
         $(#[$doc])*
-        #[derive(Clone, Eq, Hash, Ord, PartialEq, PartialOrd)]
-        pub struct $type(Arc<str>);
+        // `ArcStr` has half the size of `Arc<str>`, and the state has a dozen names for each config.
+        #[derive(Clone, Eq, Hash, PartialEq)]
+        pub struct $type(ArcStr);
+
+        impl Ord for $type {
+            #[inline]
+            fn cmp(&self, other: &Self) -> Ordering {
+                // Equal names in the state mostly share their memory.
+                if ArcStr::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
+            }
+        }
+
+        impl PartialOrd for $type {
+            #[inline]
+            fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+                Some(self.cmp(other))
+            }
+        }
 
         impl $type {
             /// The allowed form, as a regular expression.
@@ -76,7 +93,7 @@ macro_rules! name_type {
             pub fn parse(text: &str) -> Result<Self, NameError> {
                 let valid: fn(&str) -> bool = $valid;
                 if valid(text) {
-                    Ok(Self(Arc::from(text)))
+                    Ok(Self(ArcStr::from(text)))
                 } else {
                     Err(NameError { field: $field, bytes_max: $max, pattern: $pattern })
                 }
@@ -233,7 +250,7 @@ macro_rules! least_name {
             /// The smallest name in byte order.
             #[must_use]
             pub fn min() -> Self {
-                Self(Arc::from("0"))
+                Self(ArcStr::from("0"))
             }
         })*
     };
