@@ -262,12 +262,12 @@ async fn a_watch_replaces_a_silent_connection() {
     tokio::spawn(async move { axum::serve(listener, app).await });
     let client = Client::builder().endpoints([url]).build().expect("a client");
     let mut watch = client.environment("p", "e").watch(Selection::all()).await.expect("a watch");
-    assert!(matches!(watch.next().await, Some(Ok(Event::Put(_)))));
-    assert!(matches!(watch.next().await, Some(Ok(Event::Synced { .. }))));
+    assert!(matches!(watch.next().await, Some(Ok(WatchUpdate::Put(_)))));
+    assert!(matches!(watch.next().await, Some(Ok(WatchUpdate::Synced { .. }))));
     assert!(watch.next().now_or_never().is_none(), "the silence begins");
     tokio::time::pause();
     tokio::time::advance(Duration::from_secs(76)).await;
     tokio::time::resume();
     let event = tokio::time::timeout(Duration::from_secs(10), watch.next()).await.expect("a new connection");
-    assert!(matches!(&event, Some(Ok(Event::Put(put))) if put.meta.version == 2), "{event:?}");
+    assert!(matches!(&event, Some(Ok(WatchUpdate::Put(put))) if put.meta.version == 2), "{event:?}");
 }

@@ -71,6 +71,6 @@ pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
-pub use state::{ApplyResult, LayerStack, Restore, RestoreError, Row, RowKey, State};
+pub use state::{ApplyResult, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{Description, DisplayName, KeyLabel, Message, TextError};
 pub use write::{ConfigWrite, EnvironmentDefinition, SchemaCreation, SchemaUpdate};

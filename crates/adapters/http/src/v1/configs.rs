@@ -73,8 +73,9 @@ async fn get_config(
     tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
     responses((status = 200, description = "The document, byte for byte as stored",
-        body = serde_json::Value, content_type = "application/json", example = json!({"max_items": 20}),
-        headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
+        body = serde_json::Value, content_type = "application/json",
+        headers(("ETag" = String, description = "The entity tag: the version in quotes")),
+        example = json!({"max_items": 20})),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config_content(
     State(api): State<Api>,
