@@ -33,7 +33,19 @@ paths:
       description: A JWK set (RFC 7517), for services that verify access tokens themselves.
       operationId: jwks
       responses:
-        '200': {description: The JWK set, content: {application/json: {schema: {}}}}
+        '200':
+          description: The JWK set
+          content:
+            application/json:
+              schema: {}
+              example:
+                keys:
+                - alg: EdDSA
+                  crv: Ed25519
+                  kid: kPrK_qmxVWaY
+                  kty: OKP
+                  use: sig
+                  x: 11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo
         default: {$ref: '#/components/responses/Refusal'}
       security: []
   /api/v1/audit:
@@ -288,7 +300,7 @@ paths:
         default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`'}
     delete:
       tags: [auth]
-      summary: End all sessions of the caller
+      summary: Revoke all sessions of the caller
       description: Every node refuses access tokens that were issued before.
       operationId: revoke_own_sessions
       parameters:
@@ -303,11 +315,11 @@ paths:
   /api/v1/auth/sessions/{session}:
     delete:
       tags: [auth]
-      summary: End one session of the caller
+      summary: Revoke one session of the caller
       operationId: revoke_own_session
       parameters: [{$ref: '#/components/parameters/SessionPath'}]
       responses:
-        '204': {$ref: '#/components/responses/NoContent'}
+        '204': {$ref: '#/components/responses/NoContent', description: The session is revoked}
         default: {$ref: '#/components/responses/Refusal', description: '404 `session_not_found`'}
   /api/v1/cluster:
     get:
@@ -1357,7 +1369,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
-          content: {application/json: {schema: {}}}
+          content: {application/json: {schema: {}, example: {max_items: 20}}}
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
@@ -2076,9 +2088,9 @@ paths:
         default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`'}
     delete:
       tags: [users]
-      summary: End all sessions of a user
+      summary: Revoke all sessions of a user
       description: Takes effect immediately on every node.
-      operationId: end_sessions
+      operationId: revoke_sessions
       parameters: [{$ref: '#/components/parameters/UserPath'}]
       responses:
         '200': {$ref: '#/components/responses/RevokedSessionsResponse'}
@@ -2088,11 +2100,11 @@ paths:
   /api/v1/users/{user}/sessions/{session}:
     delete:
       tags: [users]
-      summary: End one session of a user
-      operationId: end_session
+      summary: Revoke one session of a user
+      operationId: revoke_session
       parameters: [{$ref: '#/components/parameters/UserPath'}, {$ref: '#/components/parameters/SessionPath'}]
       responses:
-        '204': {$ref: '#/components/responses/NoContent'}
+        '204': {$ref: '#/components/responses/NoContent', description: The session is revoked}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `user_not_found`, `session_not_found`, `second_factor_not_found`; 409 `last_administrator`; 422 `invalid_body`
@@ -2124,7 +2136,18 @@ paths:
       responses:
         '200':
           description: The metrics
-          content: {application/openmetrics-text: {schema: {type: string}}, text/plain: {schema: {type: string}}}
+          content:
+            application/openmetrics-text:
+              schema: {type: string}
+              example: |
+                # TYPE guardian_raft_has_leader gauge
+                guardian_raft_has_leader 1
+                # EOF
+            text/plain:
+              schema: {type: string}
+              example: |
+                # TYPE guardian_raft_has_leader gauge
+                guardian_raft_has_leader 1
         default: {$ref: '#/components/responses/Refusal'}
       security: []
   /openapi.yaml:
