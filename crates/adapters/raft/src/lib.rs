@@ -2,6 +2,7 @@
 
 mod apply_batch;
 pub mod codec;
+pub mod delta_start;
 mod disk;
 pub mod log_store;
 pub mod network;

@@ -1,7 +1,7 @@
 //! A snapshot file: written by the state machine, sent over the network, installed by the receiver. Only the
 //! state machine knows the content.
 
-use crate::store::DeltaStart;
+use crate::delta_start::DeltaStart;
 use std::fmt;
 use std::fs::File;
 use std::io::{self, Seek as _, SeekFrom};

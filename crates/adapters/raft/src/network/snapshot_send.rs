@@ -21,8 +21,8 @@ use super::channel::PeerConnection;
 use crate::codec::proto::snapshot_frame::{Chunk, Frame, Head, Tail};
 use crate::codec::proto::{SnapshotFrame, StatusReply, StatusRequest};
 use crate::codec::required;
+use crate::delta_start::DeltaStart;
 use crate::disk;
-use crate::store::DeltaStart;
 use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 
 /// The format version that introduced delta snapshots.

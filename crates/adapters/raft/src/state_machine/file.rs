@@ -1,8 +1,9 @@
 //! Writes the snapshot file for a member that is far behind.
 
 use super::{BUILDING, CURRENT, StateMachine, remove, replace};
+use crate::delta_start::DeltaStart;
 use crate::network::SnapshotFile;
-use crate::store::{DeltaStart, EngineView, snapshot};
+use crate::store::{EngineView, snapshot};
 use std::io;
 use std::path::PathBuf;
 use std::sync::PoisonError;

@@ -7,6 +7,7 @@ use super::engine::{Batch, EngineView, Table};
 use super::frames::{VisitRecord, each_record};
 use super::tables::{self, ChangeRow, audit_key, change_key, changes_from, config_key};
 use crate::codec::row;
+use crate::delta_start::DeltaStart;
 use application::ports::ChangePosition;
 use domain::{AuditEntry, Digest, Revision, Row, State};
 use std::io;
@@ -14,14 +15,6 @@ use std::ops::Bound;
 
 /// The tables that a delta contains completely.
 pub(super) const WHOLE_TABLES: [Table; 2] = [Table::State, Table::Schemas];
-
-/// The last change that the receiver of a delta must have.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct DeltaStart {
-    pub revision: Revision,
-    /// The head of the audit chain at this revision. Equal heads mean equal histories.
-    pub audit_head: Digest,
-}
 
 impl DeltaStart {
     /// Whether the history in `view` contains this change.

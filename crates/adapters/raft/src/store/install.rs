@@ -9,8 +9,8 @@ use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 impl Store {
-    /// Fails if the file is a delta whose start this store lacks. Otherwise, the file can be installed even after a
-    /// crash. Blocks for the disk.
+    /// If the file is a delta, makes sure that the history before it is on disk. Fails if this store lacks that
+    /// history. Blocks for the disk.
     pub fn prepare_install(&self, path: &Path) -> io::Result<()> {
         if snapshot::head(path)?.0.start.is_some() {
             self.checkpoint()?;

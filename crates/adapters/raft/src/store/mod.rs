@@ -29,7 +29,6 @@ mod tests;
 
 pub use archive::LiveArchive;
 pub use change_ring::{RECENT_BYTES_MAX, RECENT_CHANGES_MAX};
-pub use delta::DeltaStart;
 pub use disk_engine::DiskEngine;
 pub use engine::{Batch, Engine, EngineView, Table};
 pub use increment::IncrementOrigin;

@@ -1,10 +1,11 @@
 //! Snapshot files: all replicated tables, and the position of the state in the log.
 
-use super::delta::{self, DeltaStart};
+use super::delta;
 use super::frames::{Format, FrameReader, FrameWriter, RecordHasher, damaged, each_record};
 use super::marker::Marker;
 use super::tables;
 use super::{Batch, Engine, EngineView, Table};
+use crate::delta_start::DeltaStart;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::LogId;

@@ -1,6 +1,7 @@
 //! A delta snapshot gives the same state as the log, and has only the history that its receiver lacks.
 
 use super::*;
+use crate::delta_start::DeltaStart;
 
 pub(super) fn start_of(store: &Store) -> DeltaStart {
     let header = store.published().state.header().clone();

@@ -76,8 +76,8 @@ impl History {
 
     /// The backup after these increments, up to the target.
     fn restored(&self, target: RestoreTarget, increments: &[(u64, u64)]) -> io::Result<Vec<u8>> {
-        let state_file = self.dir.path().join("replay.redb");
-        let mut replay = Replay::begin(&self.backup(), &state_file, target)?;
+        let data_dir = self.dir.path().join("replay");
+        let mut replay = Replay::begin(&self.backup(), &data_dir, target)?;
         for (first, last) in increments {
             if replay.add(&self.file("increment", &self.increment(*first, *last)))? {
                 break;
@@ -85,7 +85,7 @@ impl History {
         }
         let to = self.dir.path().join("later");
         replay.finish(&to)?;
-        std::fs::remove_file(state_file)?;
+        std::fs::remove_dir_all(data_dir)?;
         std::fs::read(to)
     }
 }
@@ -160,8 +160,8 @@ fn increments_that_do_not_continue_the_backup_are_refused() {
     let (after, mut end) = (history.at(2).0.clone(), history.at(9).0.clone());
     end.audit_head = Digest([1; 32]);
     let other = history.increment_to(3, &IncrementOrigin { cluster_id: cluster(), after, end });
-    let state_file = history.dir.path().join("other.redb");
-    let mut replay = Replay::begin(&history.backup(), &state_file, RestoreTarget::Newest).expect("begun");
+    let data_dir = history.dir.path().join("other.redb");
+    let mut replay = Replay::begin(&history.backup(), &data_dir, RestoreTarget::Newest).expect("begun");
     let refused = replay.add(&history.file("other", &other)).expect_err("another state");
     assert!(refused.to_string().contains("another state"), "{refused}");
 }
