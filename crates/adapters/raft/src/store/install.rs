@@ -35,10 +35,6 @@ impl Store {
 
     fn replace(&self, path: &Path) -> io::Result<()> {
         snapshot::restore(path, &*self.engine, &self.published().state)?;
-        let missing = tables::missing_changes(&*self.engine.view()?)?;
-        if !missing.changes.is_empty() {
-            self.engine.commit(&missing)?;
-        }
         let (state, marker) = tables::load(&*self.engine.view()?)?;
         let mut inner = self.inner();
         *inner = Inner::default();

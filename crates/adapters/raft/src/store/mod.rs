@@ -113,10 +113,6 @@ impl Inner {
 impl Store {
     /// Opens the store with the content of the engine.
     pub fn open(engine: Arc<dyn Engine>) -> io::Result<Self> {
-        let missing = tables::missing_changes(&*engine.view()?)?;
-        if !missing.changes.is_empty() {
-            engine.commit(&missing)?;
-        }
         let (state, marker) = tables::load(&*engine.view()?)?;
         #[cfg(feature = "simulation")]
         let marker = Self::misremembered(&*engine, &marker)?;

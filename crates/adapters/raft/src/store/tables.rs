@@ -82,26 +82,6 @@ fn change_row(place: ChangePosition, row: &ConfigRevision) -> io::Result<(Table,
     Ok((Table::Changes, key, Some(value)))
 }
 
-/// Rebuilds the changes of a state without a table of changes: one for each config version, because each
-/// revision made at most one change then. Empty if the table has rows.
-pub(super) fn missing_changes(view: &dyn EngineView) -> io::Result<Batch> {
-    let mut batch = Batch::default();
-    let everything = || (Bound::Unbounded, Bound::Unbounded);
-    let mut there = false;
-    view.scan(Table::Changes, everything(), false, &mut |_, _| {
-        there = true;
-        Ok(false)
-    })?;
-    if !there {
-        view.scan(Table::Configs, everything(), false, &mut |_, value| {
-            let row: ConfigRevision = row::decode(value)?;
-            batch.changes.push(change_row(ChangePosition { revision: row.revision, index: 0 }, &row)?);
-            Ok(true)
-        })?;
-    }
-    Ok(batch)
-}
-
 /// See [`super::Store::verify_audit`].
 pub(super) fn verify_audit(view: &dyn EngineView) -> io::Result<u64> {
     let (state, _) = load(view)?;

@@ -126,30 +126,14 @@ fn a_snapshot_contains_the_changes() {
 }
 
 #[test]
-fn a_state_without_a_table_of_changes_is_migrated() {
+fn a_restart_after_a_recovery_changes_no_table() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (hash, rows) = {
-        let store = open(dir.path());
-        written(&store, 20, 0);
-        let hash = store.state_hash().expect("reads");
-        let mut rows = Vec::new();
-        let all = (std::ops::Bound::Unbounded, std::ops::Bound::Unbounded);
-        let visit = &mut |key: &[u8], _: &[u8]| {
-            rows.push((Table::Changes, key.to_vec(), None));
-            Ok(true)
-        };
-        store.engine.view().expect("a view").scan(Table::Changes, all, false, visit).expect("reads");
-        (hash, rows)
-    };
-    assert_eq!(rows.len(), 20);
-    DiskEngine::open(dir.path()).expect("a file").commit(&Batch { changes: rows }).expect("writes");
     let store = open(dir.path());
-    assert_eq!(read(&store, 2), Some(expected(2, 20)));
-    assert_eq!(
-        store.state_hash().expect("reads"),
-        hash,
-        "the migrated state equals one that always had the table"
-    );
+    written(&store, 20, 0);
+    store.apply(items(&[Command::Recover], 23)).expect("applies");
+    let hash = store.state_hash().expect("reads");
+    drop(store);
+    assert_eq!(open(dir.path()).state_hash().expect("reads"), hash);
 }
 
 #[test]
@@ -203,7 +187,7 @@ fn changes_are_deleted_after_the_retained_number_of_revisions() {
         let store = open(dir.path());
         written(&store, 9, 0);
         store.checkpoint().expect("writes");
-        // As after many revisions without a change here; version 5 is the oldest whose change is kept.
+        // Skips so many revisions that only the changes from version 5 on are retained.
         let mut header = store.published().state.header().clone();
         header.revision = Revision(7 + tables::CHANGES_KEPT_REVISIONS);
         let row = crate::codec::row::encode(&domain::Row::Header(header)).expect("encodes");
