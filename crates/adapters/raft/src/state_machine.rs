@@ -41,6 +41,9 @@ const AWAITED_ENTRIES_MAX: u64 = 1_000_000;
 /// Maximum size of these entries, in bytes.
 const AWAITED_BYTES_MAX: u64 = 2 * 1024 * 1024 * 1024;
 
+/// If the last snapshot file did not fit on the disk: its minimum size in bytes, and the time.
+type SpaceShortage = Option<(u64, Instant)>;
+
 /// The state machine of one node.
 #[derive(Clone)]
 pub struct StateMachine {
@@ -53,9 +56,8 @@ pub struct StateMachine {
     applied_bytes: Arc<AtomicU64>,
     /// The end of the last snapshot. The log may be purged up to here, so a file that ends before is useless.
     covered: Arc<Mutex<Option<LogId>>>,
-    /// Held while a snapshot file is written. If the last one did not fit on the disk: the smallest size that it would
-    /// have had, in bytes, and the time.
-    writing: Arc<Mutex<Option<(u64, Instant)>>>,
+    /// Held while a snapshot file is written. One value for whole snapshots, and one for deltas.
+    writing: Arc<Mutex<[SpaceShortage; 2]>>,
     /// The transfers of snapshots to other members.
     transfers: TaskTracker,
     /// The number and the size of the entries applied since the last snapshot.

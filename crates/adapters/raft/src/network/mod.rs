@@ -47,8 +47,6 @@ pub const ANY_NODE: NodeId = 0;
 pub const FORWARD_IN_FLIGHT_MAX: usize = 1024;
 /// Maximum size of an accepted message, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Maximum size of an accepted snapshot, in bytes.
-pub const SNAPSHOT_BYTES_MAX: u64 = 16 * 1024 * 1024 * 1024;
 /// Size of the data in one frame of a snapshot, in bytes.
 pub const SNAPSHOT_CHUNK_BYTES: usize = 1024 * 1024;
 /// Maximum number of pending TLS handshakes; beyond it the oldest is aborted.

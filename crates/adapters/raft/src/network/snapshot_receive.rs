@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::sync::Semaphore;
 use tonic::{Status, Streaming};
 
-use super::{SNAPSHOT_BYTES_MAX, SNAPSHOT_CHUNK_BYTES, SnapshotFile};
+use super::{SNAPSHOT_CHUNK_BYTES, SnapshotFile};
 use crate::codec::proto::SnapshotFrame;
 use crate::codec::proto::snapshot_frame::{Frame, Head};
 use crate::disk;
@@ -103,9 +103,6 @@ async fn write(
                     return Err(Status::data_loss("a chunk of the snapshot is damaged"));
                 }
                 total += chunk.data.len() as u64;
-                if total > SNAPSHOT_BYTES_MAX {
-                    return Err(Status::invalid_argument("the snapshot is too large"));
-                }
                 let space = space.clone();
                 let written = disk::blocking(move || {
                     // Otherwise, the cluster would refuse changes.

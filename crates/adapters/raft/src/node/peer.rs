@@ -6,6 +6,7 @@ use super::{NodeState, members};
 use crate::disk;
 use crate::network::{ChangeError, MembershipReceipt, NodeStatus, PeerHandler, ProposeError};
 use crate::space::Level;
+use crate::store::disk_engine::STATE_FILE;
 use crate::store::snapshot;
 use crate::type_config::{NodeId, RaftSnapshot};
 use async_trait::async_trait;
@@ -51,10 +52,12 @@ impl PeerHandler for Handler {
     async fn check_snapshot(&self, snapshot: &RaftSnapshot) -> io::Result<()> {
         let (path, expected) = (snapshot.snapshot.path().to_owned(), snapshot.meta.last_log_id);
         let (space, bytes) = (self.0.space.clone(), snapshot.snapshot.bytes);
-        let store = self.0.store.clone();
+        let (store, state_file) = (self.0.store.clone(), self.0.data_dir.join(STATE_FILE));
         disk::blocking(move || {
-            // Installing a snapshot writes its content in addition to the existing data.
-            if !space.has_room_above_limit(bytes + store.checkpoint_bytes()) {
+            // Installing a snapshot writes its content in addition to the existing data. It may also copy every page of
+            // the state file.
+            let copied = std::fs::metadata(state_file).map_or(0, |found| found.len());
+            if !space.has_room_above_limit(bytes + copied + store.checkpoint_bytes()) {
                 return Err(io::ErrorKind::StorageFull.into());
             }
             snapshot::verify_covers(&path, expected)?;

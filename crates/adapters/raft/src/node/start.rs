@@ -139,6 +139,7 @@ impl RaftNode {
             cluster_id: config.cluster_id.clone(),
             node_id: config.node_id,
             api_url: own.api_url,
+            data_dir: config.data_dir.clone(),
             batches: ProposalBatches::new(raft.clone()),
             raft,
             store,

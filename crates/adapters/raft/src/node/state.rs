@@ -26,6 +26,7 @@ pub(crate) struct NodeState {
     pub(super) cluster_id: ClusterId,
     pub(super) node_id: NodeId,
     pub(super) api_url: String,
+    pub(super) data_dir: std::path::PathBuf,
     pub(super) raft: RaftHandle,
     pub(super) store: Arc<Store>,
     /// The state machine that openraft drives.

@@ -30,6 +30,8 @@ impl StateMachine {
         let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let (began, building, current) = (Instant::now(), self.dir.join(BUILDING), self.dir.join(CURRENT));
         let no_room = || io::Error::from(io::ErrorKind::StorageFull);
+        // A delta may fit although the whole history did not.
+        let full = &mut full[usize::from(start.is_some())];
         let known = full.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
         if !self.space.has_room_above_limit(known) {
             return Err(no_room());
