@@ -1,11 +1,13 @@
 //! Finds the blocks that are still in use in a sparse segment. When all of them have moved, its file is deleted.
 
 use super::block::Block;
+use super::folder::SegmentFile;
 use super::index::BlockLocation;
 use super::segments::Segments;
 use super::view::DiskView;
 use crate::store::engine::Table;
 use std::io;
+use std::sync::{Arc, Weak};
 
 /// Maximum disk space for one step, in bytes. It also bounds the memory.
 const STEP_BYTES_MAX: u64 = 16 * 1024 * 1024;
@@ -19,6 +21,7 @@ pub(super) struct Compaction {
     segment: u32,
     table: Table,
     offset: u64,
+    pub(super) file: Weak<dyn SegmentFile>,
 }
 
 /// The blocks to move in one transaction.
@@ -32,7 +35,12 @@ pub(super) struct CompactionStep {
 impl Compaction {
     /// `None` if no segment is sparse.
     pub(super) fn begin(segments: &Segments) -> Option<Self> {
-        segments.sparsest().map(|(segment, table)| Self { segment, table, offset: 0 })
+        segments.sparsest().map(|(segment, found)| Self {
+            segment,
+            table: found.table,
+            offset: 0,
+            file: Arc::downgrade(&found.file),
+        })
     }
 
     /// The next blocks; none at the end.

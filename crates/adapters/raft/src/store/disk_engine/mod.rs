@@ -23,7 +23,7 @@ use redb::{Database, ReadableDatabase as _};
 use segments::Segments;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::{fmt, io};
 use transaction::DiskTransaction;
 use view::DiskView;
@@ -48,6 +48,8 @@ pub struct DiskEngine {
     writes_segments: AtomicBool,
     /// Held from the start of a transaction until its view is published.
     writing: Mutex<()>,
+    /// The file of the last compacted segment. Its space is free only when no view has it open.
+    compacted: Mutex<Option<Weak<dyn SegmentFile>>>,
 }
 
 impl fmt::Debug for DiskEngine {
@@ -82,8 +84,8 @@ impl DiskEngine {
     fn new(database: Database, folder: Arc<dyn SegmentFolder>, segment_bytes: u64) -> io::Result<Self> {
         let read = database.begin_read().map_err(other)?;
         let view = DiskView::new(&read, Segments::load(&read, folder, segment_bytes)?)?;
-        let (writes_segments, writing) = Default::default();
-        Ok(Self { view: ArcSwap::from_pointee(view), database, writes_segments, writing })
+        let (writes_segments, writing, compacted) = Default::default();
+        Ok(Self { view: ArcSwap::from_pointee(view), database, writes_segments, writing, compacted })
     }
 
     /// Runs `work` in a transaction, commits it durably, and deletes the segments that it emptied.
@@ -130,12 +132,21 @@ impl Engine for DiskEngine {
     }
 
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
+        let mut compacted = self.compacted.lock().unwrap_or_else(PoisonError::into_inner);
+        if compacted.as_ref().is_some_and(|file| file.strong_count() > 0) {
+            // A backup or a snapshot still reads the old files, so more copies would only fill the disk.
+            return Ok(());
+        }
         let Some(mut compaction) = compaction::Compaction::begin(&self.view.load().segments) else {
             return Ok(());
         };
         loop {
             let step = compaction.next_step(&self.view.load_full())?;
-            if step.blocks.is_empty() || !has_room(step.bytes) {
+            if step.blocks.is_empty() {
+                *compacted = Some(compaction.file);
+                return Ok(());
+            }
+            if !has_room(step.bytes) {
                 return Ok(());
             }
             self.transact(|transaction| transaction.relocate(step.table, &step.blocks))?;

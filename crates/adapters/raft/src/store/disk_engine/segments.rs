@@ -17,13 +17,13 @@ const BUFFER_BYTES: usize = 256 * 1024;
 const UNUSED_FRACTION_MIN: u64 = 64;
 
 #[derive(Clone)]
-struct Segment {
-    table: Table,
+pub(super) struct Segment {
+    pub(super) table: Table,
     /// The end of the last block. After a crash, the file may be longer.
     bytes: u64,
     /// The size of the blocks that the index refers to.
     used_bytes: u64,
-    file: Arc<dyn SegmentFile>,
+    pub(super) file: Arc<dyn SegmentFile>,
 }
 
 /// All segments, open. A clone stays readable after later commits.
@@ -95,11 +95,11 @@ impl Segments {
         Block::decode(frame).ok_or_else(|| damaged("a block's checksum does not match"))
     }
 
-    /// The segment whose compaction frees the most space, and its table.
-    pub(super) fn sparsest(&self) -> Option<(u32, Table)> {
+    /// The segment whose compaction frees the most space, with its number.
+    pub(super) fn sparsest(&self) -> Option<(u32, &Segment)> {
         let sparse = self.all.iter().filter(|(_, segment)| self.is_sparse(segment));
         let found = sparse.max_by_key(|(_, segment)| segment.bytes - segment.used_bytes);
-        found.map(|(number, segment)| (*number, segment.table))
+        found.map(|(number, segment)| (*number, segment))
     }
 
     /// Whether at least half of a segment is unused. So a compaction never writes more than it frees.

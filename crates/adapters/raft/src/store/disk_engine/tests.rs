@@ -158,6 +158,10 @@ fn compaction_frees_the_space_of_removed_rows_if_it_has_room() {
     commit(&engine, (0..200).filter(|key| key % 10 != 0).map(|key| (Table::Configs, vec![key], None)));
     engine.compact(&|_| false).expect("does nothing");
     assert_eq!(segment_bytes(dir.path()), full);
+    let backup = engine.view().expect("a view");
+    engine.compact(&|_| true).expect("writes");
+    engine.compact(&|_| panic!("a second copy, although the first freed nothing")).expect("does nothing");
+    drop(backup);
     for _ in 0..=full / SMALL_SEGMENT_BYTES {
         engine.compact(&|_| true).expect("writes");
     }
