@@ -2,19 +2,29 @@
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::cell::Cell;
 use std::io;
 
 /// The version that is written.
 const ROW_VERSION: u8 = 1;
-/// Initial size of the buffer, in bytes. Most rows and commands fit, so that it does not grow step by step.
-const BUFFER_BYTES: usize = 512;
+/// The size of the buffer that a thread retains, in bytes.
+const BUFFER_BYTES: usize = 16 * 1024;
+
+thread_local! {
+    /// With this buffer, a row takes one allocation of its exact size.
+    static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
 
 /// Encodes a row.
 pub fn encode<T: Serialize>(row: &T) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(BUFFER_BYTES);
-    bytes.push(ROW_VERSION);
-    rmp_serde::encode::write_named(&mut bytes, row).map_err(io::Error::other)?;
-    bytes.shrink_to_fit();
+    let mut buffer = BUFFER.take();
+    buffer.clear();
+    buffer.push(ROW_VERSION);
+    rmp_serde::encode::write_named(&mut buffer, row).map_err(io::Error::other)?;
+    let bytes = buffer.clone();
+    if buffer.capacity() <= BUFFER_BYTES {
+        BUFFER.set(buffer);
+    }
     Ok(bytes)
 }
 
