@@ -1,6 +1,7 @@
 //! The closed loop: each client sends its next request after the previous response. Only operations that end
 //! within the measured window count.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
@@ -14,6 +15,9 @@ use crate::document::KEYS;
 
 /// Maximum latency of the histogram, in microseconds. A client that waits longer counts as stuck.
 const LONGEST_US: u64 = 60_000_000;
+
+/// Makes all documents of a run differ. Guardian does not commit a write that changes nothing.
+static NEXT_CLIENT: AtomicU64 = AtomicU64::new(1);
 
 /// The results of one client, or of all clients of a cell, in the measured window.
 #[derive(Debug, Clone)]
@@ -163,7 +167,7 @@ async fn drive<C: Client>(
 ) -> Result<Outcome> {
     let mut outcome = Outcome::new()?;
     let mut random = seed(number);
-    let mut sequence = (number as u64) << 40;
+    let mut sequence = NEXT_CLIENT.fetch_add(1, Ordering::Relaxed) << 32;
     let mut started = Instant::now();
     while started < until {
         random = next(random);
