@@ -174,8 +174,11 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     let bootstrap = ["account", "bootstrap", "late@localhost", "--name", "Late"];
     split(&shell.run_with("wrong\na password\n", &bootstrap).fails(6), &mut operations);
     split(&shell.run(&["login", "--provider", "nobody"]).fails(3), &mut operations);
-    split(&shell.run(&["session", "end", "nothing"]).fails(6), &mut operations);
-    split(&shell.run(&["session", "end", "nothing", "--user", "ann@example.org"]).fails(3), &mut operations);
+    split(&shell.run(&["session", "revoke", "nothing"]).fails(6), &mut operations);
+    split(
+        &shell.run(&["session", "revoke", "nothing", "--user", "ann@example.org"]).fails(3),
+        &mut operations,
+    );
     split(&add_and_remove_member(&cluster, &reader(&cluster)).await, &mut operations);
 
     let excepted = EXCEPTIONS.iter().map(|(method, path, _)| ((*method).to_owned(), (*path).to_owned()));

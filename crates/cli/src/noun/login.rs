@@ -128,7 +128,8 @@ pub async fn logout(invocation: &Invocation) -> Result {
     match ended.map_err(Failure::from) {
         // The session had already ended.
         Err(failure) if failure.status != exit::FORBIDDEN => {
-            Err(failure.advise("your tokens were deleted here; end the session with: guardian session end"))
+            Err(failure
+                .advise("your tokens were deleted here; revoke the session with: guardian session revoke"))
         }
         _ => invocation.out.text("Signed out."),
     }

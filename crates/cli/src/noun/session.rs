@@ -13,9 +13,9 @@ pub enum SessionCommand {
     /// List your sessions
     #[command(after_help = "Example: guardian session list")]
     List(UserArgs),
-    /// End one session, or all
-    #[command(after_help = "Example: guardian session end --all --except-current")]
-    End(EndArgs),
+    /// Revoke one session, or all
+    #[command(after_help = "Example: guardian session revoke --all --except-current")]
+    Revoke(RevokeArgs),
 }
 
 /// Whose sessions.
@@ -26,16 +26,16 @@ pub struct UserArgs {
     user: Option<String>,
 }
 
-/// `guardian session end`.
+/// `guardian session revoke`.
 #[derive(Args, Debug)]
-pub struct EndArgs {
+pub struct RevokeArgs {
     /// Id of the session
     #[arg(required_unless_present = "all", conflicts_with = "all")]
     session: Option<String>,
-    /// End all sessions
+    /// Revoke all sessions
     #[arg(long)]
     all: bool,
-    /// Do not end the session of this command
+    /// Do not revoke the session of this command
     #[arg(long, requires = "all", conflicts_with = "user")]
     except_current: bool,
     #[command(flatten)]
@@ -54,17 +54,17 @@ pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
                 .column("ADDRESS", |session| session.address.clone());
             invocation.out.list(&sessions.items, &table)
         }
-        SessionCommand::End(EndArgs { session: Some(session), user, .. }) => {
+        SessionCommand::Revoke(RevokeArgs { session: Some(session), user, .. }) => {
             call(invocation, Method::DELETE, &user, &[&session]).await?.send().await?;
-            invocation.out.text("Ended the session.")
+            invocation.out.text("Revoked the session.")
         }
-        SessionCommand::End(EndArgs { all: true, except_current, user, .. }) => {
+        SessionCommand::Revoke(RevokeArgs { all: true, except_current, user, .. }) => {
             let call = call(invocation, Method::DELETE, &user, &[]).await?;
             let ended: RevokedSessionsBody =
                 call.query_if("except_current", except_current.then_some(true)).json().await?;
-            invocation.out.value(&ended, "", || format!("Ended {}.", counted(&ended.revoked, "session")))
+            invocation.out.value(&ended, "", || format!("Revoked {}.", counted(&ended.revoked, "session")))
         }
-        SessionCommand::End(_) => Err(Failure::usage("which session?").advise("name one, or use --all")),
+        SessionCommand::Revoke(_) => Err(Failure::usage("which session?").advise("name one, or use --all")),
     }
 }
 
