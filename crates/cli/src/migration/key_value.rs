@@ -120,8 +120,9 @@ pub fn consul(source: &Path) -> Result<Vec<ForeignConfig>> {
 
 fn read<T: for<'de> Deserialize<'de>>(source: &Path) -> Result<T> {
     let text = document::read(source)?;
-    serde_json::from_str(&text)
-        .map_err(|error| Failure::usage(format!("{} is no such export: {error}", source.display())))
+    serde_json::from_str(&text).map_err(|error| {
+        Failure::usage(format!("{} is not an export of this system: {error}", source.display()))
+    })
 }
 
 fn decode(name: &str, text: &str) -> Result<Vec<u8>> {

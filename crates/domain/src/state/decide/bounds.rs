@@ -11,7 +11,7 @@ use crate::{
 };
 use std::collections::BTreeMap;
 
-/// The change to a project's usage by events.
+/// How much events change the usage of a project.
 #[derive(Default)]
 struct Growth {
     documents: i64,
