@@ -14,6 +14,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     guardian_cli::complete(program);
+    guardian_cli::use_small_heap();
     if let Some(command) = guardian_cli::parse_long_running(std::env::args_os()) {
         return command.run();
     }

@@ -30,4 +30,5 @@ pub use command::{ClientCommand, GROUPS, command_names};
 pub use complete::complete;
 pub use context::{Context, store_context};
 pub use long_running::parse_long_running;
+pub use memory::use_small_heap;
 pub use noun::audit::VerifyArgs;

@@ -1,7 +1,10 @@
 //! The memory use of long-running commands.
 
 use rustix::thread::{disable_transparent_huge_pages, transparent_huge_pages_are_disabled};
+use std::env;
+use std::ffi::OsString;
 use std::io;
+use std::os::unix::process::CommandExt as _;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::process::{Child, Command};
 
@@ -17,8 +20,33 @@ pub fn use_small_pages() {
     SMALL_PAGES.fetch_or(is_new, Ordering::Relaxed);
 }
 
-/// Starts a command. It would inherit the setting of this process, but may need huge pages.
+/// Settings of the allocator. The heap grows by 8 MiB instead of 1 GiB, and freed memory returns to the system
+/// immediately. This takes 3 MB from an agent with 100 configs of 10 KB.
+const SMALL_HEAP: [(&str, &str); 2] = [("MIMALLOC_ARENA_RESERVE", "8192"), ("MIMALLOC_PURGE_DELAY", "0")];
+
+/// Gives an agent a small heap. The allocator reads its settings when a process starts, so the program starts again,
+/// under the same process id. Returns for other commands, and if the environment has one of the settings.
+pub fn use_small_heap() {
+    let line: Vec<OsString> = env::args_os().collect();
+    let is_set = SMALL_HEAP.iter().any(|(name, _)| env::var_os(name).is_some());
+    if let [name, arguments @ ..] = line.as_slice()
+        && arguments.first().is_some_and(|command| command == "agent")
+        && !is_set
+        && let Ok(program) = env::current_exe()
+    {
+        let mut again = std::process::Command::new(program);
+        // Returns only on an error. Then the process only needs more memory.
+        let _ = again.arg0(name).args(arguments).envs(SMALL_HEAP).exec();
+    }
+}
+
+/// Starts a command. It would inherit the settings of this process, but may need huge pages and a large heap.
 pub fn spawn(command: &mut Command) -> io::Result<Child> {
+    for (name, value) in SMALL_HEAP {
+        if env::var_os(name).is_some_and(|found| found == value) {
+            command.env_remove(name);
+        }
+    }
     if !SMALL_PAGES.load(Ordering::Relaxed) {
         return command.spawn();
     }

@@ -24,7 +24,8 @@ async fn files_folders_and_templates_follow_their_configs() {
         template = "app.tmpl"
         configs = ["web", "db*"]
         path = "app.conf"
-        reload = { command = ["sh", "-c", "cat app.conf >> reloads"], debounce_ms = 50 }
+        reload = { command = ["sh", "-c", """cat app.conf >> reloads
+        (env; tr '\\0' '\\n' </proc/$PPID/environ) | grep -c MIMALLOC_ >> heap"""], debounce_ms = 50 }
         "#,
     )
     .await;
@@ -47,6 +48,8 @@ async fn files_folders_and_templates_follow_their_configs() {
     machine.has("out/web.yaml", "port: 81\n").await;
     machine.has("nginx/a.conf", "").await;
     machine.has("reloads", "port 80 of 1\nport 81 of 1\n").await;
+    // Both settings of a small heap are in the environment of the agent, and not in that of its commands.
+    machine.has("heap", "2\n2\n").await;
     assert_eq!(machine.text("nginx/b/c.conf"), "c;");
 
     // The last config of a target stays, because it may have been deleted by mistake.
