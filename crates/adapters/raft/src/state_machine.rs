@@ -277,14 +277,20 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let (machine, expected) = (self.clone(), meta.last_log_id);
         let work = move |store: &Store| -> io::Result<()> {
             let (file, current) = (snapshot.written()?, machine.dir.join(CURRENT));
-            snapshot::verify_covers(file.path(), expected)?;
+            snapshot::verify_position(file.path(), expected)?;
             let mut covered = machine.covered();
             // The file comes first. After a crash in between, openraft finds a snapshot newer than the state and
             // installs it.
-            if file.path() != current {
+            let is_received = file.path() != current;
+            if is_received {
                 replace(file.path(), &current, &machine.dir)?;
             }
-            store.install(&current)?;
+            store.install(&current).inspect_err(|_| {
+                // Otherwise every start would fail in the same way. Only a restored state cannot be sent again.
+                if is_received || covered.is_some() {
+                    let _ = remove(&current);
+                }
+            })?;
             *covered = expected;
             remove(&current)
         };

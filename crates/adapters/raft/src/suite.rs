@@ -160,3 +160,16 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     machine.free_disk().expect("deleted");
     assert!(!kept.path().exists());
 }
+
+#[tokio::test]
+async fn a_snapshot_that_fails_to_install_is_not_tried_at_the_next_start() {
+    let (_dir, _log, mut sender) = Builder.build().await.expect("stores");
+    apply(&mut sender, 1..=3).await;
+    let RaftSnapshot { meta, snapshot } = sender.build_snapshot().await.expect("a checkpoint");
+    let file = snapshot.written().expect("written");
+    let bytes = std::fs::read(file.path()).expect("readable");
+    std::fs::write(file.path(), &bytes[..bytes.len() - 1]).expect("written");
+    let (_dir, _log, mut receiver) = Builder.build().await.expect("stores");
+    receiver.install_snapshot(&meta, file).await.expect_err("damaged");
+    assert!(receiver.get_current_snapshot().await.expect("readable").is_none());
+}

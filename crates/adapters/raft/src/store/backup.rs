@@ -13,7 +13,7 @@ use crate::codec::row;
 use application::BackupSchemas;
 use application::ports::ChangePosition;
 use domain::{
-    ClusterId, ConfigRevision, Content, Restore, Revision, RowKey, SchemaRevision, State, Timestamp,
+    ClusterId, ConfigRevision, Content, Digest, Restore, Revision, RowKey, SchemaRevision, State, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -151,7 +151,12 @@ impl BackupReader {
     /// Verifies the rest of the backup.
     pub fn finish(mut self) -> io::Result<VerifiedBackup> {
         while self.next_documents()?.is_some() {}
-        Ok(VerifiedBackup { path: self.path, origin: self.origin, state: self.state })
+        Ok(VerifiedBackup {
+            path: self.path,
+            origin: self.origin,
+            state: self.state,
+            digest: self.frames.digest,
+        })
     }
 
     /// Verifies a record. Returns the current document of a config.
@@ -208,6 +213,7 @@ pub struct VerifiedBackup {
     path: PathBuf,
     origin: BackupOrigin,
     state: State,
+    digest: Option<Digest>,
 }
 
 impl VerifiedBackup {
@@ -233,6 +239,7 @@ impl VerifiedBackup {
         let changed: BTreeMap<Vec<u8>, RowKey> =
             commit.touched_rows().into_iter().map(|key| (key.to_bytes(), key)).collect();
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
+        frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;
         // The header comes first, because it says in which format the other rows are stored.
         for (key, changed) in &changed {

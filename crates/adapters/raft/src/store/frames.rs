@@ -5,8 +5,8 @@
 //! of the file, the last is the digest. Numbers are little-endian.
 
 use super::engine::{EngineView, Table};
+use aws_lc_rs::digest::{Context, SHA256};
 use domain::Digest;
-use sha2::{Digest as _, Sha256};
 use std::fs::File;
 use std::io::{self, BufReader, Read, Write};
 use std::ops::Bound;
@@ -46,21 +46,27 @@ pub(super) fn each_record(view: &dyn EngineView, tables: &[Table], visit: VisitR
     Ok(())
 }
 
-/// Computes the digest of records.
-#[derive(Default)]
-pub(super) struct RecordHasher(Sha256);
+/// Computes the digest of records. On processors without SHA instructions, this takes most of the time of a restore,
+/// and AWS-LC is more than twice as fast as `sha2`.
+pub(super) struct RecordHasher(Context);
+
+impl Default for RecordHasher {
+    fn default() -> Self {
+        Self(Context::new(&SHA256))
+    }
+}
 
 impl RecordHasher {
     pub(super) fn add(&mut self, table: Table, key: &[u8], value: &[u8]) {
-        self.0.update([table as u8]);
-        self.0.update((key.len() as u64).to_le_bytes());
+        self.0.update(&[table as u8]);
+        self.0.update(&(key.len() as u64).to_le_bytes());
         self.0.update(key);
-        self.0.update((value.len() as u64).to_le_bytes());
+        self.0.update(&(value.len() as u64).to_le_bytes());
         self.0.update(value);
     }
 
     pub(super) fn finish(self) -> Digest {
-        Digest(self.0.finalize().into())
+        Digest(self.0.finish().as_ref().try_into().expect("SHA-256 has 32 bytes"))
     }
 }
 
@@ -143,6 +149,9 @@ pub(super) struct FrameReader<R = File> {
     path: PathBuf,
     input: BufReader<R>,
     hasher: RecordHasher,
+    /// The digest of the records, once it is verified. If it is set from an earlier read of the file, only the checksums
+    /// and the stored digest are compared.
+    pub(super) digest: Option<Digest>,
     /// The offsets of the current frame and of the next one, in bytes.
     offsets: (u64, u64),
 }
@@ -163,7 +172,7 @@ impl<R: Read> FrameReader<R> {
     /// Reads the head of a file. `path` is for messages.
     pub(super) fn new(input: R, path: &Path, format: &'static Format) -> io::Result<(Self, Vec<u8>)> {
         let (input, hasher, offsets) = (BufReader::new(input), RecordHasher::default(), (0, 8));
-        let mut reader = Self { format, path: path.to_owned(), input, hasher, offsets };
+        let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, offsets };
         let mut magic = [0; 8];
         reader.read(&mut magic)?;
         if &magic != format.magic {
@@ -180,13 +189,13 @@ impl<R: Read> FrameReader<R> {
         match self.frame()? {
             (KIND_RECORDS, body) => {
                 let records = self.records(&body)?;
-                for (table, key, value) in &records {
+                for (table, key, value) in records.iter().filter(|_| self.digest.is_none()) {
                     self.hasher.add(*table, key, value);
                 }
                 Ok(Some(records))
             }
             (KIND_END, body) => {
-                if body != std::mem::take(&mut self.hasher).finish().0 {
+                if body != self.digest.get_or_insert_with(|| std::mem::take(&mut self.hasher).finish()).0 {
                     return Err(self.damaged("its digest does not match its records"));
                 }
                 self.expect_end().map(|()| None)

@@ -107,7 +107,13 @@ pub fn verify(path: &Path) -> io::Result<SnapshotSummary> {
 
 /// Verifies the whole file, and that it covers the log up to `expected`.
 pub fn verify_covers(path: &Path, expected: Option<LogId>) -> io::Result<()> {
-    if verify(path)?.marker.applied == expected {
+    verify(path)?;
+    verify_position(path, expected)
+}
+
+/// Verifies only that the file covers the log up to `expected`.
+pub fn verify_position(path: &Path, expected: Option<LogId>) -> io::Result<()> {
+    if open(path)?.1.marker.applied == expected {
         Ok(())
     } else {
         Err(damaged(&FORMAT, path, "it does not cover the log position that its sender announced"))
@@ -134,8 +140,6 @@ pub(super) fn verify_start(path: &Path, view: &dyn EngineView) -> io::Result<()>
 
 /// Installs the file in the engine, whose state is `before`, durably. Changes nothing if the file is damaged.
 pub(super) fn restore(path: &Path, engine: &dyn Engine, before: &State) -> io::Result<()> {
-    verify(path)?;
-    verify_start(path, &*engine.view()?)?;
     let (reader, summary) = open(path)?;
     load(reader, &summary.marker, engine, summary.start.map(|_| before))
 }
