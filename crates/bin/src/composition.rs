@@ -59,8 +59,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         tracing::warn!(setting = warning.key, "{}", warning.message);
     }
     let values = settings.values;
-    let listener = http_server::listen(values.http.listen)
-        .with_context(|| format!("{} (http.listen) cannot be bound", values.http.listen))?;
+    let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
+    let socket = http_server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
     let ids = Arc::new(RandomIds);
     let env = Env { clock: Arc::new(SystemClock), ids: ids.clone() };
@@ -132,6 +132,9 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);
+    // Until now, clients are refused and use another node, instead of waiting for this one.
+    node.catch_up().await;
+    let listener = socket.listen(http_server::BACKLOG).with_context(unbound)?;
     let http = HttpServer::start(listener, router, tls.clone(), values.connection_rules(), log)?;
     let port = http.addr().port();
     let redirects = settings.redirect_listen.map(|from| redirects(&values, from, port)).transpose()?;

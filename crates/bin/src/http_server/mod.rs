@@ -57,15 +57,20 @@ const CLOSING_RETRY: Duration = Duration::from_millis(5);
 
 /// Maximum number of connections that the operating system holds until they are accepted. Further clients wait
 /// a second or longer before they retry, so one client must not fill the backlog.
-const BACKLOG: u32 = 4096;
+pub(crate) const BACKLOG: u32 = 4096;
 
 /// Binds the port for clients.
 pub(crate) fn listen(addr: SocketAddr) -> io::Result<TcpListener> {
+    bind(addr)?.listen(BACKLOG)
+}
+
+/// Binds an address without listening, so connections are still refused.
+pub(crate) fn bind(addr: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if addr.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     // As `TcpListener::bind` does, so that a restarted node can bind at once.
     socket.set_reuseaddr(true)?;
     socket.bind(addr)?;
-    socket.listen(BACKLOG)
+    Ok(socket)
 }
 
 /// Settings of connections.

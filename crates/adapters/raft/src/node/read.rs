@@ -1,7 +1,7 @@
 //! Reading: a view of the required freshness.
 
 use super::RaftNode;
-use super::timing::READ_TIMEOUT;
+use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
 use crate::store::LiveArchive;
 use application::ports::{ChangeSignal, ConsensusError, Consistency, Freshness, StateReader, View};
 use async_trait::async_trait;
@@ -56,6 +56,21 @@ async fn planted(mut freshness: Freshness) -> Freshness {
 }
 
 impl RaftNode {
+    /// Waits up to 3 s until a restarted node has the changes that it missed. Does not wait for an election.
+    pub async fn catch_up(&self) {
+        let (shared, deadline) = (&self.shared, Instant::now() + CATCH_UP_TIMEOUT);
+        // The second round gets the changes that were committed during the first.
+        for _ in 0..2 {
+            let contact_by = Instant::now() + FIRST_CONTACT_TIMEOUT;
+            let Some(leader) = shared.leader_by(contact_by).await else { return };
+            let Some(index) = shared.committed_index(leader, contact_by).await else { return };
+            let mut progress = shared.store.progress();
+            if timeout_at(deadline, progress.wait_for(|now| now.applied_index >= index)).await.is_err() {
+                return;
+            }
+        }
+    }
+
     /// Waits until a majority has confirmed the leader, and this node has applied what was committed before.
     async fn confirm(&self) -> Result<(), ConsensusError> {
         self.barrier.pass().instrument(trace_span!(target: "spans", "read barrier")).await

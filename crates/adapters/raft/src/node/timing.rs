@@ -21,3 +21,7 @@ pub(super) const ELECTION_MS_MAX: u64 = 400;
 pub(super) const LEADER_SILENCE_MS_MAX: u64 = 3000;
 /// Maximum number of proposals of this node that wait for their outcome.
 pub(super) const PROPOSALS_MAX: usize = 4096;
+/// Time for which a restarted node waits for a response of the leader before it serves clients.
+pub(super) const FIRST_CONTACT_TIMEOUT: Duration = Duration::from_millis(3 * HEARTBEAT_MS);
+/// Time for which it then waits for the changes that it missed.
+pub(super) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3);
