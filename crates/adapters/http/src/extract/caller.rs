@@ -36,7 +36,7 @@ impl FromRequestParts<Api> for Caller {
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
         admit(api, info, &ctx.actor)?;
-        occupy(api, info, &ctx.actor, &parts.uri)?;
+        occupy(api, info, &ctx.actor, &parts.uri).await?;
         info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
         Ok(Self(ctx))
     }
@@ -137,10 +137,10 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
 
 /// Takes a slot until the request is answered. Watches and imports have other limits, and reads with `wait` take a slot
 /// themselves, because they release it while they wait.
-fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
+async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
-        && let Some(slot) = api.request_slots.take(actor, accepts_stale(uri))?
+        && let Some(slot) = api.request_slots.take(actor, accepts_stale(uri)).await?
     {
         info.keep_slot(slot);
     }

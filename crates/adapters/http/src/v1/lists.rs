@@ -167,7 +167,7 @@ async fn read_or_wait(
     wait: &WaitQuery,
 ) -> Result<ListOutcome, Problem> {
     let until = Instant::now() + wait.wait;
-    let slot = first_read(api, &asked.ctx.actor, asked.freshness, wait)?;
+    let slot = first_read(api, &asked.ctx.actor, asked.freshness, wait).await?;
     let mut signal = api.app.watches.follow(asked.environment);
     // Taken before the read, so that a change in between makes the fingerprints differ.
     let waits = !wait.wait.is_zero() && if_none_match.is_any();

@@ -20,7 +20,7 @@ pub(super) async fn read(
     if_none_match: &IfNoneMatch,
 ) -> Result<AtRevision<ShownConfig>, Problem> {
     let (asked, until) = (read.freshness(), Instant::now() + wait.wait);
-    let slot = first_read(api, &ctx.actor, asked, wait)?;
+    let slot = first_read(api, &ctx.actor, asked, wait).await?;
     let first = api.app.configs.get(ctx, id, Moment::Now, asked).await;
     if wait.wait.is_zero() || !if_none_match.is_any() || !is_known(&first, if_none_match) {
         return Ok(first?);
@@ -49,7 +49,7 @@ pub(super) async fn read(
 
 /// Takes a slot for the first read of a request with `wait`; other requests have one. While the request waits, the limit
 /// of watchers applies instead.
-pub(super) fn first_read(
+pub(super) async fn first_read(
     api: &Api,
     actor: &Actor,
     asked: Freshness,
@@ -58,7 +58,7 @@ pub(super) fn first_read(
     if wait.wait.is_zero() {
         return Ok(None);
     }
-    api.request_slots.take(actor, asked.consistency != Consistency::Linearizable)
+    api.request_slots.take(actor, asked.consistency != Consistency::Linearizable).await
 }
 
 fn is_known(first: &Result<AtRevision<ShownConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {
