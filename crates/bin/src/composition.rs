@@ -55,9 +55,7 @@ pub struct RunningServer {
 
 /// Builds and starts a node. `on_fatal` is called on a fatal error.
 pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Result<RunningServer> {
-    for warning in settings.warnings() {
-        tracing::warn!(setting = warning.key, "{}", warning.message);
-    }
+    log_warnings(&settings);
     let values = settings.values;
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = http_server::bind(values.http.listen).with_context(unbound)?;
@@ -155,6 +153,12 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         drain: Duration::from_millis(values.shutdown.drain_ms),
         stopping,
     })
+}
+
+fn log_warnings(settings: &ServerSettings) {
+    for warning in settings.warnings() {
+        tracing::warn!(setting = warning.key, "{}", warning.message);
+    }
 }
 
 /// The work that the leader does from time to time. Never returns.

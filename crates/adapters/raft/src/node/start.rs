@@ -186,11 +186,10 @@ impl RaftNode {
                 on_fatal(io::Error::other(cause));
             }
         });
-        let snapshot_every_bytes = config.snapshot_every_bytes;
-        let log_bytes = StoredBytes::measure(&config.data_dir).log;
+        let (every, log_bytes) = (config.snapshot_every_bytes, StoredBytes::measure(&config.data_dir).log);
         lifecycle::spawn(&tasks, &stop, &shared, identity, invited, config);
         tasks.spawn(replace_crashed_leader(shared.clone(), stop.clone(), hinted));
-        tasks.spawn(bound_log(shared.clone(), stop.clone(), applied_bytes, snapshot_every_bytes, log_bytes));
+        tasks.spawn(bound_log(shared.clone(), stop.clone(), applied_bytes, every, log_bytes));
         let barrier = Barrier::spawn(&tasks, stop.clone(), shared.clone());
         Ok(Arc::new(Self { shared, barrier, tasks, stop }))
     }
