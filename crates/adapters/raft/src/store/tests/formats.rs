@@ -53,3 +53,41 @@ fn files_of_every_format_are_read_and_the_newest_is_written() {
         assert_eq!(backup.state().config_count(), 2, "{}", path.display());
     }
 }
+
+#[test]
+fn deltas_keep_their_format() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let (behind, file) = (open(&dir.path().join("behind")), dir.path().join("delta"));
+    behind.apply(items(&first_commands(), 1)).expect("applies");
+    delta::write(&filled(dir.path()), delta::start_of(&behind), &file);
+    compare("delta-2.bin", &std::fs::read(&file).expect("readable"));
+}
+
+/// The bytes of a data folder depend on the releases of redb and zstd, so it is only read. Its files are compressed.
+#[test]
+fn data_folders_of_every_format_are_read() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let (hash, newest) = (filled(dir.path()).state_hash().expect("reads"), folder().join("data-2"));
+    if std::env::var_os("NEW_FIXTURES").is_some() && !newest.exists() {
+        copy_folder(dir.path(), &newest, |bytes| zstd::encode_all(bytes, 19));
+    }
+    for path in golden("data-") {
+        let dir = tempfile::tempdir().expect("a folder");
+        copy_folder(&path, dir.path(), |bytes| zstd::decode_all(bytes));
+        let store = open(dir.path());
+        store.verify_audit().expect("an unbroken chain");
+        assert_eq!(store.state_hash().expect("reads") == hash, path == newest, "{}", path.display());
+    }
+}
+
+fn copy_folder(from: &Path, to: &Path, convert: fn(&[u8]) -> io::Result<Vec<u8>>) {
+    std::fs::create_dir_all(to).expect("a folder");
+    for entry in std::fs::read_dir(from).expect("a folder").flatten() {
+        let (from, to) = (entry.path(), to.join(entry.file_name()));
+        if from.is_dir() {
+            copy_folder(&from, &to, convert);
+        } else {
+            std::fs::read(from).and_then(|bytes| std::fs::write(to, convert(&bytes)?)).expect("copied");
+        }
+    }
+}
