@@ -215,6 +215,7 @@ mod tests {
     async fn only_frequent_refusals_are_delayed() {
         let (slots, busy) = (RequestSlots::new(10), key("a", "k"));
         let _used = all(&slots, &busy);
+        tokio::time::sleep(REFUSAL_INTERVAL).await;
         for (requests, delay) in [(1, Duration::ZERO), (10, REFUSAL_INTERVAL * 10), (2000, DELAY_MAX)] {
             let began = Instant::now();
             let results = futures::future::join_all((0..requests).map(|_| slots.take(&busy, false))).await;
