@@ -34,6 +34,11 @@ async fn a_low_disk_of_one_member_stops_only_growing_changes() {
         (put(&project, "a").await == (507, "disk_full".to_owned())).then_some(())
     })
     .await;
+    let is_ready = async || {
+        let ready = cluster.client(low).get("/readyz").try_send().await;
+        ready.is_ok_and(|ready| ready.status == 200).then_some(())
+    };
+    until("the member accepts clients", SOON, is_ready).await;
     // Reads and deletions work on every node.
     for at in 0..cluster.size() {
         let own = project.through(cluster.client(at));
@@ -52,10 +57,6 @@ async fn a_low_disk_of_one_member_stops_only_growing_changes() {
     process.wait().expect("it exits");
     until("changes are accepted", SOON, async || (put(&project, "a").await.0 == 200).then_some(())).await;
     cluster.spawn(low);
-    until("the member is reachable again", SOON, async || {
-        let ready = at_low.client.get("/readyz").try_send().await;
-        ready.is_ok_and(|ready| ready.status == 200).then_some(())
-    })
-    .await;
+    until("the member is reachable again", SOON, is_ready).await;
     assert_eq!(put(&at_low, "a").await.0, 200);
 }

@@ -253,7 +253,8 @@ async fn a_member_is_moved_to_another_address() {
     let last = project.write("a", &json!(2)).await;
     let own = cluster.client(moved);
     until("the moved member has the write", DONE_WITHIN, async || {
-        let read = own.get(&project.config("a")).send().await;
+        // The member accepts clients only after it has caught up.
+        let read = own.get(&project.config("a")).try_send().await.ok()?;
         (read.status == 200 && read.revision() >= last.revision()).then_some(())
     })
     .await;
