@@ -34,7 +34,7 @@ const WARM_UP: Duration = Duration::from_millis(500);
 const ATTACK_PAUSE: Duration = Duration::from_millis(1500);
 /// Maximum factor of the neighbour's p99.
 const SLOWER_MAX: f64 = 10.0;
-/// In the short form, a p99 below this is accepted: everything shares the two cores of a CI machine.
+/// In the short form, a p99 below this limit is accepted: everything shares the two cores of a CI machine.
 const P99_SHORT_MIN: Duration = Duration::from_millis(150);
 /// Maximum additional memory of a node during an attack, in MiB.
 const MEMORY_MIB_MAX: u64 = 512;

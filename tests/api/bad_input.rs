@@ -30,7 +30,7 @@ async fn large_bodies_are_refused() {
     assert_eq!(check_put(body, 413, "body_too_large").await["limit_bytes"], 2_097_152);
 }
 
-/// Our own limits apply before those of the HTTP library, which has no problem documents.
+/// Guardian's limits apply before those of the HTTP library, which does not return problem documents.
 #[tokio::test]
 async fn long_urls_and_headers_are_refused() {
     let project = project().await;

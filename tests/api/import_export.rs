@@ -296,7 +296,7 @@ async fn an_exported_environment_includes_its_schemas() {
     source.client.get(&path("none")).send().await.refused(404, "environment_not_found");
 }
 
-/// Changes made before an import was aborted stay, and the same file completes it.
+/// Changes made before an import was aborted are kept, and importing the same file again completes the import.
 #[tokio::test]
 async fn an_aborted_import_can_be_repeated() {
     let project = project().await;

@@ -1,4 +1,4 @@
-//! Schema modes: a new version is refused if documents violate it, or accepted with a list of them.
+//! Schema modes: a new version is refused if documents violate it, or accepted with a list of the failures.
 
 use crate::fixture::project;
 use serde_json::{Value, json};

@@ -111,7 +111,7 @@ async fn a_key_of_another_project_is_refused() {
     assert_eq!(names.iter().map(|one| &one["name"]).collect::<Vec<_>>(), [&json!(own.name)]);
 }
 
-/// Creates a key with a key that may create keys; asserts the status.
+/// Creates a key using another key that has permission to do so; asserts the status.
 async fn check_grant(extra: Value, asked: Value, status: u16) {
     let mut parent =
         json!({ "name": "parent", "permissions": ["project:key:write", "config:document:read"] });

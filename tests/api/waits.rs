@@ -5,7 +5,7 @@ use serde_json::json;
 use std::time::{Duration, Instant};
 use testkit::Answer;
 
-/// Far below the wait, far above the duration of a write.
+/// Much shorter than the wait, and much longer than a write.
 const SOON: Duration = Duration::from_secs(10);
 
 #[tokio::test]

@@ -185,7 +185,7 @@ async fn a_revoked_key_ends_its_watches() {
     ends_after(reader(), async |project, made| {
         let id = made["id"].as_str().expect("an id");
         project.client.delete(&project.path(&format!("/api-keys/{id}"))).send().await.is(204);
-        // The holder must not receive later changes.
+        // The holder of the key must not receive later changes.
         project.create_config("secret", &json!(1)).await;
     })
     .await;

@@ -208,7 +208,7 @@ async fn an_invalid_context_file_is_reported() {
     assert!(message.contains("config.toml is not valid") && message.contains("current_name"), "{message}");
 }
 
-/// A server that returns one response to every request. It stands for a release with other members and codes.
+/// A server that returns a fixed response. It simulates a release with different JSON members and codes.
 fn server(status: &'static str, kind: &'static str, body: &'static str) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("an address"));

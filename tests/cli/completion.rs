@@ -4,7 +4,7 @@ use crate::shell::Shell;
 use std::process::Command;
 use testkit::guardian;
 
-/// The completions of the last word, requested like by the script of bash.
+/// The completions of the last word, requested in the same way as the bash script does.
 fn complete(shell: &Shell, words: &[&str]) -> Vec<String> {
     let arguments: Vec<&str> = ["--", "guardian"].into_iter().chain(words.iter().copied()).collect();
     let mut command: Command = shell.command(guardian(), &arguments);

@@ -198,7 +198,7 @@ async fn an_interrupted_apply_can_be_resumed() {
     shell.run(&["apply", "-f", "f", "--yes"]).ok();
     assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
     assert_eq!(shell.run(&["list", "-e", "prod", "-o", "name"]).ok().lines().count(), 1000);
-    // Other tests use the same processors, so one of several plans is enough.
+    // Other tests share the CPUs, so only one of several plans has to be fast.
     let is_fast = || {
         let began = Instant::now();
         shell.run(&["plan", "-f", "f"]).ok();

@@ -27,7 +27,7 @@ impl Authority {
         let key = KeyPair::generate().expect("a key");
         let params = CertificateParams::new([name.to_owned()]).expect("a name");
         let certificate = params.signed_by(&key, &self.0).expect("a certificate").pem();
-        // One file may have both.
+        // One file may contain both the certificate and its key.
         std::fs::write(key_file, key.serialize_pem()).expect("written");
         let both =
             if key_file == certificate_file { certificate + &key.serialize_pem() } else { certificate };

@@ -1,5 +1,5 @@
-//! The continuous backups of a running cluster are restored into a new cluster, as of a time. No revision or version
-//! that clients remember gets a second meaning.
+//! The continuous backups of a running cluster are restored into a new cluster, at a point in time. No revision or
+//! version that clients remember is reused for a different change.
 
 use serde_json::json;
 use std::path::Path;
@@ -32,7 +32,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     project.create_bound("kept", "limits", &json!({ "max": 1 })).await;
     project.write("kept", &json!({ "max": 2 })).await;
     let time = project.read("kept").await["updated_at"].as_str().expect("a time").to_owned();
-    // Times have milliseconds.
+    // Timestamps have millisecond resolution.
     sleep(Duration::from_millis(5)).await;
 
     // The later changes are left out, although the backups contain them.

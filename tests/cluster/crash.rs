@@ -5,7 +5,7 @@ use serde_json::json;
 use std::time::Duration;
 use testkit::{Project, TestCluster, until};
 
-/// What a follower logs before it starts such an election.
+/// The message that a follower logs before it starts such an election.
 const STARTED: &str = "the leader's process has exited";
 const DEADLINE: Duration = Duration::from_secs(30);
 
@@ -20,7 +20,7 @@ async fn a_killed_leader_is_replaced_at_once() {
     project.create_config("a", &json!(0)).await;
     let leader = cluster.leader().await;
 
-    // A leader that only stops responding is left to the election timeout.
+    // A leader that only stops responding is detected by the election timeout.
     cluster.pause(leader);
     let next = until("another leader", DEADLINE, async || {
         let at = cluster.leader().await;

@@ -15,7 +15,7 @@ fn recover(cluster: &TestCluster, at: usize, flags: &[&str], input: &str) -> (bo
     command.arg("recover").arg("--config").arg(cluster.node(at).folder().join("guardian.toml")).args(flags);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut process = command.spawn().expect("guardian can be run");
-    // A command without a question may have exited.
+    // A command that does not prompt may have exited already.
     let _ = writeln!(process.stdin.take().expect("an input"), "{input}");
     let Output { status, stdout, stderr } = process.wait_with_output().expect("it exits");
     (status.success(), [stdout, stderr].map(|text| String::from_utf8_lossy(&text).into_owned()).concat())

@@ -220,7 +220,7 @@ async fn removals_that_would_lose_the_quorum_are_refused() {
     assert_eq!(led["leader_id"], asked_id);
     assert_eq!(cluster.leader().await, asked);
     project.create_config("a", &json!(1)).await;
-    // Without the dead member, two nodes are the whole cluster; then one.
+    // Without the dead member, the cluster has two nodes; it then shrinks to one.
     remove(&client, &down_id).await;
     remove(&client, &leader_id).await;
     client.delete(&format!("{MEMBERS}/{asked_id}")).send().await.refused(409, "last_voter");

@@ -22,7 +22,7 @@ const LOG_BYTES_MAX: u64 = 4 * 16 * 1024 * 1024;
 /// The size of the audit chain, and of pruned versions that are too few for a compaction.
 const OTHER_BYTES_MAX: u64 = 3 * 1024 * 1024;
 const DOCUMENT_BYTES: usize = 32 * 1024;
-/// Pruned versions leave the disk with a checkpoint after housekeeping, which runs every 5 s.
+/// Pruned versions are removed from the disk by a checkpoint after housekeeping, which runs every 5 s.
 const PRUNED_WITHIN: Duration = Duration::from_mins(1);
 
 fn rounds() -> usize {

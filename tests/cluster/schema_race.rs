@@ -101,7 +101,7 @@ impl Writer {
         }
     }
 
-    /// A transaction of three documents, with their versions of a moment ago.
+    /// A transaction of three documents, which expects their recently read versions.
     async fn transaction(&mut self, call: Call) -> Answer {
         let mut operations = Vec::new();
         for key in KEYS.choose_multiple(&mut self.random, 3).copied().collect::<Vec<_>>() {

@@ -127,7 +127,7 @@ async fn a_change_through_a_follower_is_one_trace() {
     let (leader, follower) = (cluster.node(leader).name(), cluster.node(at).name());
     let project = Project::create(cluster.client(at)).await;
 
-    // Deletes it from the replicated state, and the roles in it from the identity database.
+    // Deletes the project from the replicated state, and its roles from the identity database.
     let change = project.client.delete(&project.path("")).header("traceparent", &traceparent(CHANGE));
     change.send().await.is(204);
     let mut expected = vec![

@@ -155,7 +155,7 @@ async fn a_watcher_that_never_reads_uses_little_memory_and_delays_no_other() {
     let project = Project::create(cluster.client(0)).await;
     let start = project.create_config("a", &json!(null)).await.revision();
     let path = project.watched(&format!("?after_revision={start}"));
-    // Each has its own connection, which no other request reads from.
+    // Each watcher has its own connection, which no other request reads from.
     let mut slow = Vec::new();
     for _ in 0..SLOW {
         slow.push(cluster.client(0).get(&path).watch().await);

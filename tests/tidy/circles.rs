@@ -1,22 +1,21 @@
-//! The modules of a crate depend on each other in one direction. Circles of a few files are tolerated.
+//! The modules of a crate depend on each other in one direction. Cycles of a few files are tolerated.
 //!
-//! A module depends on what its `use` declarations and its `crate::` and `super::` paths name. Names are
-//! followed through re-exports to the file that defines them. A re-export itself is not a dependency, nor is
-//! the path by which a module calls its own child: `v1` registers the routes of `v1::configs`. Test code is
-//! ignored.
+//! A module depends on the targets of its `use` declarations and its `crate::` and `super::` paths. Names are followed
+//! through re-exports to the file that defines them. A re-export itself is not a dependency, nor is the path by which a
+//! module calls its own child: `v1` registers the routes of `v1::configs`. Test code is ignored.
 
 use crate::sources::rust_files;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Maximum number of files of a circle.
+/// Maximum number of files in a cycle.
 const CIRCLE_FILES_MAX: usize = 3;
 
 /// A module path without the crate.
 type Module = Vec<String>;
 type Graph = BTreeMap<Module, BTreeSet<Module>>;
 
-/// What a source names.
+/// The paths and modules that a source file refers to.
 #[derive(Default)]
 struct Source {
     /// Paths that it uses, such as `crate::a::B`.
@@ -222,7 +221,7 @@ impl Crate {
         self.sources.contains_key(&child).then(|| [module, path].concat())
     }
 
-    /// The module that defines what the path names.
+    /// The module that defines the item at this path.
     fn definition(&self, path: Module) -> Option<Module> {
         let mut path = path;
         // Each step follows one re-export.
@@ -249,7 +248,7 @@ impl Crate {
     }
 }
 
-/// All modules that can be reached from one.
+/// All modules that are reachable from the given module.
 fn reachable(graph: &Graph, from: &Module) -> BTreeSet<Module> {
     let (mut found, mut open) = (BTreeSet::new(), vec![from]);
     while let Some(module) = open.pop() {
@@ -262,7 +261,7 @@ fn reachable(graph: &Graph, from: &Module) -> BTreeSet<Module> {
     found
 }
 
-/// The circles of more than [`CIRCLE_FILES_MAX`] files.
+/// The cycles of more than [`CIRCLE_FILES_MAX`] files.
 fn large_circles(files: &[(PathBuf, String)]) -> Vec<String> {
     let graph = Crate::new(files).graph();
     let reached: BTreeMap<&Module, BTreeSet<Module>> =

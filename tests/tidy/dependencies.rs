@@ -12,10 +12,10 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api"]),
     ("guardian-cli", &["backup-files", "exact-json", "guardian-client"]),
-    // Does not know the content of backups, so that servers and clients can use it.
+    // This crate does not know the content of backups, so that servers and clients can use it.
     ("backup-files", &[]),
     ("domain", &[]),
-    // Does not know Guardian.
+    // This crate is independent of Guardian.
     ("exact-json", &[]),
     ("application", &["domain", "exact-json"]),
     ("adapter-http", &["application", "domain", "exact-json", "guardian-api"]),
@@ -73,7 +73,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("unify", &["application"]),
     // The load generator, and probes of single parts of the write path.
     ("bench", &["adapter-telemetry"]),
-    // The fuzzer knows nothing of what it fuzzes; its targets are tests.
+    // The fuzzer is independent of the fuzzed code; its targets are tests.
     ("fuzz", &[]),
 ];
 

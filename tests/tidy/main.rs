@@ -1,5 +1,5 @@
-//! Checks beyond the compiler: dependencies between crates, circles of imports, migrations, paths in the
-//! documentation, forbidden words, type names, file layout, alert rules.
+//! Checks beyond the compiler: dependencies between crates, import cycles, migrations, paths in the documentation,
+//! forbidden words, type names, file layout, alert rules.
 
 mod circles;
 mod dependencies;

@@ -1,4 +1,4 @@
-//! Migrations do not remove or change what the previous release uses, so its nodes work with the new schema.
+//! Migrations do not remove or change anything that the previous release uses, so old nodes work with the new schema.
 
 use std::fs;
 use std::path::PathBuf;

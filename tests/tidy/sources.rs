@@ -1,4 +1,4 @@
-//! How source files look: a header, a bounded length, no domain types on the wire.
+//! Rules for source files: a header, a bounded length, no domain types on the wire.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -42,14 +42,14 @@ const WORDS: &[&str] = &[
 const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/", "tokio"),
     ("crates/application/src/testing/", "tokio"),
-    // The scheme of an URL that a fake shows.
+    // The scheme of a URL that a fake shows.
     ("crates/application/src/testing/node.rs", "http"),
     ("crates/application/src/testing/identity/provider.rs", "https"),
     ("crates/application/tests/identity/external.rs", "https"),
 ];
 
-/// The line without its comment. A `//` in a string ends the code too early, as in `"https://…"`; what precedes
-/// it is still examined.
+/// The line without its comment. A `//` in a string ends the code too early, as in `"https://…"`; the text before it is
+/// still examined.
 fn code(line: &str) -> &str {
     line.split_once("//").map_or(line, |(code, _)| code)
 }

@@ -65,7 +65,7 @@ pub struct UserCallerBody {
 pub struct ApiKeyCallerBody {
     /// The API key.
     pub api_key: ApiKeyBody,
-    /// When the secret that the request used expires, after a rotation or with the key; `null` for never.
+    /// The expiry time of the secret used for this request, set by a rotation or by the key's expiry; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub secret_expires_at: Option<String>,
 }
@@ -105,13 +105,13 @@ pub struct SessionBody {
     /// When the session started.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// When it was last refreshed.
+    /// When the session was last refreshed.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub last_used_at: String,
-    /// When it expires without a refresh.
+    /// When the session expires without a refresh.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub idle_expires_at: String,
-    /// When it expires, even with refreshes.
+    /// When the session expires, even with refreshes.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub expires_at: String,
 }

@@ -60,7 +60,7 @@ pub struct NewApiKeyBody {
     /// The display name, at most 100 bytes.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
     pub name: String,
-    /// The permissions; at most those of its creator.
+    /// The permissions; they cannot exceed the creator's permissions.
     #[cfg_attr(feature = "openapi", schema(schema_with = permission_list))]
     pub permissions: Vec<String>,
     /// The environments in scope. The default is all.
@@ -69,7 +69,7 @@ pub struct NewApiKeyBody {
     /// The prefixes of config keys in scope. The default is all.
     #[cfg_attr(feature = "openapi", schema(schema_with = prefix_list))]
     pub key_prefixes: Option<Vec<String>>,
-    /// When it expires. The default is never.
+    /// When the API key expires. The default is never.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub expires_at: Option<String>,
 }
@@ -100,23 +100,23 @@ pub struct ApiKeyBody {
     /// The prefixes of config keys in scope; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub key_prefixes: Option<Vec<String>>,
-    /// When it expires; `null` for never.
+    /// When the API key expires; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub expires_at: Option<String>,
-    /// When it was created.
+    /// When the API key was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// The actor that created it.
+    /// The actor that created the API key.
     pub created_by: String,
     /// When the previous secret expires; `null` if there is none.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub previous_secret_expires_at: Option<String>,
-    /// When it was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
+    /// When the API key was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
     /// Missing after 400 days without use, and while the identity database is not available.
     #[cfg_attr(feature = "openapi", schema(format = DateTime, nullable = false))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_used_at: Option<String>,
-    /// The revision that created it or last rotated its secret.
+    /// The revision that created the API key or last rotated its secret.
     pub revision: u64,
 }
 

@@ -16,7 +16,7 @@ use utoipa::ToSchema;
 pub struct AuditRecordBody {
     /// The number of the record.
     pub number: u64,
-    /// When it happened.
+    /// When the action happened.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
     /// The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.

@@ -153,7 +153,7 @@ pub enum SignInResultBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"secret": "JBSWY3DPEHPK3PXP", "uri": "otpauth://totp/Guardian:ann?secret=JBSWY3DPEHPK3PXP"})))]
 pub struct EnrolmentBody {
-    /// The secret in base32, for typing. Only this response contains it.
+    /// The secret in base32, for manual entry. Only this response contains it.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub secret: Secret,
     /// The `otpauth:` URI for the device. Only this response contains it.

@@ -55,21 +55,21 @@ pub struct MemberBody {
     pub name: String,
     /// The Raft role.
     pub role: RaftRoleBody,
-    /// Whether it has a vote.
+    /// Whether the member is a voter.
     pub voter: bool,
-    /// Whether the answering node reaches it.
+    /// Whether the answering node can reach the member.
     pub reachable: bool,
     /// The applied log index; `null` if unknown.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub applied_index: Option<u64>,
-    /// The number of log entries that it is behind; `null` if unknown.
+    /// The number of log entries by which the member lags; `null` if unknown.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub lag: Option<u64>,
     /// The address for other members: host and port.
     pub peer_addr: String,
     /// The URL for clients.
     pub api_url: String,
-    /// The release that it runs; `null` if unknown.
+    /// The release that the member runs; `null` if unknown.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub release: Option<String>,
@@ -88,7 +88,7 @@ pub enum RaftRoleBody {
     Learner,
 }
 
-/// A node to add. It must run, with `cluster.join` and an empty data folder.
+/// A node to add. It must be running, with `cluster.join` and an empty data folder.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "id": "4611686018427387904", "name": "node4", "peer_addr": "10.0.0.4:9080",
@@ -108,13 +108,13 @@ pub struct NewMemberBody {
     /// The URL for clients: http or https, without a user, query or fragment.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "url"))]
     pub api_url: String,
-    /// Whether the member has no vote. To give it one, add it again without this field.
+    /// Whether the member is a learner. To promote it to a voter, add it again without this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub learner: bool,
 }
 
-/// New addresses of a member; those that are left out do not change.
+/// New addresses of a member; omitted addresses do not change.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(min_properties = 1, example = json!({ "peer_addr": "10.0.1.4:9080" })))]
 #[serde(deny_unknown_fields)]

@@ -31,12 +31,12 @@ macro_rules! codes {
                 match self { $(Self::$name => $status,)* }
             }
 
-            /// What the code means, in a few words; the same for every occurrence.
+            /// A short summary of the code; the same for every occurrence.
             pub fn title(self) -> &'static str {
                 match self { $(Self::$name => $title,)* }
             }
 
-            /// What happened and what to do, in one paragraph.
+            /// The cause and the remedy, in one paragraph.
             pub fn explanation(self) -> &'static str {
                 match self { $(Self::$name => $help,)* }
             }
@@ -159,7 +159,7 @@ codes! {
     OutcomeUnknown = 504 "outcome_unknown" "Outcome unknown" "The change may or may not have been made. Repeat the request with the same `Idempotency-Key`, or read the state before you try again.",
 }
 
-/// Wait before a retry of a request that may succeed later, in seconds.
+/// The delay before a retry of a request that may succeed later, in seconds.
 const RETRY_AFTER_SECONDS: u64 = 1;
 
 impl Code {
@@ -171,7 +171,7 @@ impl Code {
     }
 }
 
-/// The `code` of a problem: one that this version knows, or the text of another.
+/// The `code` of a problem: a code that this version knows, or the text of an unknown code.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum ProblemCode {
     /// A code that this version knows.

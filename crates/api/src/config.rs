@@ -20,12 +20,12 @@ pub struct ConfigPut {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
-    /// The schema to bind to. The binding stays if this is left out; `null` removes it.
+    /// The schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<BindingBody>))]
     pub schema: BindingField,
-    /// `true`: inherit the binding of the base. The default for a config without a binding of its own. Not with
-    /// `schema`.
+    /// `true`: inherit the binding of the base. This is the default for a config without a binding of its own. Cannot
+    /// be combined with `schema`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub inherit_schema: bool,
@@ -180,7 +180,7 @@ pub struct ConfigMeta {
     /// `true` if this environment has no layer of its own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inherited: Option<bool>,
-    /// With `layer=own`: how the layer combines with those below, if it does not replace them.
+    /// With `layer=own`: how the layer combines with the layers below, if it does not replace them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
@@ -200,8 +200,8 @@ pub struct ConfigBody {
     /// The document.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Document,
-    /// `true` if the document and the binding were the same before, so that the change made no version. Only
-    /// for callers that may read the config; for others, every change makes a version.
+    /// `true` if the document and the binding were unchanged, so no version was created. Reported only for callers that
+    /// may read the config; for others, every change makes a version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unchanged: Option<bool>,
 }

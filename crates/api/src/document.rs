@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 use std::fmt;
 use std::sync::Arc;
 
-/// The text of one JSON value. It is sent and received unchanged: numbers, the order of members and white space stay.
+/// The text of one JSON value. Numbers, member order and white space are preserved when it is sent or received.
 ///
 /// - A clone shares the text.
 /// - Documents are equal if their texts are.

@@ -91,14 +91,14 @@ impl<'de> Deserialize<'de> for BaseField {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"project": "demo", "name": "staging", "created_at": "2026-11-20T08:00:00.000Z", "revision": 12})))]
 pub struct EnvironmentBody {
-    /// The project it belongs to.
+    /// The project that the environment belongs to.
     pub project: String,
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// When it was created.
+    /// When the environment was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// The revision that created it.
+    /// The revision that created the environment.
     pub revision: u64,
     /// The environment whose configs are inherited.
     #[serde(default, skip_serializing_if = "Option::is_none")]

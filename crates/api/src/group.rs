@@ -12,7 +12,7 @@ pub struct GroupPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
     pub display_name: String,
-    /// The parent group. The users of this group also have its roles.
+    /// The parent group. The users of this group also have the parent's roles.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub parent: Option<String>,
 }
@@ -28,7 +28,7 @@ pub struct GroupBody {
     /// The parent group.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub parent: Option<String>,
-    /// When it was created.
+    /// When the group was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
 }
@@ -49,7 +49,7 @@ pub struct OrganisationPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
     pub display_name: String,
-    /// Whether users with a role in it need a second factor.
+    /// Whether users with a role in the organisation need a second factor.
     #[serde(default)]
     pub second_factor_required: bool,
 }
@@ -64,9 +64,9 @@ pub struct OrganisationBody {
     pub name: String,
     /// The display name.
     pub display_name: String,
-    /// Whether users with a role in it need a second factor.
+    /// Whether users with a role in the organisation need a second factor.
     pub second_factor_required: bool,
-    /// When it was created.
+    /// When the organisation was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
 }

@@ -21,7 +21,7 @@ pub struct Health {
 pub struct HealthCheck {
     /// The name.
     pub name: String,
-    /// Whether it passed.
+    /// Whether the check passed.
     pub ok: bool,
     /// The result in words.
     pub detail: String,

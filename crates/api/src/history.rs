@@ -49,7 +49,7 @@ pub struct HistoryItem {
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
     /// With `layer=effective`: the environment whose layer changed the document or, for the kind `base`, the
-    /// environment that got another base.
+    /// environment whose base changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
 }

@@ -43,9 +43,9 @@ pub struct RoleMemberBody {
     /// The prefixes of config keys; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub key_prefixes: Option<Vec<String>>,
-    /// The actor that granted it.
+    /// The actor that granted the role.
     pub created_by: String,
-    /// When it was granted.
+    /// When the role was granted.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
 }

@@ -121,7 +121,7 @@ pub struct DiffBody {
     pub patch: Vec<DiffOperation>,
     /// A unified diff of the documents with one value per line. Empty if no line differs.
     pub text: String,
-    /// Whether the text was cut after 1 MiB.
+    /// Whether the text was truncated after 1 MiB.
     pub text_truncated: bool,
 }
 

@@ -33,7 +33,7 @@ pub struct ProblemBody {
     /// The violations of a document or a schema (`validation_failed`, `invalid_schema`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub errors: Option<Vec<ViolationBody>>,
-    /// What an import did before it ended (`import_refused` and other errors of imports).
+    /// The changes that an import made before it ended (`import_refused` and other errors of imports).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub report: Option<ImportReportBody>,
     /// The first 100 lines that an import refused (`import_refused`).
@@ -87,7 +87,7 @@ pub struct ProblemBody {
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub updated_at: Option<String>,
-    /// How many configs have a binding to the schema (`schema_in_use`). Configs that inherit it do not count.
+    /// How many configs have a binding to the schema (`schema_in_use`). Configs that inherit the binding do not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bound_documents: Option<u64>,
     /// The first 10 schemas that refer to the schema (`schema_in_use`).
@@ -97,7 +97,7 @@ pub struct ProblemBody {
     /// `invalid_name`, `invalid_json`), or the value that is in use (`taken`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field: Option<String>,
-    /// The place in the document, as a JSON Pointer, cut after 512 characters (`patch_failed`).
+    /// The place in the document, as a JSON Pointer, truncated after 512 characters (`patch_failed`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pointer: Option<String>,
     /// The newest revision (`future_revision`).
@@ -179,8 +179,8 @@ pub struct ProblemType {
     pub code: ProblemCode,
     /// The status of responses with the code.
     pub status: u16,
-    /// What the code means, in a few words.
+    /// A short summary of the code.
     pub title: String,
-    /// What happened and what to do.
+    /// The cause and the remedy.
     pub explanation: String,
 }

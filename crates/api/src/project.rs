@@ -28,7 +28,7 @@ pub struct ProjectChange {
     #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, max_length = 200,
         pattern = "text"))]
     pub display_name: Option<String>,
-    /// The quotas; those that are left out are reset to the default. Needs the permission `platform:quota:write`.
+    /// The quotas; omitted quotas are reset to the default. Needs the permission `platform:quota:write`.
     #[serde(default, deserialize_with = "object", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = QuotasChange, required = false))]
     pub quotas: Option<QuotasChange>,
@@ -161,19 +161,19 @@ pub struct UsageBody {
     }
 })))]
 pub struct ProjectBody {
-    /// Its name in paths.
+    /// The name in paths.
     pub name: String,
     /// The display name.
     pub display_name: String,
     /// `active`; later releases may add states.
     pub status: String,
-    /// When it was created.
+    /// When the project was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// When it was last changed.
+    /// When the project was last changed.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub updated_at: String,
-    /// The revision that last changed it.
+    /// The revision that last changed the project.
     pub revision: u64,
     /// The quotas.
     pub quotas: QuotasBody,

@@ -44,7 +44,7 @@ pub struct ConfigDifferenceBody {
     pub patch: Vec<DiffOperation>,
     /// A unified diff of the documents with one value per line.
     pub text: String,
-    /// Whether the text was cut after 1 MiB.
+    /// Whether the text was truncated after 1 MiB.
     pub text_truncated: bool,
 }
 
@@ -93,7 +93,7 @@ pub struct PromotionBody {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_items = 128))]
     pub keys: Vec<String>,
-    /// A prefix of the keys of configs to promote; an empty one selects all.
+    /// A prefix of the keys of configs to promote; an empty prefix selects all.
     pub prefix: Option<String>,
     /// The revision after which changes to `from` count. Default: for each config, its last promotion from `from` to
     /// `to`. If a config was never promoted, its whole content counts as a change.

@@ -34,9 +34,9 @@ pub struct AccessRoleBody {
     pub description: String,
     /// The permissions.
     pub permissions: Vec<String>,
-    /// Whether it is built in and cannot be changed.
+    /// Whether the role is built in and cannot be changed.
     pub built_in: bool,
-    /// When it was last changed; `null` for a built-in role.
+    /// When the role was last changed; `null` for a built-in role.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub updated_at: Option<String>,
 }

@@ -15,7 +15,7 @@ use utoipa::openapi::schema::{Object, ObjectBuilder, SchemaType, Type};
 pub enum SchemaModeBody {
     /// Refuse the version if a document that follows the schema fails.
     Strict,
-    /// Accept the version. Failing documents stay until they are next written; new ones are refused.
+    /// Accept the version. Failing documents are kept until they are next written; new failing documents are refused.
     Ratchet,
 }
 
@@ -68,7 +68,7 @@ pub struct SchemaItem {
     /// The URI of the JSON Schema dialect.
     #[cfg_attr(feature = "openapi", schema(example = "https://json-schema.org/draft/2020-12/schema"))]
     pub dialect: String,
-    /// How the newest version treats failing documents, and the default of the next one.
+    /// How the newest version treats failing documents. This is also the default for the next version.
     pub mode: SchemaModeBody,
     /// The number of configs with a binding to any version of the schema. Configs that inherit the binding from a base
     /// do not count.
@@ -103,7 +103,7 @@ pub struct SchemaUseBody {
 pub struct SchemaVersionBody {
     #[serde(flatten)]
     pub item: SchemaItem,
-    /// The schema versions that it refers to, fixed when it was created.
+    /// The schema versions that this version refers to, resolved when this version was created.
     pub uses: Vec<SchemaUseBody>,
     /// The JSON Schema.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
@@ -119,7 +119,8 @@ pub struct UpdatedSchemaBody {
     /// In a dry run with `ratchet`: the number of documents that would fail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failing_documents: Option<u64>,
-    /// In a dry run with `ratchet`: the first 10,000 of them that the caller may read, each with at most 3 errors.
+    /// In a dry run with `ratchet`: the first 10,000 failing documents that the caller may read, each with at most 3
+    /// errors.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failures: Option<Vec<DocumentFailureBody>>,
 }

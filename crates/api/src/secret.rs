@@ -3,7 +3,7 @@
 use secrecy::{ExposeSecret as _, SecretString};
 use serde::{Deserialize, Serialize, Serializer};
 
-/// A secret text. It is written to JSON, but not by `Debug`, and erased from memory on drop.
+/// A secret string. It is serialized to JSON, hidden from `Debug`, and erased from memory on drop.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(transparent)]
 pub struct Secret(SecretString);

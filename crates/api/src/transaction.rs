@@ -61,7 +61,7 @@ pub struct TransactionOperationBody {
     /// have no layer of it. `"any"`: no precondition, for `put` and `delete` only.
     #[cfg_attr(feature = "openapi", schema(schema_with = expected_version))]
     pub expected_version: ExpectedVersion,
-    /// The `ETag` that the config must have. In an environment with a base, it changes with every layer of the
+    /// The `ETag` that the config must have. In an environment with a base, the `ETag` changes with every layer of the
     /// document. `expected_version` must be `"any"` or the version in the `ETag`.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, example = "\"7.1042\"",
@@ -71,7 +71,7 @@ pub struct TransactionOperationBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub content: Option<Document>,
-    /// For `put` only: the schema to bind to. The binding stays if this is left out; `null` removes it.
+    /// For `put` only: the schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<crate::BindingBody>))]
     pub schema: BindingField,
@@ -175,9 +175,9 @@ pub struct TransactionOperationResultBody {
     pub environment: String,
     /// The key.
     pub key: String,
-    /// The version after the operation; for `delete` that of the deletion; 0 if the config does not exist.
+    /// The version after the operation; for `delete` the version of the deletion; 0 if the config does not exist.
     pub version: u64,
-    /// `true`: the document and the binding were the same, and the version stays.
+    /// `true`: the document and the binding were unchanged, so no version was created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unchanged: Option<bool>,
 }

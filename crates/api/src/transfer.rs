@@ -75,10 +75,10 @@ pub struct SchemaLine {
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ConfigLine {
-    /// The environment that holds it.
+    /// The environment of the config.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub environment: String,
-    /// Its key.
+    /// The key.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
     pub key: String,
     /// The binding, or `null`. An import may leave it out.
@@ -150,14 +150,14 @@ pub struct ImportReportBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct ImportCountsBody {
-    /// Did not exist before.
+    /// Items that did not exist before.
     pub created: u64,
-    /// Existed and were changed; for schemas: versions that were added to an existing schema.
+    /// Existing items that were changed; for schemas: versions that were added to an existing schema.
     pub updated: u64,
-    /// Existed and were the same; also old versions that were not added, because the schema has another
-    /// history here.
+    /// Existing items that were identical; also old schema versions that were not added, because the schema has a
+    /// different history in this project.
     pub unchanged: u64,
-    /// Existed and were not in the file.
+    /// Existing items that were not in the file.
     pub deleted: u64,
 }
 

@@ -26,7 +26,7 @@ pub struct UserBody {
     /// When the user was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// When it was last changed.
+    /// When the user was last changed.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub updated_at: String,
 }
@@ -151,12 +151,12 @@ pub struct InvitationBody {
     /// The role to grant.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<InvitationRole>, required = true))]
     pub role: Option<InvitationRoleBody>,
-    /// The actor that created it.
+    /// The actor that created the invitation.
     pub created_by: String,
-    /// When it was created.
+    /// When the invitation was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
-    /// When it expires.
+    /// When the invitation expires.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub expires_at: String,
 }
@@ -179,7 +179,7 @@ pub struct PasswordResetTokenBody {
     /// The token for `POST /api/v1/auth/password/reset`; it works once. Only this response contains it.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub token: Secret,
-    /// When it expires.
+    /// When the token expires.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub expires_at: String,
 }

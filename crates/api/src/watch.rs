@@ -39,7 +39,7 @@ pub struct WatchMeta {
     pub updated_by: String,
 }
 
-/// The data of `put`: a written config, or one of a snapshot.
+/// The data of `put`: a written config, or a config from a snapshot.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct WatchPut {

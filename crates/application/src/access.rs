@@ -36,7 +36,7 @@ pub struct CreateApiKey {
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
-    /// The time from which it is refused; `None` means never.
+    /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
 }
 
@@ -59,8 +59,8 @@ impl Access {
         Self { core, mint }
     }
 
-    /// Authenticates a secret; returns the actor and the secret's digest. A key that this node does not know
-    /// may be newer than its state, so the lookup is repeated in a linearizable view before it is refused.
+    /// Authenticates a secret; returns the actor and the secret's digest. An unknown key may be newer than this node's
+    /// state, so the lookup is repeated in a linearizable view before the key is refused.
     pub async fn identify(&self, secret: &str) -> Result<(Actor, Digest), Error> {
         let refused = || Error::Unauthenticated("the API key is unknown or revoked".to_owned());
         let hash = self.mint.digest(secret).ok_or_else(refused)?;
@@ -77,8 +77,8 @@ impl Access {
         Err(refused())
     }
 
-    /// Authenticates the owner of a certificate that stands for this API key. A key that this node does not know may be
-    /// newer than its state.
+    /// Authenticates the owner of a certificate that maps to this API key. An unknown key may be newer than this node's
+    /// state.
     pub async fn identify_key(&self, key: &KeyRef) -> Result<Actor, Error> {
         let now = self.core.env.clock.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
@@ -187,8 +187,8 @@ impl Access {
         Err(Denial::UnknownKey.into())
     }
 
-    /// The API keys of a project without their secrets, sorted by id. With `maker` only those created by this actor,
-    /// written as `user:<id>` or `api-key:<id>`.
+    /// The API keys of a project without their secrets, sorted by id. With `maker`, returns only the keys created by
+    /// this actor, written as `user:<id>` or `api-key:<id>`.
     pub async fn list(
         &self,
         ctx: &RequestContext,

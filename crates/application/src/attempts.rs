@@ -3,8 +3,8 @@
 //! - The first attempt may use the state that this node has applied. A failed preparation is final only
 //!   on a linearizable view.
 //! - A commit that is rejected because the preparation is outdated is attempted again, on a linearizable view.
-//! - While a change to a schema or to layers holds writes, an attempt waits.
-//! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers holds back the others for a moment.
+//! - While a change to a schema or to layers blocks writes, an attempt waits.
+//! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers briefly blocks other changes to layers.
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
 
 use crate::ports::{Consistency, Freshness};
@@ -115,8 +115,8 @@ impl Attempts {
         }
     }
 
-    /// Holds back other changes to layers if they repeatedly outdate the check of this one. Without the permission for
-    /// this, the change is only attempted again.
+    /// Blocks other changes to layers if they repeatedly invalidate the check of this change. If the caller lacks the
+    /// permission to block them, the change is only retried.
     async fn hold_layers(&mut self, project: &ProjectName) {
         if !self.ctx.dry_run
             && self.count.is_multiple_of(HOLD_AFTER_ATTEMPTS)

@@ -19,7 +19,7 @@ type SchemaKey = (SchemaId, SchemaVersion);
 /// The documents that must satisfy each schema version.
 type BoundDocuments = BTreeMap<SchemaKey, Vec<(ConfigId, Version)>>;
 
-/// The layers of configs in all environments of a tree, by the config in its root.
+/// The layers of configs in all environments of a tree, keyed by the config id in the root environment.
 type LayersByRoot = BTreeMap<ConfigId, Vec<ConfigRevision>>;
 
 /// The schema versions of a backup.
@@ -28,8 +28,8 @@ pub type BackupSchemas = BTreeMap<SchemaKey, SchemaRevision>;
 /// The check of a backup while it is read.
 pub struct BackupCheck {
     engine: Arc<dyn SchemaEngine>,
-    /// The layers of each config whose last layer is not read yet, by the config in the root of the tree. An effective
-    /// document is made from several of them.
+    /// The layers of each config whose last layer is not read yet, keyed by the config id in the root environment. An
+    /// effective document is made from several layers.
     waiting: LayersByRoot,
     failures: Vec<DocumentFailure>,
 }
@@ -42,7 +42,7 @@ impl BackupCheck {
         Self { engine, waiting: LayersByRoot::new(), failures: Vec::new() }
     }
 
-    /// The number of documents in memory: those that wait for other layers of their configs.
+    /// The number of documents that are kept in memory until the other layers of their configs are read.
     pub fn waiting(&self) -> usize {
         self.waiting.values().map(Vec::len).sum()
     }
@@ -84,7 +84,7 @@ impl BackupCheck {
         Ok(self.failures)
     }
 
-    /// Adds a layer. Returns all layers of its config if it is the last one. Does not keep configs without a binding.
+    /// Adds a layer. After the last layer of a config, returns all its layers. Drops configs without a binding.
     fn complete(&mut self, state: &State, layer: ConfigRevision) -> Option<(ConfigId, Vec<ConfigRevision>)> {
         let root = state.chain(&layer.id.environment_id()).pop()?;
         let configs = state.subtree(&root).into_iter().map(|one| one.config(&layer.id.key));
@@ -159,7 +159,7 @@ fn failure(state: &State, id: &ConfigId, version: Version, violations: Vec<Viola
 }
 
 /// The schema version that a document must satisfy; `None` without a binding. Under [`SchemaMode::Ratchet`], a document
-/// may fail the newest version until it is written again, but not the one that it was `checked` against.
+/// may fail the newest version until it is written again, but must satisfy the version it was `checked` against.
 fn required(state: &State, id: &ConfigId, checked: Option<&SchemaRef>) -> Option<SchemaKey> {
     let binding = state.stack(id).binding()?;
     let schema = id.schema_id(&binding.schema);

@@ -10,7 +10,7 @@ pub struct ChangeResult<T> {
     pub item: T,
     /// The revision of the change. In a dry run, the revision that it was evaluated on.
     pub revision: Revision,
-    /// How the result came about.
+    /// Whether the change was committed, replayed, or a dry run.
     pub mode: CommitMode,
     /// Configs in the environments above that lose their inherited schema. The list is truncated, and has only configs
     /// that the caller may read.
@@ -22,7 +22,7 @@ pub struct ChangeResult<T> {
 pub enum CommitMode {
     /// The change was committed.
     Committed,
-    /// An earlier request with the same idempotency key committed it.
+    /// An earlier request with the same idempotency key committed the change.
     Replayed,
     /// Nothing was committed; these are the changes that the request would make.
     DryRun(Vec<Effect>),

@@ -12,7 +12,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The permissions that a backup needs, on the whole platform: it contains everything that they allow to read.
+/// The platform-wide permissions that a backup needs, because a backup contains all data that they protect.
 const BACKUP_PERMISSIONS: [Permission; 5] = [
     Permission::ClusterRead,
     Permission::DocumentRead,
@@ -34,7 +34,7 @@ pub struct Cluster {
 pub struct AddedMember {
     /// The member as this node sees it.
     pub member: ClusterMember,
-    /// Whether it was not a member before.
+    /// Whether the node was not a member before.
     pub created: bool,
     /// The revision of its admission.
     pub revision: Revision,
@@ -96,7 +96,7 @@ impl Cluster {
         Ok(AddedMember { member, created: done.changed, revision: done.revision })
     }
 
-    /// Changes the addresses of a member. It must already run there and answer the leader.
+    /// Changes the addresses of a member. The member must already respond to the leader at the new address.
     pub async fn update_member(
         &self,
         ctx: &RequestContext,
@@ -133,7 +133,7 @@ impl Cluster {
     }
 
     /// Activates the newest format version that this release supports, and returns it. All members must respond and
-    /// support it. Changes nothing if it is active.
+    /// support it. Changes nothing if that version is already active.
     pub async fn activate_version(&self, ctx: &RequestContext) -> Result<AtRevision<u32>, Error> {
         let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
         let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;

@@ -28,7 +28,7 @@ impl Application {
         Ok(changed)
     }
 
-    /// Transfers the leadership to this member, or to any that has caught up, and records it in the audit.
+    /// Transfers the leadership to this member, or to any member that has caught up, and audits the transfer.
     pub async fn transfer_leadership(
         &self,
         ctx: &RequestContext,

@@ -264,8 +264,8 @@ impl Configs {
         self.core.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await.map(drop)
     }
 
-    /// The result of a replayed write that changed nothing contains a document of others. So the caller must
-    /// have the permission to read it at the time of the replay.
+    /// The result of a replayed no-op write contains a document that another request wrote. The caller must therefore
+    /// have read permission at the time of the replay.
     async fn may_see_unchanged(
         &self,
         ctx: &RequestContext,

@@ -71,7 +71,7 @@ impl Core {
             .await
     }
 
-    /// Waits while another request holds back changes to layers in the project.
+    /// Waits while another request blocks changes to layers in the project.
     pub(crate) async fn wait_for_layers_release(
         &self,
         project: &ProjectName,
@@ -81,7 +81,7 @@ impl Core {
         self.wait_while(|state| hold(state).is_some_and(|hold| hold.holds(own, self.env.clock.now()))).await
     }
 
-    /// Holds back the changes of other requests to layers in the project, or releases them.
+    /// Blocks or unblocks layer changes by other requests in the project.
     pub(crate) async fn hold_layers(
         &self,
         ctx: &RequestContext,
@@ -133,7 +133,7 @@ impl Core {
         self.answered(ctx, self.consensus.propose(stamped).await?, CommitMode::Committed, None).await
     }
 
-    /// Fails unless the format version is active. An older view is sufficient if it is, because it stays active.
+    /// Fails unless the format version is active. A stale view can confirm this, because activation is permanent.
     pub(crate) async fn require_version(&self, needed: u32) -> Result<(), Error> {
         let mut active = FORMAT_VERSION_MIN;
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
@@ -178,8 +178,7 @@ impl Core {
         }
     }
 
-    /// Converts a rejection to an error. Stored values that it quotes are withheld from a caller who may not
-    /// read them.
+    /// Converts a rejection to an error. Quoted stored values are withheld from a caller who may not read them.
     pub(crate) async fn refusal(&self, ctx: &RequestContext, rejection: Rejection) -> Error {
         let Some((permission, resource)) = quoted(&rejection) else { return Error::Rejected(rejection) };
         // This node may not have applied the change that gives the permission.

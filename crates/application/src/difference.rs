@@ -38,7 +38,7 @@ pub struct ComparedDocument<'a> {
     pub content: Option<&'a Content>,
 }
 
-/// Compares two versions. Does not wait, but takes up to a second for large documents.
+/// Compares two versions. Runs synchronously and takes up to a second for large documents.
 pub fn difference(versions: &Versions) -> Result<Difference, Error> {
     let Versions { from, from_content, to, to_content } = versions;
     let document =

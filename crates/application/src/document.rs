@@ -36,7 +36,7 @@ pub enum DocumentFault {
     },
 }
 
-/// Checks `text` and removes insignificant white space. `field` names it in errors.
+/// Checks `text` and removes insignificant white space. `field` names the text in errors.
 pub fn compact(field: &'static str, text: &str, bytes_max: usize) -> Result<Content, DocumentFault> {
     let compacted = exact_json::compact(text, NESTING_MAX).map_err(|error| match error {
         CompactError::TooDeep => DocumentFault::TooDeep { field },

@@ -54,7 +54,7 @@ pub struct Effect {
     pub unbound: bool,
 }
 
-/// The effects of a change on effective documents, in its environment and in those above.
+/// The effects of a change on effective documents, in its environment and in the environments above.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LayerEffects {
     /// The changed documents; only in a dry run.
@@ -88,7 +88,7 @@ pub(crate) fn effects(
     Ok(effects)
 }
 
-/// Adds the differences of the contents, unless these are too large.
+/// Adds the diffs, unless the contents are too large.
 pub(crate) fn add_differences(effects: &mut [Effect]) -> Result<(), Error> {
     let bytes = |content: &Option<Content>| content.as_ref().map_or(0, |content| content.as_str().len());
     let all: usize = effects.iter().map(|effect| bytes(&effect.before) + bytes(&effect.after)).sum();
@@ -217,7 +217,7 @@ fn document(view: &View, id: &ConfigId) -> Result<Option<Content>, Error> {
     Ok(view.archive.config_revision(id, config.version)?.and_then(|found| found.content))
 }
 
-/// Whether the caller may read what the event would change.
+/// Whether the caller may read the entity that the event would change.
 fn is_readable(event: &Event, may_read: &MayRead<'_>) -> bool {
     match event {
         Event::ConfigPut(NewConfigVersion { id, .. }) | Event::ConfigDeleted { id, .. } => {

@@ -93,8 +93,8 @@ pub enum Error {
     /// The replicated state rejected the command.
     #[error("{0}")]
     Rejected(Rejection),
-    /// The replicated state rejected the command, and the caller may not read the details. Only the kind of
-    /// the rejection and what the request named may be returned.
+    /// The replicated state rejected the command, and the caller may not read the details. Only the kind of the
+    /// rejection and the names from the request may be returned.
     #[error("refused; the caller may not read the details")]
     Withheld(Rejection),
     /// The document does not satisfy its schema.
@@ -193,7 +193,7 @@ pub enum Error {
     /// The request is a replay that created this API key, whose secret is not stored.
     #[error("API key {0} was created by an earlier request; its secret is shown only once")]
     SecretShownOnce(ApiKeyId),
-    /// An operation of a transaction failed, and with it the whole transaction.
+    /// An operation of a transaction failed, so the whole transaction failed.
     #[error("operation {step}: {error}")]
     Step {
         /// The index of the operation, from 0.
@@ -211,7 +211,7 @@ pub enum Error {
         "the change needs format version {needed}, and the cluster uses {active} until its upgrade is complete"
     )]
     VersionNotActive {
-        /// The format version that has the change.
+        /// The format version that the change requires.
         needed: u32,
         /// The active format version.
         active: u32,
@@ -291,7 +291,7 @@ pub enum Error {
     Internal(#[source] Box<dyn std::error::Error + Send + Sync>),
 }
 
-/// A receipt of another kind than the command's: state and program disagree.
+/// The kind of the receipt does not match the command: the state and the program are inconsistent.
 #[derive(Debug, thiserror::Error)]
 #[error("the replicated state returned an unexpected receipt")]
 pub(crate) struct UnexpectedReceipt;

@@ -9,9 +9,9 @@ use domain::{Config, ConfigId, ConfigKey, Revision, SchemaId, State, Version};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Maximum number of failing documents that the refusal of a new version lists. It counts all of them.
+/// Maximum number of failing documents that the refusal of a new version lists. The total counts all failures.
 pub const FAILURES_LISTED_MAX: usize = 100;
-/// Maximum number of failing documents that a dry run lists. It counts all of them.
+/// Maximum number of failing documents that a dry run lists. The total counts all failures.
 pub const PLAN_FAILURES_LISTED_MAX: usize = 10_000;
 /// Maximum number of violations of each document that a dry run and the list of failing documents contain.
 pub const PLAN_VIOLATIONS_MAX: usize = 3;
@@ -35,7 +35,7 @@ impl PlanBounds {
         Self { documents: PLAN_FAILURES_LISTED_MAX, violations: PLAN_VIOLATIONS_MAX };
 }
 
-/// Checks the followers of one schema.
+/// Checks the followers of one schema: the documents that follow it.
 pub(crate) struct Survey<'a> {
     pub(crate) view: &'a View,
     pub(crate) schema: &'a SchemaId,
@@ -61,8 +61,8 @@ pub(crate) struct Stretch {
 }
 
 impl Survey<'_> {
-    /// Counts all failing documents among those that changed after `since`, and lists the first. With `None`
-    /// checks all followers, sorted by id.
+    /// Counts the failing documents that changed after `since`, and lists the first failures. With `None`, checks all
+    /// documents that follow the schema, sorted by id.
     pub(crate) async fn failing(
         &self,
         since: Option<Revision>,
@@ -104,7 +104,7 @@ impl Survey<'_> {
     }
 
     /// The keys whose layers changed after the revision; `None` if a base changed, which concerns all keys. Writes may
-    /// be held back while the schema is checked again, so it must not look at all documents.
+    /// be blocked while the schema is checked again, so the check must not scan all documents.
     async fn keys_changed_after(&self, since: Revision) -> Option<BTreeSet<ConfigKey>> {
         let (state, project) = (&*self.view.state, &self.schema.project);
         let mut keys = BTreeSet::new();

@@ -10,8 +10,8 @@ use std::ops::Bound;
 /// Maximum size of the documents on one page of a list, in bytes. A page ends early rather than exceed it,
 /// but has at least one item.
 pub const LIST_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Maximum number of versions that are read for one page. Beyond it a page ends early, possibly empty, with a position
-/// to continue.
+/// Maximum number of versions that are read for one page. At this limit the page ends early, possibly empty, with a
+/// continuation key.
 const PAGE_READS_MAX: usize = 10_000;
 /// The limits of one page of a list.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +38,7 @@ const SKEWED_VERSIONS_MAX: u64 = 16;
 /// A resolved moment of a read.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Instant {
-    /// The last revision to show; at most that of the view.
+    /// The last revision to show; at most the revision of the view.
     pub(crate) revision: Revision,
     /// The latest time to show, if any.
     pub(crate) time: Option<Timestamp>,
@@ -111,7 +111,7 @@ pub(crate) async fn versions(
     let mut before = page.after.unwrap_or(newest.next()).min(newest.next());
     let mut shown = Vec::new();
     while shown.len() <= page.size {
-        // In small batches, because each version is read with its document, which the list does not return.
+        // Use small batches, because each version is read with its document, which the list does not return.
         let batch = view.archive.config_history(id, Some(before), VERSIONS_BATCH)?;
         yield_now().await;
         let Some(oldest) = batch.last().map(|version| version.version) else { break };
@@ -171,9 +171,9 @@ pub(crate) async fn list_at(
     Ok(page)
 }
 
-/// The configs that may be in the list, in order, at most `max`: live ones, and those deleted after the
-/// instant's revision. A config deleted before that is skipped without a read. For an instant given by a
-/// time, every config is a candidate. For a list of deleted configs live and deleted configs swap places.
+/// The configs that may be in the list, in order, at most `max`: live ones, and those deleted after the instant's
+/// revision. A config deleted earlier is skipped without a read. For an instant given by a time, every config is a
+/// candidate. For a list of deleted configs, the roles of live and deleted are swapped.
 pub(crate) fn candidates(
     view: &View,
     environment: &EnvironmentId,

@@ -143,7 +143,7 @@ impl PruneRule {
         many || self.part.is_some() || (self.retention.age_ms.is_some() && usage.history.versions > 0)
     }
 
-    /// The oldest version to keep by number.
+    /// The oldest version to keep under the version count limit.
     fn by_count(&self, kept_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
         let after = |kept: u64| Version(gaps.member((gaps.rank(newest.0) + 1).saturating_sub(kept)));
         let by_retention = self.retention.versions().map_or(Version(0), after);
@@ -182,7 +182,7 @@ async fn oldest(
     let by_count = rule.by_count(view.state.oldest_kept(id), newest, &view.state.version_gaps(id));
     let Some(age_ms) = rule.retention.age_ms else { return Ok(by_count) };
     let since = Timestamp(now.0.saturating_sub(age_ms));
-    // The newest first: the first version that is older than `since` was current at that time and stays.
+    // Scan newest first. The first version older than `since` was current at that time, so it is kept.
     let floor = view.state.oldest_kept(id).max(by_count);
     let mut before = newest.next();
     while before > floor {

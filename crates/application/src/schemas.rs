@@ -16,8 +16,8 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// Approximate number of documents that are checked for one page of failures. Beyond it a page ends early,
-/// possibly empty, with a position to continue.
+/// Approximate number of documents that are checked for one page of failures. At this limit the page ends early,
+/// possibly empty, with a continuation key.
 pub const FAILURES_SCANNED_MAX: usize = 10_000;
 
 /// Number of outdated checks after which writes of the documents are blocked for a moment. The block is repeated after
@@ -64,7 +64,7 @@ pub struct SchemaDetail {
     pub schema: Schema,
     /// The version with its body.
     pub shown: SchemaRevision,
-    /// The number of configs with a binding to the schema, without those that inherit the binding.
+    /// The number of configs with a binding to the schema, excluding configs that inherit the binding.
     pub bound_documents: u64,
     /// The revision of the view that it was read from.
     pub revision: Revision,
@@ -129,7 +129,7 @@ impl Schemas {
     /// - Under [`SchemaMode::Strict`] all documents that follow the schema are checked first. If documents
     ///   change meanwhile, only those are checked again.
     /// - Under [`SchemaMode::Ratchet`] only a dry run checks documents, to list those that would fail.
-    /// - If documents change faster than they can be checked, writes of them are blocked for a moment.
+    /// - If documents change faster than they can be checked, writes to them are briefly blocked.
     pub async fn update(
         &self,
         ctx: &RequestContext,
@@ -259,7 +259,7 @@ impl Schemas {
         })
     }
 
-    /// The failing followers that changed after `since`, as far as the caller may read them.
+    /// The failing documents that follow the schema, changed after `since`, and are readable by the caller.
     async fn breaks(
         &self,
         ctx: &RequestContext,

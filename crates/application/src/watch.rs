@@ -1,7 +1,7 @@
 //! Watches: the current state of an environment, then every change in it, in order and exactly once.
 //!
-//! A watch holds its position and a few changes; everything else is read when the next part is requested. So
-//! a slow watcher costs little, and affects no other.
+//! A watch holds its position and a few changes; everything else is read when the next part is requested. So a slow
+//! watcher costs little, and affects no other watcher.
 
 use crate::core::require_environment;
 use crate::history::{self, Instant, PageCost};
@@ -99,8 +99,7 @@ impl Watches {
             let view = self.core.state.view(freshness).await?;
             match self.core.watchable(ctx, &view, &environment, &filter) {
                 Ok(()) => break view,
-                // The error may come from a state that this node has not reached yet, so retry on a
-                // view of the requested consistency.
+                // The error may be caused by this node lagging behind, so retry on a view of the requested consistency.
                 Err(_)
                     if freshness.consistency == Consistency::Stale && consistency != Consistency::Stale =>
                 {
@@ -162,7 +161,7 @@ impl ActiveWatch {
         self.opened_at
     }
 
-    /// The revision that created the environment. An environment that is created again has another one.
+    /// The revision that created the environment. A recreated environment has a different revision.
     pub fn environment_revision(&self) -> Revision {
         self.created_at
     }

@@ -18,7 +18,7 @@ use tokio::io::AsyncWriteExt as _;
 const PARTS_AT_ONCE: usize = 2;
 /// Size of the parts in which an object is read, in bytes. One request, with all its retries, may take three minutes.
 const READ_BYTES: u64 = 8 * 1024 * 1024;
-/// The beginning of the URL of a bucket.
+/// The prefix of a bucket URL.
 pub(crate) const SCHEME: &str = "s3://";
 
 /// A bucket, or the objects in it with a prefix.
@@ -74,7 +74,7 @@ impl Bucket {
         let found = self.store.head(&object).await?;
         let mut file = File::create(&path).await?;
         for part in parts(found.size) {
-            // All parts must be of the same object.
+            // All parts must come from the same object.
             let options = GetOptions::new().with_range(Some(part)).with_if_match(found.e_tag.clone());
             let mut content = self.store.get_opts(&object, options).await?.into_stream();
             while let Some(chunk) = content.try_next().await? {

@@ -1,8 +1,8 @@
 //! Encryption of files in the format of the program `age`, version 1 (<https://c2sp.org/age>), with X25519 keys.
 //!
 //! - A random key encrypts the file. The header contains this key, encrypted for each public key.
-//! - The content is encrypted in pieces of 64 KiB. Each is numbered and the last one is marked, so that no piece can be
-//!   removed, exchanged or cut off.
+//! - The content is encrypted in chunks of 64 KiB. Chunks are numbered and the last chunk is marked, so that removal,
+//!   reordering and truncation are detected.
 
 use crate::keys::{KEY_BYTES, Keys, PublicKey, SecretKey, invalid};
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
@@ -16,9 +16,9 @@ use std::io::{self, BufRead, ErrorKind, Read as _};
 
 /// The first line of an encrypted file.
 const FIRST_LINE: &str = "age-encryption.org/v1\n";
-/// The use of the keys that encrypt the file key.
+/// The HKDF `info` label for the keys that wrap the file key.
 const FILE_KEY_INFO: &[u8] = b"age-encryption.org/v1/X25519";
-/// Size of a piece without its tag, in bytes.
+/// Size of a chunk without its tag, in bytes.
 const PIECE_BYTES: usize = 64 * 1024;
 const TAG_BYTES: usize = 16;
 /// Maximum size of a header, in bytes: hundreds of keys.
@@ -32,12 +32,12 @@ pub(crate) fn is_encrypted(beginning: &[u8]) -> bool {
     beginning.starts_with(FIRST_LINE.as_bytes())
 }
 
-/// Encrypts a file piece by piece.
+/// Encrypts a file chunk by chunk.
 pub struct Encryptor {
     cipher: Cipher,
     /// The header, until it is returned.
     header: Vec<u8>,
-    /// Bytes that do not fill a piece yet.
+    /// Bytes that do not fill a chunk yet.
     rest: Vec<u8>,
 }
 
@@ -61,7 +61,7 @@ impl Encryptor {
     pub fn add(&mut self, bytes: &[u8]) -> io::Result<Vec<u8>> {
         let mut out = std::mem::take(&mut self.header);
         self.rest.extend_from_slice(bytes);
-        // The last piece is marked, so a full one waits for more bytes.
+        // The last chunk must be marked, so a full chunk is held back until more bytes arrive.
         while self.rest.len() > PIECE_BYTES {
             let piece = self.rest.drain(..PIECE_BYTES).collect();
             out.extend(self.cipher.seal(piece, false)?);
@@ -77,7 +77,7 @@ impl Encryptor {
     }
 }
 
-/// Decrypts a file piece by piece.
+/// Decrypts a file chunk by chunk.
 pub(crate) struct Decryptor<R> {
     input: R,
     cipher: Cipher,
@@ -96,7 +96,7 @@ impl<R: BufRead> Decryptor<R> {
         Ok(Self { input, cipher: Cipher::new(&file_key, &salt)?, is_done: false })
     }
 
-    /// The next piece; `None` after the last one. Fails if the file was changed or cut off.
+    /// The next chunk; `None` at the end. Fails if the file was modified or truncated.
     pub(crate) fn next_piece(&mut self) -> io::Result<Option<Vec<u8>>> {
         if self.is_done {
             return Ok(None);
@@ -114,7 +114,7 @@ impl<R: BufRead> Decryptor<R> {
     }
 }
 
-/// Encrypts or decrypts the pieces of a file, in order.
+/// Encrypts or decrypts the chunks of a file, in order.
 struct Cipher {
     key: LessSafeKey,
     pieces: u64,
@@ -178,7 +178,7 @@ fn wrap_key(
     aead_key(&key)
 }
 
-/// The nonce for the file key: each key encrypts only one.
+/// The nonce for the file key. Each wrapping key encrypts only one file key.
 fn no_nonce() -> Nonce {
     Nonce::assume_unique_for_key([0; NONCE_LEN])
 }
@@ -209,7 +209,7 @@ fn header(file_key: &FileKey, keys: &[PublicKey]) -> io::Result<Vec<u8>> {
 /// Reads a header and decrypts the file key.
 fn open_header(input: &mut impl BufRead, keys: &Keys) -> io::Result<FileKey> {
     let mut input = input.take(HEADER_BYTES_MAX);
-    // The arguments and the body of each part.
+    // The arguments and the body of each stanza.
     let mut parts: Vec<(String, String)> = Vec::new();
     let mut text = String::new();
     let tag = loop {
@@ -234,7 +234,7 @@ fn open_header(input: &mut impl BufRead, keys: &Keys) -> io::Result<FileKey> {
     if is_whole { Ok(file_key) } else { Err(invalid("the header is damaged")) }
 }
 
-/// The file key in a part of the header; `None` if it is for another key.
+/// The file key in a header stanza; `None` if the stanza is for another recipient.
 fn open_part(arguments: &str, body: &str, keys: &Keys) -> Option<FileKey> {
     let share = STANDARD_NO_PAD.decode(arguments.strip_prefix("X25519 ")?).ok()?;
     let share: PublicKey = share.try_into().ok()?;
@@ -256,7 +256,7 @@ mod tests {
     use super::*;
     use base64::engine::general_purpose::STANDARD;
 
-    /// A file that another program (rage, through pyrage 1.4) encrypted for [`KEY`]. No program knows its second part.
+    /// A file that rage (through pyrage 1.4) encrypted for [`KEY`]. Its second stanza has an unknown type.
     const FROM_RAGE: &str = "YWdlLWVuY3J5cHRpb24ub3JnL3YxCi0+IFgyNTUxOSA2QjlZeGdQWDlJa0hMUU5JeXRjaHVFWElkeFk2Ujhs\
         OXJ1QUNCOUp2cWlZCmtnZUZnUGhEMnUyS3RvcC9kVFBvUkVRK3QrVStHeHliclNvaWkxNmVkWVUKLT4gTC1ncmVhc2UgRwo0alk2dmRz\
         bUZCZXNtYUVVVDBNVFp3OSsKLS0tIFBJYzg5K0d6WlBIdWNIRTNxNzVTK1Nwa09hRGlnS1Q3ODROZnh5Zkw5bWMKw8eBPvZHA6MKL1p9\
@@ -321,17 +321,17 @@ mod tests {
             changed[at] ^= 1;
             assert!(opened(&changed, &key).is_err(), "a changed byte {at} went unnoticed");
         }
-        // Within the salt, after it, after a whole piece, and within one.
+        // Truncate inside the salt, after the salt, after a whole chunk, and inside a chunk.
         for length in [content - 1, content, content + PIECE_BYTES + TAG_BYTES, file.len() - 1] {
             let error = opened(&file[..length], &key).expect_err("it is cut off");
             assert_eq!(error.kind(), ErrorKind::InvalidData, "a file cut to {length} bytes: {error}");
         }
-        // The pieces in another order.
+        // Reorder the chunks.
         let (first, second) = file[content..].split_at(PIECE_BYTES + TAG_BYTES);
         assert!(opened(&[&file[..content], second, first].concat(), &key).is_err());
     }
 
-    /// The format permits an empty piece only in an empty file.
+    /// The format permits an empty chunk only in an empty file.
     #[test]
     fn an_empty_piece_after_others_is_refused() {
         let key = keys(KEY);

@@ -1,4 +1,4 @@
-//! Places with backups.
+//! Backup locations.
 
 use crate::bucket::Bucket;
 use crate::encryption::{Decryptor, Encryptor, is_encrypted};
@@ -37,7 +37,7 @@ impl BackupFiles {
         let backend = if Self::is_bucket(location) {
             Backend::Bucket(Bucket::open(location)?)
         } else if location.contains("://") {
-            // It would be a folder with this name.
+            // Otherwise the location would be treated as a folder name.
             let why = "expected a folder, or a bucket as s3://BUCKET/PREFIX";
             return Err(io::Error::new(ErrorKind::InvalidInput, why));
         } else {
@@ -92,8 +92,8 @@ impl BackupFiles {
         Ok(piece.unwrap_or_default())
     }
 
-    /// Local paths of files. Those in a bucket are copied to `work`, all at the same time, and encrypted ones are
-    /// decrypted there.
+    /// Local paths of files. Files in a bucket are downloaded to `work` concurrently. Encrypted files are decrypted
+    /// into `work`.
     pub async fn fetch(&self, names: &[&BackupName], work: &Path) -> io::Result<Vec<PathBuf>> {
         let paths: Vec<PathBuf> = match &self.backend {
             Backend::Folder(folder) => names.iter().map(|name| folder.file(name)).collect(),
@@ -102,8 +102,8 @@ impl BackupFiles {
         paths.iter().map(|path| decrypted(path, self.keys.as_deref(), work)).collect()
     }
 
-    /// Begins to write a file. It gets its name when it is complete. `writer` names this process among all that write
-    /// to the same place.
+    /// Begins to write a file, which gets its final name when complete. `writer` identifies this process among all
+    /// processes that write to the same location.
     pub async fn begin(&self, name: &BackupName, writer: &str) -> io::Result<Upload> {
         let encryptor = self.keys.as_deref().map(Encryptor::new).transpose()?;
         let target = match &self.backend {
@@ -160,7 +160,7 @@ mod tests {
         Arc::new(Keys::parse(&Keys::new_file().expect("a new key")).expect("a key file"))
     }
 
-    /// Writes and reads files. Only complete ones get their names.
+    /// Writes and reads files. Only complete files get their final names.
     async fn check(files: &BackupFiles) {
         let work = tempfile::tempdir().expect("a folder");
         assert!(files.list().await.expect("a missing folder is empty").is_empty());

@@ -9,13 +9,13 @@ use std::io::{self, ErrorKind};
 
 /// Length of a key, in bytes.
 pub(crate) const KEY_BYTES: usize = 32;
-/// The beginnings of public and secret keys, before the digit 1.
+/// The prefixes of public and secret keys, before the separator `1`.
 const PUBLIC: &str = "age";
 const SECRET: &str = "age-secret-key-";
 
 pub(crate) type PublicKey = [u8; KEY_BYTES];
 
-/// The keys of a file. Backups are encrypted for all of them, and any secret key decrypts them.
+/// The keys in a key file. Backups are encrypted for all keys, and any of the secret keys can decrypt a backup.
 pub struct Keys {
     pub(crate) public: Vec<PublicKey>,
     pub(crate) secret: Vec<SecretKey>,

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-/// The ending of a backup.
+/// The file extension of a backup.
 const BACKUP: &str = ".backup";
-/// The ending of an increment.
+/// The file extension of an increment.
 const INCREMENT: &str = ".increment";
 
-/// The name of a file, which says what it contains. Sorted by cluster and revision.
+/// A file name, which describes the file's content. Sorts by cluster and revision.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct BackupName {
     /// The id of the cluster.
@@ -70,8 +70,8 @@ pub fn chain(names: &[BackupName], revision: u64) -> Vec<&BackupName> {
     chain
 }
 
-/// The files to delete, if the newest `keep` backups are retained: older backups, and the increments that only these
-/// need. `names` are files of one cluster.
+/// The files to delete if the newest `keep` backups are retained: older backups, and the increments that only older
+/// backups need. `names` are files of one cluster.
 pub fn superseded(names: &[BackupName], keep: usize) -> Vec<&BackupName> {
     let mut backups: Vec<u64> =
         names.iter().filter(|name| name.after.is_none()).map(|name| name.revision).collect();

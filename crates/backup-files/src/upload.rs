@@ -15,7 +15,7 @@ pub struct Upload {
     bytes: u64,
 }
 
-/// Where the bytes go.
+/// The destination of an upload.
 #[derive(Debug)]
 pub(crate) enum Target {
     File(PartFile),
@@ -56,7 +56,7 @@ impl Upload {
         Ok(self.bytes)
     }
 
-    /// Removes what was written. Best effort: what is left only uses space.
+    /// Removes the partial file. Best effort: leftover data only wastes space.
     pub async fn abort(self) {
         if let Target::Object(mut writer) = self.target {
             let _ = writer.abort().await;

@@ -35,7 +35,7 @@ struct UpgradeTime(Option<Instant>);
 
 impl UpgradeTime {
     /// Whether all members have supported the version for the time `soak`. `now` is the result of a check. `None` means
-    /// that a member did not respond, for example because it restarts. This does not begin the time again.
+    /// that a member did not respond, for example during a restart; this does not reset the timer.
     fn lasts(&mut self, now: Option<bool>, soak: Duration) -> bool {
         if now == Some(false) {
             self.0 = None;

@@ -29,7 +29,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before members that did not respond are asked again.
 const ASK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Verifies a backup, or the wanted state in a folder with backups, completely, and prints what it contains.
+/// Fully verifies a backup, or the requested state in a backup folder, and prints a summary.
 pub fn verify(from: &str, wanted: &WantedState) -> anyhow::Result<()> {
     let work = work_folder(&std::env::temp_dir(), "guardian-verify-")?;
     let (backup, invalid) = read(from, wanted, keys(wanted)?, work.path())?;
@@ -156,7 +156,7 @@ fn read(
     keys: Option<Arc<Keys>>,
     work: &Path,
 ) -> anyhow::Result<(VerifiedBackup, Vec<DocumentFailure>)> {
-    // With a single thread, the engine would check on this one, whose stack may be too small.
+    // On a single-threaded runtime, the engine would validate on this thread, whose stack may be too small.
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start threads")?;
     let file = runtime.block_on(prepare(from, wanted, keys, work))?;
@@ -169,7 +169,7 @@ fn read(
     Ok((reader.finish()?, invalid))
 }
 
-/// The number of failing documents, and the first of them with the first reason.
+/// The number of failing documents, and the first few documents, each with its first violation.
 fn summary(invalid: &[DocumentFailure]) -> String {
     let lines = invalid.iter().take(FAILURES_SHOWN).map(|failure| {
         let first = failure.violations.first();

@@ -1,5 +1,5 @@
-//! Scheduled and continuous backups, which the leader writes. When the newest backup is too old, it writes another one,
-//! and deletes the oldest files. Every few seconds, it writes the changes since then as an increment.
+//! Scheduled and continuous backups. When the newest backup is too old, the leader writes a new backup and deletes the
+//! oldest files. Every few seconds, the leader writes the latest changes as an increment.
 
 use adapter_raft::RaftNode;
 use adapter_raft::store::backup::BackupOrigin;
@@ -16,7 +16,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-/// Interval between checks whether something is due.
+/// Interval between checks for a due backup or increment.
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Pause after a backup that failed.
 const RETRY_AFTER: Duration = Duration::from_mins(1);
@@ -42,12 +42,12 @@ pub struct BackupSchedule {
     pub increment_every: Duration,
 }
 
-/// What the leader knows of the files.
+/// The leader's view of the backup files.
 #[derive(Debug, Default)]
 struct Progress {
     /// The time of the newest backup.
     newest: Timestamp,
-    /// The end of the last increment, or of the backup before it. `None` if the log does not continue them.
+    /// The end of the last increment, or else of the backup. `None` if the log does not continue from there.
     end: Option<LogPosition>,
     /// Whether the backup that the increments continue is complete.
     is_based: bool,
@@ -82,7 +82,7 @@ impl BackupSchedule {
             }
             let now = SystemClock.now();
             let Some(known) = &mut progress else {
-                // Another node may have written files since this one led.
+                // Another node may have written files since this node was last the leader.
                 progress = schedule.read(&node).await.inspect_err(|error| failed(&metrics, error)).ok();
                 if progress.is_none() {
                     sleep(READ_AGAIN_AFTER).await;
@@ -116,7 +116,7 @@ impl BackupSchedule {
         }
     }
 
-    /// Reads what the files contain.
+    /// Reads the backup progress from the existing files.
     async fn read(&self, node: &RaftNode) -> anyhow::Result<Progress> {
         // Afterwards, this node has applied all changes that an earlier leader has written.
         node.view(Freshness::LINEARIZABLE).await?;
@@ -138,8 +138,8 @@ impl BackupSchedule {
         Ok(Progress { newest: origin.at, is_based: end.is_some(), end, ..Progress::default() })
     }
 
-    /// Reads what a file contains. `None` if it is damaged, or encrypted for a key that is no longer in use. A new
-    /// backup then takes its place.
+    /// Reads the origin of a file. `None` if the file is damaged, or encrypted for a key that is no longer in use. A
+    /// new backup then replaces the file.
     async fn origin<T>(
         &self,
         name: &BackupName,
@@ -222,7 +222,7 @@ impl BackupSchedule {
         Ok(upload.finish().await?)
     }
 
-    /// Deletes all backups except the newest [`Self::keep`], and the increments that only they need.
+    /// Deletes all backups except the newest [`Self::keep`], and the increments that only the deleted backups need.
     async fn delete_oldest(&self, node: &RaftNode) -> io::Result<()> {
         let names = self.names(node).await?;
         for name in superseded(&names, self.keep) {
@@ -232,7 +232,7 @@ impl BackupSchedule {
     }
 
     /// The files of the cluster in the folder, sorted by revision. Files with revisions that the cluster does not have
-    /// are of an earlier cluster with the same id. They are neither continued nor deleted.
+    /// belong to an earlier cluster with the same id. Such files are neither continued nor deleted.
     async fn names(&self, node: &RaftNode) -> io::Result<Vec<BackupName>> {
         let (mut names, newest) = (self.files.list().await?, node.position().revision.0);
         names.retain(|name| name.cluster == self.cluster_id.as_str() && name.revision <= newest);
@@ -244,7 +244,7 @@ impl BackupSchedule {
     }
 }
 
-/// Whether the newest backup is too old. One that is far in the future was written before the clock was set back.
+/// Whether the newest backup is too old. A backup dated far in the future was written before the clock was set back.
 fn is_old(newest: Timestamp, now: Timestamp, every_ms: i64) -> bool {
     now.0.abs_diff(newest.0) >= every_ms.unsigned_abs()
 }

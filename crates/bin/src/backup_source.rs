@@ -13,8 +13,8 @@ use std::sync::Arc;
 /// Number of increments that are copied from a bucket at the same time.
 const COPIED_AT_ONCE: usize = 16;
 
-/// The wanted state as one backup. `from` is a path or the URL of a bucket. `work` is a folder for new files, up to
-/// three times as large as the backup.
+/// The requested state as a single backup. `from` is a path or a bucket URL. `work` is a folder for new files, which
+/// need up to three times the size of the backup.
 pub(crate) async fn prepare(
     from: &str,
     wanted: &WantedState,
@@ -74,7 +74,7 @@ fn one(target: RestoreTarget, file: PathBuf) -> anyhow::Result<PathBuf> {
     Ok(file)
 }
 
-/// The folder or the bucket, and the name if the URL is that of one backup.
+/// The folder or the bucket, plus the file name if the URL points to a single backup.
 fn place(from: &str, keys: Option<Arc<Keys>>) -> anyhow::Result<(BackupFiles, Option<BackupName>)> {
     let single = from.rsplit_once('/').and_then(|(place, name)| Some((place, BackupName::parse(name)?)));
     let (place, single) = match single.filter(|_| BackupFiles::is_bucket(from)) {

@@ -31,9 +31,9 @@ pub enum CertificateError {
 pub(crate) struct Certificate {
     /// The subject alternative names (DNS names, URIs, email addresses), then the common name.
     pub(crate) names: Vec<String>,
-    /// The first moment at which it is valid.
+    /// The start of the validity period.
     pub(crate) not_before: Timestamp,
-    /// The last moment at which it is valid.
+    /// The end of the validity period, inclusive.
     pub(crate) not_after: Timestamp,
 }
 
@@ -44,7 +44,7 @@ pub(crate) fn chain(file: &Path, pem: &[u8]) -> Result<Vec<CertificateDer<'stati
 }
 
 impl Certificate {
-    /// Reads the first certificate, that of the owner of the chain.
+    /// Reads the first (leaf) certificate of the chain.
     pub(crate) fn first(chain: &[CertificateDer<'_>]) -> Result<Self, CertificateError> {
         let der = chain.first().ok_or(CertificateError::X509)?;
         let (_, certificate) = parse_x509_certificate(der).map_err(|_| CertificateError::X509)?;

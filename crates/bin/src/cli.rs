@@ -125,7 +125,7 @@ const OWN_GROUPS: &[(&str, &[&str])] = &[
 /// The description of `help`, which clap adds while it parses the command line.
 const HELP: &str = "Print this message or the help of the given subcommand(s)";
 
-/// The whole command line. Its help lists the commands by what they are for.
+/// The whole command line. The help groups the commands by purpose.
 pub fn program() -> clap::Command {
     let program = Cli::command();
     let mut groups = String::new();
@@ -318,7 +318,7 @@ fn cluster_id(text: &str) -> Result<ClusterId, String> {
 fn time(text: &str) -> Result<Timestamp, String> {
     let time = OffsetDateTime::parse(text, &Rfc3339);
     let time = time.map_err(|_| "expected a time such as 2027-01-31T12:00:00Z".to_owned())?;
-    // A time without fractions includes its whole second, because `guardian backup verify` prints it so.
+    // A time without a fraction includes the whole second, because `guardian backup verify` prints whole seconds.
     let rest = if text.contains('.') { 0 } else { 999 };
     let ms = time.unix_timestamp_nanos() / 1_000_000 + rest;
     i64::try_from(ms).map(Timestamp).map_err(|error| error.to_string())

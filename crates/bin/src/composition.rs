@@ -130,7 +130,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);
-    // Until now, clients are refused and use another node, instead of waiting for this one.
+    // Up to this point connections are refused, so clients use another node instead of waiting.
     node.catch_up().await;
     let listener = socket.listen(http_server::BACKLOG).with_context(unbound)?;
     let http = HttpServer::start(listener, router, tls.clone(), values.connection_rules(), log)?;
@@ -161,7 +161,7 @@ fn log_warnings(settings: &ServerSettings) {
     }
 }
 
-/// The work that the leader does from time to time. Never returns.
+/// Runs the leader's periodic tasks. Never returns.
 fn upkeep(node: Arc<RaftNode>, app: &Application, values: &Settings) -> impl Future<Output = ()> + use<> {
     // Boxed, because the compiler limits the depth of a type.
     let pruning = Box::pin(housekeeping::run(node.clone(), app.housekeeping.clone(), INTERVAL));
@@ -219,7 +219,7 @@ async fn replace_lost_members(node: Arc<RaftNode>, after_minutes: u64) {
     }
 }
 
-/// How long a stopping node continues to serve; not at all on a terminal, where no load balancer is expected.
+/// How long a stopping node continues to serve; zero on a terminal, where no load balancer is expected.
 fn lame_duck(ms: u64) -> Duration {
     if stderr().is_terminal() { Duration::ZERO } else { Duration::from_millis(ms) }
 }

@@ -31,7 +31,7 @@ impl ForwardedForWarning {
     pub(crate) fn new(data_dir: &Path, trusted_proxies: usize) -> Self {
         let note = data_dir.join(NOTE_FILE);
         if trusted_proxies > 0 {
-            // Usually it does not exist.
+            // The note usually does not exist.
             let _ = std::fs::remove_file(&note);
         }
         Self { note, last_warning: Mutex::default() }

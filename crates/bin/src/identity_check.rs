@@ -1,5 +1,4 @@
-//! Reports, after a restore, what does not match between the backup and the identity database. The database is backed
-//! up separately.
+//! After a restore, reports mismatches between the backup and the identity database, which is backed up separately.
 
 use crate::terminal;
 use adapter_sql::{Database, DatabaseSettings};

@@ -63,7 +63,7 @@ impl PeerFiles {
         if known != Some(digest) {
             let own = certificate::chain(&self.certificate, &chain)?;
             let authorities = certificate::chain(&self.authorities, &ca)?;
-            // The other members would refuse it.
+            // The other members would refuse this certificate.
             if !certificate::is_trusted(&own, &authorities, SystemClock.now()) {
                 bail!("{} has expired or is of another authority", self.certificate.display());
             }
@@ -72,7 +72,7 @@ impl PeerFiles {
         Ok(digest)
     }
 
-    /// Reports when the certificates expire, in metrics, and in the log if they are new.
+    /// Reports certificate expiry times as metrics, and also logs them for new certificates.
     fn report(&self, metrics: &Metrics, is_new: bool) {
         for (name, file) in [("peer", &self.certificate), ("authority", &self.authorities)] {
             let Some(at) = certificate::expiry(file) else { continue };

@@ -14,7 +14,7 @@ use time::{Duration, OffsetDateTime};
 const CA_VALIDITY: Duration = Duration::days(3650);
 /// Validity of a node's certificate.
 const NODE_VALIDITY: Duration = Duration::days(1826);
-/// Validity of a certificate for clients, the longest that all browsers accept.
+/// Validity of the client-facing server certificate: the longest that all browsers accept.
 const SERVER_VALIDITY: Duration = Duration::days(825);
 /// How far certificates are backdated, for nodes whose clock is behind.
 const CLOCK_SKEW: Duration = Duration::hours(1);
@@ -106,7 +106,7 @@ impl ClusterCa {
         self.sign(format!("Guardian member {member}"), vec![name], NODE_VALIDITY)
     }
 
-    /// Issues the credentials of a server for clients. The names are DNS names or IP addresses.
+    /// Issues the credentials of a client-facing server. The names are DNS names or IP addresses.
     pub fn issue_server(&self, names: &[&str]) -> Result<Credentials, PkiError> {
         let names = names.iter().map(|name| (*name).to_owned()).collect();
         self.sign(format!("Guardian cluster {}", self.cluster_id), names, SERVER_VALIDITY)

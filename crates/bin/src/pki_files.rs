@@ -95,8 +95,8 @@ impl PkiFiles {
         for member in &self.members {
             replace(&self.dir.join(member).join("tls/ca.pem"), &cert_pem)?;
         }
-        // The certificate is last: if this is interrupted before, the same step is repeated. A new certificate without
-        // its key could not be replaced.
+        // Write the certificate last, so that an interrupted run repeats the same step. A new certificate without its
+        // key could not be replaced.
         replace(&self.dir.join("ca/ca.key"), &key_pem)?;
         replace(&self.dir.join("ca/ca.pem"), &cert_pem)?;
         Ok(step)
@@ -117,7 +117,7 @@ fn read(dir: &Path, name: &str) -> anyhow::Result<String> {
     fs::read_to_string(&path).with_context(|| format!("{} cannot be read", path.display()))
 }
 
-/// Replaces a file atomically. The owner and the permissions stay, so that the node can read it.
+/// Replaces a file atomically. Preserves the owner and the permissions, so that the node can read the file.
 fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     let write = || {
         let old = fs::metadata(path)?;

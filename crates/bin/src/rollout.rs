@@ -17,7 +17,7 @@ const PODS: &str = "api/v1";
 const SETS: &str = "apis/apps/v1";
 /// The label with the revision of a pod.
 const REVISION: &str = "controller-revision-hash";
-/// Pause between two looks at the pods.
+/// Interval between polls of the pods.
 const INTERVAL: Duration = Duration::from_secs(1);
 
 /// `guardian rollout`.
@@ -165,7 +165,7 @@ impl Rollout<'_> {
         answer(response, "Pod", name).await.map(Some)
     }
 
-    /// Waits for the next look, or fails with the reason after the deadline.
+    /// Waits for the next poll, or fails with the reason after the deadline.
     async fn pause(&self, deadline: Instant, reason: &str) -> anyhow::Result<()> {
         if Instant::now() >= deadline {
             bail!("{reason} (waited {} s)", self.timeout.as_secs());
@@ -245,7 +245,7 @@ mod tests {
         assert_eq!(rollout.run().await.expect("all pods are updated"), 3);
         assert_eq!(pods.lock().expect("no panic").evicted, ["g-1", "g-3", "g-0"]);
         assert_eq!(rollout.run().await.expect("nothing is outdated"), 0);
-        // As after a run that ended while it waited for this pod.
+        // Simulates an earlier run that ended while waiting for this pod.
         pods.lock().expect("no panic").all.insert("g-2".to_owned(), pod("new", "False"));
         rollout.timeout = Duration::ZERO;
         let failed = rollout.run().await.expect_err("a pod is not ready").to_string();

@@ -41,7 +41,7 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     served
 }
 
-/// Raises the limit of open files as far as the system permits, because every client needs one.
+/// Raises the limit of open files as far as the system permits, because every client needs a file descriptor.
 fn raise_open_files() {
     let limit = rustix::process::getrlimit(Resource::Nofile);
     let raised = Rlimit { current: limit.maximum, ..limit };

@@ -9,7 +9,7 @@ pub fn print(text: impl Display) {
     let _ = writeln!(stdout(), "{text}");
 }
 
-/// Writes a secret to standard output. If this is a file, only its owner can read it from then on.
+/// Writes a secret to standard output. If the output is a file, makes the file readable by its owner only.
 pub fn print_secret(secret: &str) -> io::Result<()> {
     let output = stdout();
     if FileType::from_raw_mode(fstat(&output)?.st_mode) == FileType::RegularFile {

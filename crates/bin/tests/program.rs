@@ -76,7 +76,7 @@ fn a_restore_can_run_before_each_start_of_every_member() {
     }
 }
 
-/// Includes commands that no session of a page runs, such as those in `docs/alerts.md`.
+/// Includes commands that no documented shell session runs, such as the commands in `docs/alerts.md`.
 #[test]
 fn the_commands_in_the_documentation_exist() {
     let mut program = guardian::cli::program();
@@ -88,9 +88,9 @@ fn the_commands_in_the_documentation_exist() {
         }
         let text = fs::read_to_string(&page).expect("the page can be read");
         let commands = text.split('`').chain(text.lines()).filter(|code| code.starts_with("guardian "));
-        // Only a shell splits words in quotes. The sessions of the pages run such commands.
+        // Quoted arguments need a shell. The documented shell sessions cover such commands.
         for command in commands.filter(|command| !command.contains(['\'', '"', '`'])) {
-            // An explanation follows after several spaces, the rest of a shell command after one of these characters.
+            // The command ends at several spaces (an explanation follows) or at one of these shell characters.
             let end = command.find("   ").unwrap_or(command.len());
             let shell = |word: &&str| word.contains(['|', '>', '<', '&', '#', '\\', '…']);
             let words = command[..end].split_whitespace().take_while(|word| !shell(word));

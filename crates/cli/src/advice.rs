@@ -1,4 +1,4 @@
-//! Advice after a failure: the command that helps.
+//! Advice after a failure: suggests a command that helps to resolve the error.
 
 use guardian_client::Error;
 use guardian_client::api::Code;

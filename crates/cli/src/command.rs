@@ -54,7 +54,7 @@ enum Command {
     /// Change parts of a document
     #[command(after_help = "Example: guardian patch checkout.limits --merge '{\"max_items\": 30}'")]
     Patch(config::PatchArgs),
-    /// Delete a config. Its history stays
+    /// Delete a config. Its history is kept
     #[command(after_help = "Example: guardian delete checkout.limits")]
     Delete(config::DeleteArgs),
     /// Restore a deleted config
@@ -106,8 +106,8 @@ enum Command {
     Plan(folder::PlanArgs),
     /// Change the server to match a folder
     ///
-    /// Changes are made in transactions of 128. Stops at the first config that was changed meanwhile. It can be
-    /// interrupted and repeated.
+    /// Changes are made in transactions of 128. The command stops at the first config that was changed concurrently. It
+    /// can be interrupted and run again.
     #[command(after_help = "Example: guardian apply -f config --yes -m \"$(git rev-parse HEAD)\"")]
     Apply(folder::ApplyArgs),
     /// Write the configs and schemas of the server to a folder
@@ -133,9 +133,9 @@ enum Command {
     Export(transfer::ExportArgs),
     /// Import an exported file, or the configs of another system
     ///
-    /// --from reads etcd (a URL, or the output of `etcdctl get --prefix '' -w json`), Consul (the output of `consul kv
-    /// export`), a folder of JSON, YAML, TOML and properties files, or a folder of Spring Cloud Config. It shows the
-    /// plan first. It can be repeated after an interruption.
+    /// --from reads etcd (a URL, or the output of `etcdctl get --prefix '' -w json`), Consul (the output of
+    /// `consul kv export`), a folder of JSON, YAML, TOML and properties files, or a folder of Spring Cloud Config. The
+    /// command shows the plan first, and can be run again after an interruption.
     #[command(
         after_help = "Examples:\n  guardian import shop.ndjson --dry-run\n  guardian import --from etcd http://127.0.0.1:2379 --strip-prefix /config/"
     )]
@@ -158,7 +158,7 @@ enum Command {
     /// Sign-ins of a user
     #[command(subcommand)]
     Session(session::SessionCommand),
-    /// Who did what
+    /// Audit records
     #[command(subcommand)]
     Audit(audit::AuditCommand),
     /// Sign in
@@ -173,7 +173,7 @@ enum Command {
     /// Your own account: password and second factor
     #[command(subcommand)]
     Account(account::AccountCommand),
-    /// Servers and defaults under a name
+    /// Named sets of servers and defaults
     Context(ContextArgs),
     /// Print the script that completes commands in a shell
     #[command(after_help = "Example: source <(guardian completion bash)")]
@@ -298,7 +298,7 @@ async fn run(options: Options, command: Command) -> Result<u8> {
         Command::Account(command) => account::run(invocation, command).await,
         Command::Cluster(command) => cluster::run(invocation, command).await,
         Command::Api(args) => api::run(invocation, args).await,
-        // Handled above, because these need no context.
+        // Handled above, because these commands need no context.
         Command::Agent(_) | Command::Context(_) | Command::Completion { .. } => Ok(()),
     };
     match done {

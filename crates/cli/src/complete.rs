@@ -90,8 +90,8 @@ pub fn permissions() -> ArgValueCompleter {
     })
 }
 
-/// The names on the first page of a list that begin with the typed text. Without a response there are none,
-/// because a completion cannot report errors.
+/// The names on the first page of a list that begin with the typed text. Empty if the request fails, because a
+/// completion cannot report errors.
 fn fetch<T: DeserializeOwned>(
     typed: &str,
     call: impl FnOnce(&Target) -> Result<Call>,
@@ -124,7 +124,7 @@ fn typed_options(words: impl Iterator<Item = String>) -> Options {
             _ => {}
         }
     }
-    // The environment variables of the options, because clap does not parse this line.
+    // Read the environment variables of the options, because clap does not parse this line.
     options.project = options.project.or_else(|| std::env::var("GUARDIAN_PROJECT").ok());
     options.environment = options.environment.or_else(|| std::env::var("GUARDIAN_ENVIRONMENT").ok());
     options.context = options.context.or_else(|| std::env::var("GUARDIAN_CONTEXT").ok());

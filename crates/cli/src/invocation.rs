@@ -12,9 +12,9 @@ use serde::de::DeserializeOwned;
 /// One run of a client command.
 #[derive(Debug)]
 pub struct Invocation {
-    /// Where the command goes.
+    /// The servers, defaults and credential of the command.
     pub target: Target,
-    /// What it prints.
+    /// The output of the command.
     pub out: Output,
 }
 

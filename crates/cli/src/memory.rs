@@ -11,21 +11,21 @@ use tokio::process::{Child, Command};
 /// Whether this process has disabled huge pages for itself.
 static SMALL_PAGES: AtomicBool = AtomicBool::new(false);
 
-/// Disables transparent huge pages for this process. With them, each used part of the heap takes 2 MB, and the heap of
-/// an agent three times as much as without.
+/// Disables transparent huge pages for this process. With them, each used part of the heap takes 2 MB, which triples
+/// the heap of an agent.
 pub fn use_small_pages() {
-    // After an error, the process only needs more memory.
+    // If this fails, the process just uses more memory.
     let is_new = transparent_huge_pages_are_disabled().is_ok_and(|disabled| !disabled)
         && disable_transparent_huge_pages(true).is_ok();
     SMALL_PAGES.fetch_or(is_new, Ordering::Relaxed);
 }
 
 /// Settings of the allocator. The heap grows by 8 MiB instead of 1 GiB, and freed memory returns to the system
-/// immediately. This takes 3 MB from an agent with 100 configs of 10 KB.
+/// immediately. This saves 3 MB in an agent with 100 configs of 10 KB.
 const SMALL_HEAP: [(&str, &str); 2] = [("MIMALLOC_ARENA_RESERVE", "8192"), ("MIMALLOC_PURGE_DELAY", "0")];
 
-/// Gives an agent a small heap. The allocator reads its settings when a process starts, so the program starts again,
-/// under the same process id. Returns for other commands, and if the environment has one of the settings.
+/// Gives an agent a small heap. The allocator reads its settings when a process starts, so the program re-executes
+/// itself with the same process id. Returns for other commands, and if the environment has one of the settings.
 pub fn use_small_heap() {
     let line: Vec<OsString> = env::args_os().collect();
     let is_set = SMALL_HEAP.iter().any(|(name, _)| env::var_os(name).is_some());
@@ -35,7 +35,7 @@ pub fn use_small_heap() {
         && let Ok(program) = env::current_exe()
     {
         let mut again = std::process::Command::new(program);
-        // Returns only on an error. Then the process only needs more memory.
+        // Returns only on an error, in which case the process just uses more memory.
         let _ = again.arg0(name).args(arguments).envs(SMALL_HEAP).exec();
     }
 }
@@ -50,7 +50,7 @@ pub fn spawn(command: &mut Command) -> io::Result<Child> {
     if !SMALL_PAGES.load(Ordering::Relaxed) {
         return command.spawn();
     }
-    // After an error, the command has the setting of this process.
+    // If this fails, the command inherits the setting of this process.
     let _ = disable_transparent_huge_pages(false);
     let child = command.spawn();
     let _ = disable_transparent_huge_pages(true);

@@ -11,7 +11,7 @@ use tempfile::NamedTempFile;
 pub enum Replacement {
     /// A temporary file, and the path of the file that it replaces.
     File(NamedTempFile, PathBuf),
-    /// A device or a pipe, such as `/dev/stdout`. It is written, because nothing may replace it.
+    /// A device or a pipe, such as `/dev/stdout`. It must not be replaced, so it is written directly.
     Device(File),
 }
 
@@ -25,7 +25,7 @@ impl Replacement {
         if fs::metadata(path).is_ok_and(|found| !found.is_file()) {
             return File::options().write(true).open(path).map(Self::Device);
         }
-        // A symbolic link stays: the file behind it is replaced.
+        // A symbolic link is kept; its target is replaced.
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
         let file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
@@ -65,7 +65,7 @@ impl Write for Replacement {
     }
 }
 
-/// Replaces a text that others may read. An existing file keeps its permissions.
+/// Replaces a text file that others may read. An existing file keeps its permissions.
 pub fn replace(path: &Path, text: &str) -> io::Result<()> {
     let mut new = Replacement::new(path, 0o666)?;
     if let (Replacement::File(file, _), Ok(present)) = (&new, fs::metadata(path)) {

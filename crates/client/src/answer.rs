@@ -41,7 +41,7 @@ impl ApiResponse {
     }
 }
 
-/// A successful response whose body is read in pieces.
+/// A successful response whose body is streamed in chunks.
 #[derive(Debug)]
 pub struct Download {
     pub(crate) response: Response,
@@ -53,7 +53,7 @@ impl Download {
         self.response.headers().get(name)?.to_str().ok()
     }
 
-    /// The next piece; `None` at the end. The call is not repeated if this fails.
+    /// The next chunk; `None` at the end. The call is not retried if this fails.
     pub async fn chunk(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let status = self.response.status().as_u16();
         let cut = |error: reqwest::Error| Error::InvalidAnswer {

@@ -14,7 +14,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Interval of probes to a silent node. A node that has vanished is detected within 30 s.
+/// Interval of keepalive probes to a silent node. A node that has vanished is detected within 30 s.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
 /// By default, the server responds within 10 s (`http.request_timeout_ms`).
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(12);
@@ -50,8 +50,8 @@ impl Default for ClientBuilder {
 }
 
 impl ClientBuilder {
-    /// The URLs of the nodes, such as `https://guardian1.example.org:8080`. Give several: the client uses one
-    /// of them, and the next one when it fails.
+    /// The URLs of the nodes, such as `https://guardian1.example.org:8080`. Give several: the client uses one of them,
+    /// and fails over to the next.
     pub fn endpoints(mut self, urls: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.endpoints.extend(urls.into_iter().map(Into::into));
         self
@@ -68,14 +68,14 @@ impl ClientBuilder {
         self.credential(Credential::ApiKey(key.into().into()))
     }
 
-    /// The time for a call with all its attempts. The default is 30 s.
+    /// The timeout for a call with all its attempts. The default is 30 s.
     pub fn timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
         self
     }
 
-    /// The time for one attempt. The default is 12 s. It should be longer than the `http.request_timeout_ms`
-    /// of the nodes, so that a slow node can still return an error with the reason.
+    /// The timeout for one attempt. The default is 12 s. It should be longer than the `http.request_timeout_ms` of the
+    /// nodes, so that a slow node can still return an error with the reason.
     pub fn attempt_timeout(mut self, timeout: Duration) -> Self {
         self.attempt_timeout = timeout;
         self
@@ -118,7 +118,7 @@ impl ClientBuilder {
             .redirect(reqwest::redirect::Policy::none())
             .tcp_nodelay(true);
         if urls.iter().all(|url| is_on_this_machine(url)) {
-            // A proxy (`HTTP_PROXY`) cannot reach them.
+            // A proxy (`HTTP_PROXY`) cannot reach local nodes.
             http = http.no_proxy();
         }
         let invalid = |what: &str, error: reqwest::Error| Error::Invalid(format!("{what}: {}", root(&error)));
@@ -133,7 +133,7 @@ impl ClientBuilder {
             }
             http = http.tls_certs_only(authorities);
         } else if !urls.iter().any(|url| has_tls(url)) {
-            // The system's authorities are not loaded, because a small container has none.
+            // The system's CA certificates are not loaded, because a small container has none.
             http = http.tls_certs_only(Vec::new());
         }
         if let Some(pem) = &self.identity {
@@ -151,7 +151,7 @@ impl ClientBuilder {
     }
 }
 
-/// The URL of a node without a slash at the end.
+/// The URL of a node without a trailing slash.
 fn endpoint(text: &str) -> Result<String, Error> {
     let invalid = |why: &str| Error::Invalid(format!("invalid endpoint `{text}`: {why}"));
     let url = Url::parse(text).map_err(|error| invalid(&error.to_string()))?;

@@ -59,7 +59,7 @@ impl Call {
         self
     }
 
-    /// Only if the config is in the expected state.
+    /// Makes the call conditional on the state of the config.
     pub fn precondition(self, precondition: CallPrecondition) -> Self {
         match precondition {
             CallPrecondition::Version(version) => self.header("If-Match", format_args!("\"{version}\"")),
@@ -73,7 +73,7 @@ impl Call {
     ///
     /// # Panics
     ///
-    /// If the value cannot be written as JSON: a map with keys that are not text, or a type that fails by itself.
+    /// Panics if the value cannot be serialized as JSON: a map has non-string keys, or `Serialize` returns an error.
     pub fn body<T: Serialize + ?Sized>(self, body: &T) -> Self {
         let text = serde_json::to_vec(body).expect("the types of the API can be written as JSON");
         self.bytes(JSON, text)
@@ -92,7 +92,7 @@ impl Call {
         self
     }
 
-    /// Sets the time for the whole call, and for each attempt.
+    /// Sets the timeout for the whole call, and for each attempt.
     pub fn timeout(mut self, timeout: Duration) -> Self {
         self.request.timeout = Some(timeout);
         self
@@ -118,7 +118,7 @@ impl Call {
         self.transport.run(&self.request, async |response| Ok(Download { response })).await
     }
 
-    /// Makes the call once, with a body that is read while it is sent. It may take an hour.
+    /// Makes the call with a streamed body and without retries. The timeout is one hour.
     pub async fn upload<S>(mut self, media_type: &str, body: S) -> Result<ApiResponse, Error>
     where
         S: Stream<Item = io::Result<Vec<u8>>> + Send + 'static,

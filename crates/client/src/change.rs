@@ -30,7 +30,7 @@ impl Put {
         Self { call, body }
     }
 
-    /// Binds the config to the newest version of a schema. Without this, the binding stays.
+    /// Binds the config to the newest version of a schema. Without this, the binding is unchanged.
     pub fn schema(self, name: impl Into<String>) -> Self {
         self.binding(BindingField::Named(BindingBody { name: name.into(), version: None }))
     }

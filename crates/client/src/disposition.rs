@@ -1,4 +1,4 @@
-//! A failed attempt, and whether the call can be repeated.
+//! A failed attempt, and whether the call can be retried.
 
 use crate::error::{Error, is_watcher_quota};
 use guardian_api::{Code, ProblemBody, ProblemCode};

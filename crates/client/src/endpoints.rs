@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The URLs of the nodes. One is used until it fails; then the next one.
+/// The URLs of the nodes. The client uses one node until it fails, then fails over to the next.
 #[derive(Debug)]
 pub(crate) struct Endpoints {
     urls: Vec<String>,

@@ -96,7 +96,7 @@ impl EnvironmentClient {
         Change::new(call.body(patch).header("Content-Type", media_type))
     }
 
-    /// Deletes a config. Its history stays.
+    /// Deletes a config. Its history is kept.
     pub fn delete(&self, key: &str, state: CallPrecondition) -> Change<NoBody> {
         Change::new(self.call(Method::DELETE, &["configs", key]).precondition(state.of_existing()))
     }

@@ -11,7 +11,7 @@ pub enum Error {
     /// The server refused the request. [`Error::code`] is the reason.
     #[error("{}: {}", .0.title, .0.detail)]
     Refused(Box<ProblemBody>),
-    /// No node responded in time. A change was not made.
+    /// No node responded in time. Nothing was changed.
     #[error("no node of Guardian can be reached at {endpoints}")]
     Unavailable {
         /// The URLs of the nodes.
@@ -29,7 +29,7 @@ pub enum Error {
         /// The last failure.
         source: Box<dyn StdError + Send + Sync>,
     },
-    /// The response is not from Guardian, for example that of a proxy.
+    /// The response is not from Guardian, but for example from a proxy.
     #[error("invalid answer with status {status}: {detail}")]
     InvalidAnswer {
         /// The HTTP status.
@@ -42,7 +42,7 @@ pub enum Error {
     Document {
         /// The key of the config.
         key: String,
-        /// The difference.
+        /// The deserialization error.
         source: serde_json::Error,
     },
     /// The session has expired or was revoked. The user must sign in again.

@@ -8,10 +8,10 @@
 //!
 //! # Retries
 //!
-//! If the cluster is not available, a call is repeated on the next node, with growing random pauses, and not
-//! before the time that the server requests. Each change carries an `Idempotency-Key`, so that a repeated
-//! change takes effect once. A change without such a key (of users and of members of the cluster) is repeated
-//! only if it was certainly not made; otherwise the call ends with [`Error::OutcomeUnknown`].
+//! If the cluster is not available, a call is retried on the next node with backoff and jitter, and never earlier than
+//! the server requests. Each change carries an `Idempotency-Key`, so that a retried change takes effect once. Changes
+//! to users and cluster members have no such key and are retried only if they were certainly not applied; otherwise the
+//! call ends with [`Error::OutcomeUnknown`].
 //!
 //! # Example
 //!

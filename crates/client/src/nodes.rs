@@ -28,7 +28,7 @@ pub(crate) struct Nodes {
 pub(crate) struct Extra<'a> {
     pub(crate) request_id: &'a str,
     pub(crate) token: Option<&'a Secret>,
-    /// A body that can be read once, instead of that of the request.
+    /// A body that can be read only once. It replaces the body of the request.
     pub(crate) body: Option<Body>,
     pub(crate) limit: Duration,
 }
@@ -76,7 +76,7 @@ impl Nodes {
 impl From<reqwest::Error> for Failure {
     fn from(error: reqwest::Error) -> Self {
         let sent = !error.is_connect();
-        // The URL is in the message of the call.
+        // The error message of the call already contains the URL.
         Self::Transport { source: Box::new(error.without_url()), sent }
     }
 }
@@ -100,7 +100,7 @@ async fn refusal(response: Response) -> Failure {
     Failure::Foreign { status: answer.status, detail }
 }
 
-/// The explanation of a redirection, which is not followed: the other server would receive the credential.
+/// Explains a redirect. Redirects are not followed, because the other server would receive the credential.
 fn redirection(location: &str) -> Option<String> {
     let origin = Url::parse(location).ok()?.origin().ascii_serialization();
     Some(format!("use {origin} instead"))

@@ -3,11 +3,11 @@
 /// The state that a config must have, so that a change does not overwrite the changes of others.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum CallPrecondition {
-    /// It has this version.
+    /// The config has this version.
     Version(u64),
-    /// It exists.
+    /// The config exists.
     Exists,
-    /// It does not exist.
+    /// The config does not exist.
     Absent,
     /// Any state: creates the config or overwrites it.
     Any,

@@ -15,9 +15,9 @@ pub(crate) struct Request {
     pub(crate) headers: Vec<(String, String)>,
     pub(crate) body: Option<Vec<u8>>,
     pub(crate) idempotency_key: Option<String>,
-    /// Whether a repetition has no further effect.
+    /// Whether the request is idempotent.
     pub(crate) is_repeatable: bool,
-    /// The time for the call and for each attempt, instead of those of the client.
+    /// The timeout for the call and for each attempt. Overrides the client's timeouts.
     pub(crate) timeout: Option<Duration>,
 }
 
@@ -42,7 +42,7 @@ impl Request {
         self.path.split('?').next().unwrap_or_default()
     }
 
-    /// Whether it changes something.
+    /// Whether the request changes something.
     pub(crate) fn is_change(&self) -> bool {
         operation::is_change(&self.method)
     }

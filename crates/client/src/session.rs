@@ -30,7 +30,7 @@ const REFRESH_PAUSE: Duration = Duration::from_millis(100);
 /// The tokens of a session.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub struct Tokens {
-    /// The token of requests, valid for some minutes.
+    /// The token that authenticates requests. It is valid for a few minutes.
     pub access_token: Secret,
     /// The token that is exchanged for the next tokens. It is valid once.
     pub refresh_token: Secret,
@@ -111,7 +111,7 @@ impl SessionFile {
         self.renew(nodes, &tokens.access_token).await
     }
 
-    /// An access token that replaces `old`: one that another process has fetched, or a new one.
+    /// Replaces the access token `old`: reuses a token that another process has fetched, or fetches a new token.
     pub(crate) async fn renew(&self, nodes: &Nodes, old: &Secret) -> Result<Secret, Error> {
         let _lock = self.lock().await?;
         let tokens = self.read()?;

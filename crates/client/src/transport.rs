@@ -1,4 +1,4 @@
-//! The attempts of a call, on one node after the other, until there is a response or the time is over.
+//! Tries a call on one node after another, until there is a response or the deadline passes.
 
 use crate::answer::ApiResponse;
 use crate::credential::Credential;
@@ -26,9 +26,9 @@ const UPLOAD_TIMEOUT: Duration = Duration::from_hours(1);
 pub(crate) struct Transport {
     pub(crate) nodes: Nodes,
     pub(crate) credential: Credential,
-    /// The time for a whole call.
+    /// The timeout for a whole call.
     pub(crate) timeout: Duration,
-    /// The time for one attempt.
+    /// The timeout for one attempt.
     pub(crate) attempt_timeout: Duration,
 }
 
@@ -50,7 +50,7 @@ struct Attempts<'a> {
 }
 
 impl Transport {
-    /// Repeats a call until `read` has processed a successful response.
+    /// Retries a call until `read` has processed a successful response.
     pub(crate) async fn run<T>(
         &self,
         request: &Request,
@@ -66,7 +66,7 @@ impl Transport {
                 Ok(answer) => return Ok(answer),
                 Err(failure) => failure,
             };
-            // A token is refused when the rights of its user have changed; a new one contains the new rights.
+            // A token is refused after its user's permissions change; a new token has the new permissions.
             if failure.code() == Some(Code::Unauthenticated)
                 && !attempts.renewed
                 && let Some(token) = &token
@@ -109,7 +109,7 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    /// The time for the next attempt.
+    /// The timeout for the next attempt.
     fn limit(&self) -> Duration {
         let left = self.deadline.saturating_duration_since(Instant::now());
         if self.request.timeout.is_some() { left } else { left.min(self.transport.attempt_timeout) }

@@ -1,5 +1,5 @@
-//! Calls are repeated only when this is safe. A small server returns the responses of a test in order and
-//! records the requests. `tests/cli` makes calls to real nodes.
+//! Calls are retried only when this is safe. A small server returns the responses of a test in order and records the
+//! requests. `tests/cli` makes calls to real nodes.
 
 use axum::Router;
 use axum::body::Body;
@@ -86,7 +86,7 @@ enum Operation {
     Read,
     /// A change that accepts an idempotency key.
     Config,
-    /// A change that does not accept one.
+    /// A change that does not accept an idempotency key.
     User,
 }
 

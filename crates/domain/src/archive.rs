@@ -67,7 +67,7 @@ pub struct ConfigRevision {
     pub message: Message,
     /// The time of the change.
     pub at: Timestamp,
-    /// The time at which the config was created; after a deletion, created again.
+    /// The time at which the config was created, or recreated after a deletion.
     pub created_at: Timestamp,
     /// The author of the change.
     pub by: Actor,

@@ -80,7 +80,7 @@ struct ChangeContent<'a> {
     digest: Option<Digest>,
     #[serde(skip_serializing_if = "Option::is_none")]
     display_name: Option<&'a str>,
-    /// The deleted environment that an API key no longer reaches.
+    /// The deleted environment that an API key can no longer access.
     #[serde(skip_serializing_if = "Option::is_none")]
     environment: Option<&'a EnvironmentName>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -18,7 +18,7 @@ enum Rights<'a> {
     All,
     /// The permissions and scope of an API key.
     Key(&'a ApiKey),
-    /// The grants of a user that hold in this state.
+    /// The grants of a user that apply in this state.
     Grants(Vec<Cow<'a, Grant>>),
 }
 
@@ -114,8 +114,8 @@ pub fn authorize_somewhere(
 
 /// Whether the scope covers the resource for this permission.
 ///
-/// A scope that is limited to environments or key prefixes may read its project, but may not change what the
-/// whole project shares (schemas, API keys, environments), nor anything of the platform.
+/// A scope that is limited to environments or key prefixes may read its project, but may not change project-wide
+/// resources (schemas, API keys, environments) or platform resources.
 fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> bool {
     let whole_project = scope.environments.is_none() && scope.key_prefixes.is_none();
     let whole_environment = scope.key_prefixes.is_none();
@@ -140,8 +140,8 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
     }
 }
 
-/// Whether the principal may issue the key `child`: it must have every permission of the key, in the key's
-/// whole scope, and must not expire before it. The permissions of a user may come from several roles.
+/// Whether the principal may issue the key `child`. The principal must have every permission of the key, in the key's
+/// whole scope, and must not expire before the key. The permissions of a user may come from several roles.
 pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         Rights::All => true,
@@ -202,8 +202,7 @@ impl UserRights {
         }
     }
 
-    /// The grants that hold in this state: those for projects and environments created after `as_of` are
-    /// left out.
+    /// The grants that apply in this state. Grants for projects and environments created after `as_of` are omitted.
     pub fn holding<'a>(&'a self, state: &'a State) -> impl Iterator<Item = Cow<'a, Grant>> {
         let later = move |created: Revision| self.as_of.is_some_and(|as_of| created > as_of);
         self.grants.iter().filter_map(move |grant| {

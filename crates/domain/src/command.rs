@@ -20,12 +20,12 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Stamped<C> {
     pub command: C,
-    /// The actor that issued it.
+    /// The actor that issued the command.
     pub actor: Actor,
-    /// The id of the request that issued it.
+    /// The id of the request that issued the command.
     pub request_id: RequestId,
-    /// The time of the command. The node that received the request sets it from its own clock. The leader replaces it
-    /// when it appends the command to the log.
+    /// The time of the command. The receiving node sets the time from its own clock. The leader overwrites the time
+    /// when appending the command to the log.
     pub at: Timestamp,
     /// The idempotency key of the request, if it had one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -273,7 +273,7 @@ pub struct NewApiKey {
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
-    /// The time from which it is refused; `None` means never.
+    /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
 }
 
@@ -301,7 +301,7 @@ pub enum Command {
     DeleteProject { name: ProjectName },
     /// Creates an environment.
     CreateEnvironment { id: EnvironmentId },
-    /// Creates an environment with a base, or changes the base or the description of one.
+    /// Creates an environment with a base, or changes the base or the description of an existing environment.
     DefineEnvironment(EnvironmentDefinition),
     /// Deletes an environment without configs.
     DeleteEnvironment { id: EnvironmentId },
@@ -346,7 +346,7 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         learner: bool,
     },
-    /// Removes a member for good; its id is never accepted again.
+    /// Permanently removes a member; its id is never accepted again.
     RetireMember { id: MemberId },
     /// Permits a member to change its addresses.
     UpdateMember { member: NewMember },

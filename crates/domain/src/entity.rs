@@ -34,7 +34,7 @@ pub struct Project {
     /// The retention of its history.
     #[serde(default)]
     pub retention: Retention,
-    /// The request that holds back other changes to layers, if any.
+    /// The request that blocks other changes to layers, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers_hold: Option<LayersHold>,
 }
@@ -141,7 +141,7 @@ pub struct Schema {
     /// The size of all versions, in bytes. Versions registered by older releases are not counted.
     #[serde(default)]
     pub bytes: u64,
-    /// The version numbers that it skips.
+    /// The version numbers that the schema skips.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -251,7 +251,7 @@ pub struct Config {
     pub digest: Digest,
     /// The size of the document, in bytes.
     pub bytes: u32,
-    /// The time at which the config was created; after a deletion, created again.
+    /// The time at which the config was created, or recreated after a deletion.
     pub created_at: Timestamp,
     /// The time of the last change.
     pub updated_at: Timestamp,
@@ -264,7 +264,7 @@ pub struct Config {
     /// releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub past_bytes: Option<u64>,
-    /// The version numbers that it skips.
+    /// The version numbers that the config skips.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -287,7 +287,7 @@ impl Config {
     }
 }
 
-/// What remains of a deleted config: its version counter and its history.
+/// The tombstone of a deleted config: its version counter and its history.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct DeletedConfig {
     /// The version of the deletion.
@@ -300,7 +300,7 @@ pub struct DeletedConfig {
     /// The size of the documents in the history, in bytes; 0 in rows of older releases.
     #[serde(default)]
     pub past_bytes: u64,
-    /// The version numbers that it skips.
+    /// The version numbers that the config skips.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -337,7 +337,7 @@ pub struct ApiKey {
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
-    /// The time from which it is refused; `None` means never.
+    /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
     /// When it was created.
     pub created_at: Timestamp,
@@ -355,7 +355,7 @@ pub struct ApiKey {
 pub struct PreviousSecret {
     /// SHA-256 of the secret.
     pub hash: Digest,
-    /// The time from which it is refused.
+    /// The time at which the previous secret expires.
     pub ends_at: Timestamp,
 }
 

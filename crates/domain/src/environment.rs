@@ -18,8 +18,8 @@ pub struct Environment {
     pub version: Version,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
-    /// The bases that it has had, the oldest first. Empty if it never had a base and was never abstract. Never removed,
-    /// because reads at earlier revisions need them.
+    /// The environment's current and past bases, the oldest first. Empty if it never had a base and was never abstract.
+    /// Links are never removed, because reads at earlier revisions need them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<BaseLink>,
 }
@@ -27,16 +27,16 @@ pub struct Environment {
 /// The base of an environment since a revision.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct BaseLink {
-    /// The revision that set it.
+    /// The revision that set the base.
     pub revision: Revision,
     /// The recorded time of that revision.
     pub at: Timestamp,
-    /// Who set it.
+    /// The actor that set the base.
     pub by: Actor,
-    /// The base; `None` for none.
+    /// The base environment, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<EnvironmentName>,
-    /// Whether the environment is abstract: only a base, whose documents may be incomplete.
+    /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
 }
@@ -61,7 +61,7 @@ impl Environment {
         self.links.last().and_then(|link| link.base.as_ref())
     }
 
-    /// Whether it is abstract: only a base, whose documents may be incomplete.
+    /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     pub fn is_abstract(&self) -> bool {
         self.links.last().is_some_and(|link| link.is_abstract)
     }

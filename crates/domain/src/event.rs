@@ -94,7 +94,7 @@ pub enum Event {
     MemberRetired { id: MemberId },
     /// A member was permitted to change its addresses.
     MemberUpdated { member: NewMember },
-    /// Changes of other requests to layers were held back or released.
+    /// Layer changes by other requests were blocked or unblocked.
     LayersHeld { project: ProjectName, hold: bool },
     /// The cluster became read-only, or writable again.
     ReadOnlySet { on: bool },
@@ -112,7 +112,7 @@ pub struct NewEnvironmentVersion {
     pub id: EnvironmentId,
     /// The number of the change.
     pub version: Version,
-    /// The base; `None` for none.
+    /// The base environment, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<EnvironmentName>,
     /// Whether it is abstract.
@@ -129,7 +129,7 @@ pub struct NewSchemaVersion {
     pub id: SchemaId,
     /// The number of the version.
     pub version: SchemaVersion,
-    /// Whether it created the schema.
+    /// Whether this version created the schema.
     pub first: bool,
     /// The JSON Schema.
     pub schema: Content,

@@ -1,11 +1,11 @@
 //! Format versions. They let members of two neighbouring releases form one cluster.
 //!
-//! A cluster has one *active version*. It is raised, and never lowered, after all members support the next one. Until
+//! A cluster has one *active version*. It only increases, and only once all members support the next version. Until
 //! then, no node proposes a command that an older release cannot decode, so every member can return to that release.
 
 use crate::{BindingChange, ChangeKind, Command, ConfigWrite, LayerMode, Operation, Precondition, Quotas};
 
-/// The oldest format version. A cluster without another one uses it.
+/// The oldest format version. A cluster uses this version until a newer version is activated.
 pub const FORMAT_VERSION_MIN: u32 = 1;
 
 /// The newest format version that this release supports.
@@ -14,7 +14,7 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// members that remain learners, history segments, and delta snapshots.
 pub const FORMAT_VERSION_MAX: u32 = 2;
 
-/// The version of commands and rows that do not contain one.
+/// The default format version for commands and rows that do not specify a version.
 pub(crate) fn format_version_min() -> u32 {
     FORMAT_VERSION_MIN
 }
@@ -25,7 +25,7 @@ pub(crate) fn is_format_version_min(version: &u32) -> bool {
 }
 
 impl Command {
-    /// The oldest format version that has the command in this form.
+    /// The oldest format version that supports the command in this form.
     pub fn format_version(&self) -> u32 {
         let is_of_version_2 = match self {
             Self::DefineEnvironment(_)

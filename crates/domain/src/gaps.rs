@@ -1,7 +1,7 @@
 //! Series of numbers with gaps: revisions and versions after a restore.
 //!
 //! Revisions, and the versions of a config or a schema, are consecutive numbers, except after a restore. A restored
-//! cluster skips numbers, because clients may have seen the next ones with other contents.
+//! cluster skips numbers, because clients may have seen those numbers with different content.
 
 use serde::{Deserialize, Serialize};
 

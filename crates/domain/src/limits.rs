@@ -21,7 +21,7 @@ pub const SCHEMA_REFS_MAX: usize = 500;
 /// Maximum number of other schemas of the project that one schema may refer to, directly or through others. The limits
 /// on values, references and regular expressions apply to all of them together.
 pub const SCHEMA_USES_MAX: usize = 32;
-/// Maximum time for which a change to a schema holds writes of the documents bound to it, in milliseconds.
+/// Maximum time for which a change to a schema blocks writes to the documents bound to it, in milliseconds.
 pub const SCHEMA_HOLD_MS: i64 = 1000;
 /// Maximum number of regular expressions (`pattern`, `patternProperties`) in one schema.
 pub const SCHEMA_PATTERNS_MAX: usize = 200;
@@ -45,8 +45,8 @@ pub const API_KEYS_PER_PROJECT_DEFAULT: u64 = 1000;
 pub const DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 /// Default quota of live documents in one project, in bytes.
 pub const BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
-/// Default quota of history without the current documents in one project, in bytes. Applies if the project
-/// sets neither this quota nor the one of document bytes.
+/// Default quota of history without the current documents in one project, in bytes. Applies if the project sets neither
+/// this quota nor the quota of document bytes.
 pub const HISTORY_BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
 /// Minimum history quota that is derived from the quota of document bytes, in bytes.
 pub const HISTORY_BYTES_PER_PROJECT_MIN: u64 = 16 * 1024 * 1024;
@@ -66,7 +66,7 @@ pub const RETENTION_VERSIONS_DEFAULT: u64 = 1000;
 /// In a project without a retention of its own, more history is pruned once this share of a history quota is
 /// used, in percent.
 pub const HISTORY_FULL_PERCENT: u64 = 75;
-/// The share of the quota to which that pruning reduces the history, in percent.
+/// The target size of the history after such additional pruning, in percent of the quota.
 pub const HISTORY_TRIMMED_PERCENT: u64 = 50;
 /// Default quota of watchers of one project on one node.
 pub const WATCHERS_PER_PROJECT_DEFAULT: u64 = 10_000;
@@ -113,7 +113,7 @@ pub const TRANSACTION_OPERATIONS_MAX: usize = 128;
 pub const ANSWER_KEPT_MS: i64 = 24 * 60 * 60 * 1000;
 /// Maximum number of stored receipts of one project, or of the platform; its oldest are evicted.
 pub const ANSWERS_PER_PROJECT_MAX: usize = 10_000;
-/// Maximum number of stored receipts in total; the oldest of the project with the most are evicted.
+/// Maximum number of stored receipts in total. The project with the most receipts loses its oldest first.
 pub const ANSWERS_MAX: usize = 100_000;
 /// Maximum number of expired receipts that one command removes.
 pub const ANSWERS_CLEARED_MAX: usize = 8;
@@ -124,7 +124,7 @@ pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
 pub const EMAIL_BYTES_MAX: usize = 254;
 /// Maximum length of the part before the `@`, in bytes (RFC 5321 section 4.5.3.1.1).
 pub const EMAIL_LOCAL_BYTES_MAX: usize = 64;
-/// Maximum number of grants of one user in a token and in a command; users with more are looked up.
+/// Maximum number of grants of one user in a token and in a command. If a user has more, the grants are looked up.
 pub const GRANTS_MAX: usize = 64;
 /// Maximum number of users with an epoch in the replicated state.
 pub const EPOCHS_MAX: usize = 1_000_000;

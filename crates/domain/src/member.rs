@@ -1,5 +1,5 @@
-//! Members of the cluster. The replicated state records which nodes may join and which were removed for good;
-//! the current membership is not part of it.
+//! Members of the cluster. The replicated state records which nodes may join and which were permanently removed; the
+//! current membership is not part of that state.
 
 use crate::{MemberAddress, MemberName};
 use serde::{Deserialize, Serialize};

@@ -196,7 +196,7 @@ name_type!(
     is_email
 );
 name_type!(
-    /// The address of a member: printable ASCII. The code that connects to it checks the finer form.
+    /// The address of a member: printable ASCII. The code that connects to it validates the exact syntax.
     MemberAddress,
     "member address",
     MEMBER_ADDRESS_BYTES_MAX,

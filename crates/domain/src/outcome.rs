@@ -14,10 +14,10 @@ pub enum Outcome {
     Accepted {
         /// The revision of the command, or the current one if nothing changed.
         revision: Revision,
-        /// What the command created or changed.
+        /// The entity that the command created or changed.
         receipt: Receipt,
     },
-    /// The command is a retry of one that was accepted; nothing changed.
+    /// The command is a retry of an accepted command; nothing changed.
     Replayed {
         /// The revision of the accepted command.
         revision: Revision,
@@ -33,7 +33,7 @@ pub enum Outcome {
     },
 }
 
-/// What an accepted command created or changed, as it was right after the command.
+/// The entity that an accepted command created or changed, as it was right after the command.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Receipt {
@@ -44,7 +44,7 @@ pub enum Receipt {
     /// A schema with the number of configs that are bound to it.
     Schema {
         schema: Schema,
-        /// The number of configs with a binding to it, without those that inherit the binding.
+        /// The number of configs with a binding to the schema, excluding configs that inherit the binding.
         bound_documents: u64,
     },
     Config(Config),

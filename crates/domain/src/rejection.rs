@@ -205,7 +205,7 @@ pub enum Rejection {
         /// The time of the last change; `None` if the config does not exist.
         updated_at: Option<Timestamp>,
     },
-    /// An operation was rejected, and with it its transaction.
+    /// An operation was rejected, so its whole transaction was rejected.
     #[error("operation {operation}: {rejection}")]
     Operation {
         /// The index of the operation, from 0.
@@ -304,7 +304,7 @@ pub enum Rejection {
     /// A layer, a base or a schema changed after the check of a base. The caller checks again and retries.
     #[error("layers near environment {} changed during the check", .0.name)]
     TreeChanged(EnvironmentId),
-    /// Another request changes a base and holds back changes to layers. The caller waits and retries.
+    /// Another request is changing a base and blocks changes to layers. The caller waits and retries.
     #[error("a base in project {0} is being changed")]
     LayersHeld(ProjectName),
 }

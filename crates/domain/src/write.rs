@@ -38,10 +38,10 @@ pub struct EnvironmentDefinition {
     pub id: EnvironmentId,
     /// The version that the environment must have; 0 if it must not exist.
     pub expected: Version,
-    /// The base; `None` for none.
+    /// The base environment, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<EnvironmentName>,
-    /// Whether it is abstract: only a base, whose documents may be incomplete.
+    /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
@@ -71,7 +71,7 @@ pub struct SchemaUpdate {
     /// The JSON Schema.
     pub schema: Content,
     pub dialect: Dialect,
-    /// The new mode; `None` keeps it.
+    /// The new mode; `None` keeps the current mode.
     pub mode: Option<SchemaMode>,
     /// The version that must be the newest; `None` for any.
     pub expected: Option<SchemaVersion>,

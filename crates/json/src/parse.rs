@@ -3,7 +3,7 @@
 use crate::{JsonMember, JsonNode};
 use std::borrow::Cow;
 
-/// Maximum nesting of arrays and objects that [`parse`] reads; it is recursive.
+/// Maximum nesting of arrays and objects that [`parse`] reads; the parser is recursive.
 pub const NESTING_MAX: usize = 128;
 
 /// Parses a text that [`compact()`](crate::compact()) returned; `None` if it is malformed or nested deeper than

@@ -278,7 +278,7 @@ impl<'a> PatchedDocument<'a> {
             return Err(PatchFault::TooDeep);
         }
         let name = path.tokens().last().map_or(0, |last| quoted(last).len());
-        // Plus a comma and a colon.
+        // Also count a comma and a colon.
         self.bytes_at_most += value.bytes() + name + 2;
         Ok(())
     }

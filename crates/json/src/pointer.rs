@@ -44,7 +44,7 @@ pub(crate) fn push(path: &mut String, token: &str) {
     }
 }
 
-/// The value at the tokens; fails with a message about what is missing.
+/// The value at the path of these tokens. The error message names the missing part.
 pub(crate) fn get<'n, 'a>(root: &'n JsonNode<'a>, tokens: &[String]) -> Result<&'n JsonNode<'a>, String> {
     let mut node = root;
     for token in tokens {

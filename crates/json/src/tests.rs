@@ -301,7 +301,7 @@ proptest! {
             // document, and moving a value into itself.
             (Err(PatchError::Failed { message, .. }), Ok(()))
                 if message.contains("whole document") || message.contains("into itself") => {}
-            // It refuses to move the whole document to itself.
+            // The second implementation refuses to move the whole document to itself.
             (Ok(_), Err(_)) if patch.to_string().contains(r#"{"from":"","op":"move","path":""}"#) => {}
             (ours, done) => prop_assert!(false, "{document} {patch}: {ours:?}, the second implementation: {done:?}"),
         }

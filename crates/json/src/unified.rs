@@ -5,8 +5,8 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// Maximum number of lines, of both documents together, for which the smallest difference is computed. Beyond it,
-/// everything between the common start and the common end counts as changed.
+/// Maximum number of lines, of both documents together, for which the smallest difference is computed. Above this
+/// limit, everything between the common start and the common end counts as changed.
 const LINES_COMPARED_MAX: usize = 4000;
 /// Maximum length of a text, in bytes; a longer one is truncated at the end of a line.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;

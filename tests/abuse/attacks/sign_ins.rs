@@ -25,7 +25,7 @@ pub async fn wrong(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<Stri
     Vec::new()
 }
 
-/// Invented refresh tokens.
+/// Sends made-up refresh tokens.
 pub async fn made_up(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let clients: Vec<reqwest::Client> = (2..2 + SOURCES).map(client).collect();
     let nodes = bed.http.clone();

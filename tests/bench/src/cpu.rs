@@ -18,7 +18,7 @@ pub fn total_seconds(pids: &[u32]) -> Result<f64> {
     pids.iter().map(|pid| seconds(&pid.to_string())).sum()
 }
 
-/// Bytes that all of `pids` have had written to disk so far.
+/// Bytes that all of `pids` have written to disk so far.
 pub fn written_bytes(pids: &[u32]) -> Result<u64> {
     let written = |pid: &u32| {
         let path = format!("/proc/{pid}/io");

@@ -55,7 +55,7 @@ impl Document {
         &self.bytes
     }
 
-    /// Whether `stored` is a document of `key`. The sequence may be any.
+    /// Whether `stored` is a document of `key`. The sequence number is ignored.
     pub fn matches(&mut self, key: usize, stored: &[u8]) -> bool {
         self.fill(key, 0);
         let (start, sequence) = (self.content.start, self.sequence.clone());

@@ -35,7 +35,8 @@ pub struct Outcome {
     pub other_cpu_seconds: f64,
     /// The number of operations, including those outside the window.
     pub operations: u64,
-    /// What the measured system's nodes used for all operations, including the background work that follows.
+    /// The resources that the measured system's nodes used for all operations, including the background work that
+    /// follows.
     pub in_all: Usage,
 }
 

@@ -17,7 +17,7 @@ pub enum Endpoints {
     All,
 }
 
-/// What is measured.
+/// The measurement to run.
 #[derive(Debug, Clone, Parser)]
 #[command(name = "bench", args_conflicts_with_subcommands = true)]
 pub struct CommandLine {
@@ -36,7 +36,7 @@ pub enum Command {
     Agents(agents::Settings),
     /// Writes while the nodes make snapshots.
     Snapshots(snapshots::Settings),
-    /// A cluster that is offered more than it can answer.
+    /// A cluster under more load than it can serve.
     Overload(overload::Settings),
 }
 

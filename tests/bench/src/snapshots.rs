@@ -1,7 +1,8 @@
 //! How much snapshots slow down writes, at growing numbers of revisions.
 //!
 //! Writes without snapshots alternate with writes during which every node makes one snapshot after the other. With
-//! `--behind`, a member is then stopped until it needs a file with the whole state, and writes go on while it gets one.
+//! `--behind`, a member is then stopped until it needs a file with the whole state, and writes go on while it catches
+//! up.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -149,7 +150,8 @@ async fn snapshot(cluster: &Guardian, node: usize) -> Result<()> {
     Ok(())
 }
 
-/// Stops a follower until it needs the whole state, and measures writes while it gets it. Returns the number of writes.
+/// Stops a follower until it needs the whole state, and measures writes while it catches up. Returns the number of
+/// writes.
 async fn catch_up(cluster: &Guardian, clients: usize, measured: Duration) -> Result<u64> {
     let (mut leader, mut follower) = (None, None);
     for node in 0..cluster.nodes() {

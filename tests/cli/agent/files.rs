@@ -48,7 +48,7 @@ async fn files_folders_and_templates_follow_their_configs() {
     machine.has("out/web.yaml", "port: 81\n").await;
     machine.has("nginx/a.conf", "").await;
     machine.has("reloads", "port 80 of 1\nport 81 of 1\n").await;
-    // Both settings of a small heap are in the environment of the agent, and not in that of its commands.
+    // The agent has both environment variables for a small heap; its commands have neither.
     machine.has("heap", "2\n2\n").await;
     assert_eq!(machine.text("nginx/b/c.conf"), "c;");
 

@@ -85,7 +85,7 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
         for change in 0..6 {
             write(round * 10 + change).await;
         }
-        // Later each time, to hit every phase of a switch.
+        // Kill later each time, to hit every phase of a switch.
         sleep(Duration::from_millis(round * 7)).await;
         machine.kill();
     }

@@ -8,11 +8,11 @@ use tokio::sync::watch;
 /// The handling of connections.
 #[derive(Clone, Copy, Debug)]
 pub enum Network {
-    /// They lead to this address.
+    /// Connections are forwarded to this address.
     Open(SocketAddr),
-    /// They are closed.
+    /// Connections are closed.
     Closed,
-    /// They stay open, but all data is dropped.
+    /// Connections stay open, but all data is dropped.
     BlackHole,
 }
 

@@ -1,4 +1,5 @@
-//! Guardian is unreachable, silent or another cluster: the agent continues with the last known state, and reports it.
+//! Guardian is unreachable, silent, or replaced by another cluster: the agent continues with the last known state, and
+//! reports the problem.
 
 use super::link::Network;
 use super::machine::{Machine, SOON};
@@ -18,7 +19,7 @@ async fn an_agent_without_a_node_uses_its_last_known_good_state() {
     let copy = machine.copy();
     machine.has_copy("web.json").await;
 
-    // The connection breaks, then the machine restarts without its files in memory.
+    // The connection breaks, then the machine restarts and loses its in-memory files.
     machine.link.set(Network::BlackHole);
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
     machine.kill();
@@ -101,7 +102,7 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
     machine.is_in("web.json", "applied", "").await;
     machine.shell.run(&["set", "web", "2"]).ok();
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
-    // This closes the old connection. The client's tests cover one that stays silent, which takes over a minute.
+    // This closes the old connection. The client's tests cover a silent connection, which takes over a minute.
     machine.link.lead_to(cluster().await.url(0));
     machine.has("web.json", "2\n").await;
 }

@@ -45,7 +45,7 @@ pub struct Location<'a> {
 /// A running cluster and its administrator key. Nodes are identified by index, from 0.
 #[derive(Debug)]
 pub struct Cluster {
-    // Before the disks: processes must end before their disks are unmounted.
+    // Declared before the disks, so that the processes are dropped before their disks are unmounted.
     nodes: Vec<Node>,
     disks: Vec<Option<Disk>>,
     key: String,
@@ -159,7 +159,7 @@ impl Cluster {
         matches!(tokio::time::timeout(VIEW_TIMEOUT, asked).await, Ok(Ok((200, _))))
     }
 
-    /// Waits until a node is ready; fails if it ends.
+    /// Waits until a node is ready; fails if it exits.
     pub async fn ready(&self, at: usize) -> anyhow::Result<()> {
         let node = &self.nodes[at];
         let ready = within(READY_WITHIN, async || {
@@ -193,8 +193,8 @@ impl Cluster {
         futures::future::join_all((0..NODES).map(|at| self.view(at))).await
     }
 
-    /// Prepares the machine of a removed member as a new one: new id, same addresses. Returns the body of the request
-    /// that adds it.
+    /// Prepares the machine of a removed member to join with a new id and the same addresses. Returns the body of the
+    /// request that adds the new member.
     pub fn renew(&self, at: usize, peer_addr: &str, api_url: &str) -> anyhow::Result<Value> {
         let (name, folder) = (format!("{}-new", self.nodes[at].name()), self.nodes[at].folder());
         let member =

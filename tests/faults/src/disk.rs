@@ -14,7 +14,7 @@ const OPTIONS: &str = "loop,commit=300,noatime";
 const MIB: u64 = 1024 * 1024;
 const BALLAST: &str = "ballast";
 
-/// A mounted file system, unmounted on drop. Its users must end first.
+/// A mounted file system, unmounted on drop. Processes that use it must exit first.
 #[derive(Debug)]
 pub struct Disk {
     image: PathBuf,
@@ -68,7 +68,7 @@ impl Disk {
         Ok(())
     }
 
-    /// Frees the space that `fill` used immediately, not with the next journal write.
+    /// Frees the space that `fill` used, without waiting for the next journal write.
     pub async fn relieve(&self) -> anyhow::Result<()> {
         fs::remove_file(self.mount.join(BALLAST)).context("cannot remove the ballast")?;
         run("sync", &["-f", text(&self.mount)?]).await.map(drop)

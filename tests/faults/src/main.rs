@@ -47,7 +47,7 @@ struct Cli {
     /// Print the scenarios and exit.
     #[arg(long)]
     list: bool,
-    /// Run only these scenarios, such as `F1,F9-leader`. `F9` selects all that begin with it.
+    /// Run only these scenarios, such as `F1,F9-leader`. `F9` selects all scenarios with that prefix.
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
     /// Run only this part of the scenarios.
@@ -73,7 +73,7 @@ struct Cli {
 /// A part of the scenarios.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
 enum Slice {
-    /// Short versions of the most important ones, about three minutes.
+    /// Short versions of the most important scenarios, about three minutes.
     Ci,
 }
 

@@ -6,7 +6,7 @@
 use crate::shell::{run, run_now, try_now};
 use rustix::process::{Pid, Signal, kill_process};
 
-/// The prefix of all names of this program on the machine.
+/// The name prefix of everything that this program creates on the machine.
 pub const PREFIX: &str = "gdnf";
 /// Number of nodes of a cluster.
 pub const NODES: usize = 3;
@@ -98,7 +98,7 @@ pub async fn lose(at: usize, part: f64) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Removes all drops at one node.
+/// Removes all drop rules at one node.
 pub async fn heal(at: usize) -> anyhow::Result<()> {
     filter(at, &["-F"]).await
 }
@@ -122,7 +122,7 @@ pub fn sweep() {
         let space = namespace(at);
         let inside = run_now("ip", &["netns", "pids", &space]).unwrap_or_default();
         for pid in inside.split_whitespace().filter_map(|pid| Pid::from_raw(pid.parse().ok()?)) {
-            // It may have ended meanwhile.
+            // The process may have exited already.
             let _ = kill_process(pid, Signal::KILL);
         }
         try_now("ip", &["netns", "del", &space]);

@@ -15,7 +15,7 @@ const PANIC: &str = "panicked at";
 /// The result of the checker.
 #[derive(Debug, Default)]
 pub struct CheckResult {
-    /// The truth; `None` if it could not be read.
+    /// The history that the cluster reports; `None` if it could not be read.
     pub truth: Option<Truth>,
     /// The number of lost acknowledged writes.
     pub lost: usize,

@@ -55,7 +55,7 @@ pub struct Row {
     /// The number of changes with an unknown outcome.
     pub unknown: usize,
     pub violations: Vec<String>,
-    /// Measurements, or the reason why it was not run.
+    /// Measurements, or the reason why the scenario was not run.
     pub notes: Vec<String>,
     /// The duration in seconds.
     pub seconds: f64,

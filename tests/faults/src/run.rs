@@ -116,7 +116,7 @@ fn row(scenario: &Scenario, conditions: &Conditions, stage: &Stage, checked: &Ch
     let verdict = match (scenario.control, stage.violations.is_empty()) {
         (false, true) => Verdict::Held,
         (false, false) => Verdict::Violated,
-        // Only lost writes count; a node that does not start is another failure.
+        // Only lost writes count; a node that does not start is a different kind of failure.
         (true, _) if checked.lost > 0 => Verdict::Caught,
         (true, _) => Verdict::Missed,
     };

@@ -3,7 +3,7 @@
 use anyhow::{Context as _, bail};
 use std::process::{Command, Output};
 
-/// Runs a tool to its end; returns its output, or an error with its error output.
+/// Runs a tool to completion; returns its standard output, or an error with its standard error.
 pub async fn run(program: &str, args: &[&str]) -> anyhow::Result<String> {
     let output = tokio::process::Command::new(program).args(args).kill_on_drop(true).output().await;
     judge(program, args, output)

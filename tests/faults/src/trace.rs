@@ -68,7 +68,7 @@ impl Trace {
     /// Detaches.
     pub async fn detach(mut self) -> anyhow::Result<()> {
         if let Some(pid) = self.0.id().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?)) {
-            // It may have ended with the process.
+            // strace may have exited together with the traced process.
             let _ = kill_process(pid, Signal::INT);
         }
         self.0.wait().await.context("cannot wait for strace").map(drop)

@@ -1,6 +1,6 @@
 //! Finds the records of a node's log by their checksums alone.
 //!
-//! It relies only on the format that docs/adr/0002 and 0004 specify: a type, fields, and a CRC-32 of both.
+//! This module relies only on the format that docs/adr/0002 and 0004 specify: a type, fields, and a CRC-32 of both.
 
 use anyhow::Context as _;
 use std::fs;

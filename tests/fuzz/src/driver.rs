@@ -11,7 +11,7 @@ use std::time::Instant;
 
 /// Default maximum size of an input, in bytes.
 const BYTES_MAX: usize = 4096;
-/// One in this many inputs is random, not a mutation of the corpus.
+/// The fraction of inputs that are random instead of mutations of the corpus.
 const NEW_SHARE: f64 = 0.3;
 
 /// A fuzz target and its inputs.
@@ -46,7 +46,7 @@ impl Target {
         self
     }
 
-    /// Panics if the property fails for an input, with the command to repeat it.
+    /// Panics if the property fails for an input, with the command to reproduce the failure.
     pub fn check(&self, property: impl Fn(&[u8])) {
         self.check_with(&Settings::read(), &property);
     }

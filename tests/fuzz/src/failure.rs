@@ -1,4 +1,4 @@
-//! Handling of a failing input: it is reduced, written to a file, and reported with the command to repeat it.
+//! Handling of a failing input: it is reduced, written to a file, and reported with the command to replay it.
 
 use crate::settings;
 use sha2::{Digest as _, Sha256};

@@ -1,7 +1,7 @@
 //! A small fuzzer for stable Rust: first the corpus, then mutated and random inputs until the time is up.
 //!
-//! A property is a function of bytes that panics if it fails, so every failure is a file that can be repeated.
-//! There is no coverage guidance: mutations start from the files in `corpus/`. Independent of Guardian.
+//! A property is a function of bytes that panics if it fails, so every failure is a file that can be replayed. There is
+//! no coverage guidance: mutations start from the files in `corpus/`. Independent of Guardian.
 
 mod corpus;
 mod driver;

@@ -1,4 +1,4 @@
-//! The settings from the environment: the duration, the seed, or a single input to repeat.
+//! The settings from the environment: the duration, the seed, or a single input to replay.
 
 use rand::TryRngCore as _;
 use rand::rngs::OsRng;

@@ -42,7 +42,7 @@ fn rows(state: &State) -> Vec<Row> {
     state.rows().collect()
 }
 
-/// Applies a command, and checks what holds for every outcome.
+/// Applies a command, and checks the invariants that hold for every outcome.
 fn apply(state: &mut State, command: &Stamped<Command>) {
     let (before, revision) = (rows(state), state.revision());
     let applied = state.apply(command);
@@ -81,7 +81,7 @@ fn check(bytes: &[u8]) {
     apply(&mut state, &command);
     apply(&mut twin, &command);
     assert_eq!(rows(&state), rows(&twin), "equal commands give equal states");
-    // Applies it again, now that the entity exists or is deleted.
+    // Applies the command again, now that the entity exists or is deleted.
     apply(&mut state, &command);
 }
 

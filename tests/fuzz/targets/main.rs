@@ -24,8 +24,8 @@ mod snapshot;
 mod wal;
 mod world;
 
-/// More memory than all targets need together. A parser that allocates by a length before it has the bytes
-/// exceeds it, which ends the process.
+/// More memory than all targets need together. A parser that allocates from a length prefix before it has the bytes
+/// exceeds this limit, which ends the process.
 const MEMORY_BYTES_MAX: usize = 1536 * 1024 * 1024;
 
 #[global_allocator]

@@ -92,7 +92,7 @@ fn snapshot() {
     let place = StoreFixture::new();
     let (sound, before) = (place.sound(), place.hash());
     Target::new("snapshot").bytes_max(64 * 1024).check(|bytes| {
-        // An input of the corpus is a list of damages, or a whole file.
+        // An input of the corpus is a list of corruptions, or a whole file.
         let file = if bytes.starts_with(b"GDNSNAP1") { bytes.to_vec() } else { damaged(&sound, bytes) };
         if place.install(&file) {
             assert!(file.starts_with(&sound), "a damaged file was accepted");
@@ -101,7 +101,7 @@ fn snapshot() {
     });
 }
 
-/// The file with the damages of the input.
+/// The file with the corruptions that the input describes.
 pub fn damaged(sound: &[u8], input: &[u8]) -> Vec<u8> {
     let mut source = Source::new(input);
     let mut file = sound.to_vec();
@@ -176,8 +176,8 @@ fn snapshot_records() {
     Target::new("snapshot_records").bytes_max(512).check(|bytes| {
         let file = composed(&mut Source::new(bytes), &rows);
         place.install(&file);
-        // Rows that this program cannot decode are detected only after they are on disk, so the refusal of such
-        // a file may leave some. A valid snapshot always replaces them.
+        // Rows that this program cannot decode are detected only after they are on disk, so the refusal of such a file
+        // may leave some rows behind. A valid snapshot always replaces them.
         assert!(place.install(&sound), "the store refuses a valid snapshot");
         assert_eq!(place.hash(), before, "rows of another snapshot are left");
     });

@@ -178,7 +178,7 @@ fn a_flipped_bit_in_the_log_loses_no_record() {
     }
 }
 
-/// The file with damage as disks cause it: each byte stays at its offset.
+/// The file with typical disk corruption: each byte stays at its offset.
 fn damaged_in_place(sound: &[u8], source: &mut Source<'_>) -> Vec<u8> {
     let mut file = sound.to_vec();
     while !source.is_empty() && !file.is_empty() {

@@ -121,17 +121,17 @@ impl Call {
         self
     }
 
-    /// Only if the config has this version.
+    /// Requires the config to have this version.
     pub fn if_match(self, version: u64) -> Self {
         self.header("If-Match", &format!("\"{version}\""))
     }
 
-    /// Whatever version the config has.
+    /// Matches any version of the config.
     pub fn if_any(self) -> Self {
         self.header("If-Match", "*")
     }
 
-    /// Only if the config does not exist.
+    /// Requires that the config does not exist.
     pub fn if_absent(self) -> Self {
         self.header("If-None-Match", "*")
     }
@@ -154,7 +154,7 @@ impl Call {
         self
     }
 
-    /// Sends the request. Panics without a response, or with one that violates the contract.
+    /// Sends the request. Panics if there is no response, or if the response violates the contract.
     pub async fn send(self) -> Answer {
         let what = format!("{} {}", self.method, self.path);
         self.try_send().await.unwrap_or_else(|error| panic!("{what}: {}", error.message))
@@ -166,7 +166,7 @@ impl Call {
         self.try_watch().await.unwrap_or_else(|error| panic!("{what}: {}", error.message))
     }
 
-    /// Opens a watch. A response with another status than 200 is an error too.
+    /// Opens a watch. A response with a status other than 200 is an error too.
     pub async fn try_watch(self) -> Result<EventStream, TransportError> {
         let Self { method, path, request, .. } = self;
         let response = request.timeout(WATCH_TIMEOUT).send().await?;

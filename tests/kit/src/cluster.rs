@@ -188,7 +188,7 @@ impl TestCluster {
         &self.nodes[at]
     }
 
-    /// The folder that contains everything of the cluster.
+    /// The folder that contains all files of the cluster.
     pub fn home(&self) -> &Path {
         self.folder.path()
     }

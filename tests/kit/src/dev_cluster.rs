@@ -55,7 +55,7 @@ impl DevCluster {
         self.folder.path().join("dev")
     }
 
-    /// What the cluster printed.
+    /// The output of the cluster.
     pub fn printed(&self) -> String {
         fs::read_to_string(self.folder.path().join("dev.log")).expect("the output is in a file")
     }
@@ -86,7 +86,7 @@ fn start(dir: &Path, port: u16, nodes: usize, options: &[&str]) -> Child {
     let mut command = Command::new(guardian());
     command.arg("dev").arg("--data-dir").arg(dir).args(["--nodes", &nodes.to_string()]).args(options);
     command.args(["--port", &port.to_string(), "--die-with-parent", &std::process::id().to_string()]);
-    // The nodes inherit it. Passwords of tests need no protection.
+    // The nodes inherit this variable. Test passwords need no protection.
     command.env("GUARDIAN__IDENTITY__BCRYPT_COST", "10");
     command.stdin(Stdio::null()).stdout(log.try_clone().expect("a second handle")).stderr(log);
     spawner::spawn(command).expect("guardian can be started")

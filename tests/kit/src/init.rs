@@ -13,7 +13,7 @@ const KEY_PREFIX: &str = "gdn_";
 /// A member, as given to `--member`.
 #[derive(Clone, Debug)]
 pub struct MemberAddress {
-    /// The member name, also that of its folder.
+    /// The member name, which is also the name of its folder.
     pub name: String,
     /// The address for peers: `host:port`.
     pub peer: String,

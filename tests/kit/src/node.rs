@@ -161,7 +161,7 @@ impl Node {
         self.child().is_some() && self.ended().is_none()
     }
 
-    /// The log of all its processes.
+    /// The combined log of all processes of this node.
     pub fn log_text(&self) -> String {
         String::from_utf8_lossy(&fs::read(self.log()).unwrap_or_default()).into_owned()
     }
@@ -187,7 +187,7 @@ impl Node {
 
 impl Drop for Node {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The process may have exited already.
         let _ = self.kill_if_running();
     }
 }

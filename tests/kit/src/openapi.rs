@@ -52,7 +52,7 @@ impl Contract {
         paths.iter().flat_map(of).collect()
     }
 
-    /// Whether it documents this operation; `template` is its path template.
+    /// Whether the contract documents this operation; `template` is its path template.
     pub fn has(&self, method: &str, template: &str) -> bool {
         self.document["paths"][template].get(method.to_lowercase()).is_some()
     }

@@ -3,7 +3,7 @@
 use rand::Rng as _;
 use std::net::TcpListener;
 
-/// Below the range of ports for outgoing connections, so that none of them takes the port of a node that is down.
+/// Below the ephemeral port range, so that no outgoing connection takes the port of a node that is down.
 const PORTS: std::ops::Range<u16> = 12_000..32_000;
 
 /// Finds `count` ports that are free now. Another process may take one before it is used, so callers must be ready to

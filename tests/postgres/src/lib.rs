@@ -40,7 +40,7 @@ wait $!
 [ "$word" = keep ] || rm -rf "$4"
 "#;
 
-/// A server. One that was started here is stopped on drop.
+/// A server. If this process started it, it is stopped on drop.
 #[derive(Debug)]
 pub struct Server {
     /// The address without the name of a database, for `psql` and for the tests.
@@ -212,7 +212,7 @@ impl LocalServer {
         false
     }
 
-    /// Whether the server on the port is that of this folder, not another one that took the port before.
+    /// Whether the server on the port uses this folder. Another server may have taken the port first.
     fn is_ours(&self) -> bool {
         let lines = fs::read_to_string(self.folder.join("data/postmaster.pid")).unwrap_or_default();
         lines.lines().nth(3) == Some(self.port.to_string().as_str()) && lines.contains("ready")

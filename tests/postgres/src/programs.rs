@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, sync::OnceLock};
 
-/// Unprivileged users: that of Debian's package, and one of every system.
+/// Unprivileged users: the user of Debian's package, and a user that exists on every system.
 const UNPRIVILEGED: [&str; 2] = ["postgres", "nobody"];
 
 /// The user that runs the server.

@@ -1,4 +1,4 @@
-//! Conversion of responses to outcomes. A response that violates the API contract is odd.
+//! Conversion of responses to outcomes. A response that violates the API contract becomes `Outcome::Odd`.
 
 use crate::document::digest;
 use crate::event::{Meta, Outcome, Page, ReturnedVersion};
@@ -177,7 +177,7 @@ pub(crate) fn shown(key: &str, body: &Value) -> Result<ReturnedVersion, String> 
     Ok(ReturnedVersion { key, version, meta: Some(meta), kind: None, digest })
 }
 
-/// Fails if the response states another consistency than requested.
+/// Fails if the response states a different consistency than requested.
 fn labelled(operation: &Operation, answer: &Response) -> Result<(), String> {
     let asked = if operation.freshness().stale { "stale" } else { "linearizable" };
     match answer.header("guardian-consistency") {

@@ -14,7 +14,7 @@ pub(crate) const MAXIMUM_FIRST: u64 = 100;
 pub(crate) const MAXIMUM_EVER: u64 = 100;
 /// Size of a large document, in bytes.
 const LARGE_BYTES: std::ops::RangeInclusive<usize> = 2_000..=20_000;
-/// Maximum size of a small one, in bytes, besides its numbers.
+/// Maximum size of a small document, in bytes, besides its numbers.
 const SMALL_BYTES_MAX: usize = 160;
 /// The alphabet of texts, with characters that JSON escapes and characters of two to four bytes.
 const LETTERS: [&str; 12] = ["a", "b", "z", "0", " ", "\"", "\\", "\n", "/", "ü", "漢", "🦀"];
@@ -47,7 +47,7 @@ pub(crate) fn satisfies(limit: Option<u64>, maximum: u64) -> bool {
     limit.is_some_and(|limit| limit <= maximum)
 }
 
-/// A limit that most schemas permit; with `spoilt` one that none permits.
+/// A limit that most schemas permit or, with `spoilt`, a limit that no schema permits.
 pub(crate) fn limit(random: &mut StdRng, spoilt: bool) -> u64 {
     match random.random_range(0..100) {
         _ if spoilt => random.random_range(MAXIMUM_EVER + 1..=2 * MAXIMUM_EVER),
@@ -56,7 +56,7 @@ pub(crate) fn limit(random: &mut StdRng, spoilt: bool) -> u64 {
     }
 }
 
-/// A document, and what the history records of it.
+/// A document, and its record for the history.
 pub(crate) fn document(
     random: &mut StdRng,
     serial: u64,

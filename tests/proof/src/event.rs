@@ -6,17 +6,17 @@ use serde::{Deserialize, Serialize};
 /// An operation of a client.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Event {
-    /// The number of the operation, in order of begin.
+    /// The number of the operation, in order of start.
     pub number: usize,
     /// The number of the client.
     pub client: usize,
     /// The node; several joined by `+` for a list with pages from several nodes.
     pub node: String,
-    /// The begin, by the recorder's counter.
+    /// The start, by the recorder's counter.
     pub begin: u64,
     /// The end; `None` if the driver dropped the operation.
     pub end: Option<u64>,
-    /// The number of its idempotency key. Attempts of one request have the same.
+    /// The number of the idempotency key, which all attempts of one request share.
     pub token: Option<u64>,
     /// Whether the response states that it is a replay.
     pub replayed: bool,
@@ -66,7 +66,7 @@ pub enum Outcome {
     /// The change was acknowledged.
     Written {
         revision: u64,
-        /// The config after it; `None` for a deletion.
+        /// The config after the change; `None` for a deletion.
         shown: Option<ReturnedVersion>,
     },
     /// The schema version was registered.

@@ -18,13 +18,13 @@ pub enum Precondition {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Bind {
-    /// Keeps it.
+    /// Keeps the binding.
     Keep,
-    /// Removes it.
+    /// Removes the binding.
     Free,
     /// Follows the newest version of a schema.
     Follow(String),
-    /// Pins it to one version of a schema.
+    /// Pins the binding to one version of a schema.
     Pin(SchemaRef),
 }
 
@@ -106,7 +106,7 @@ pub enum Operation {
     },
     /// A transaction.
     Transact {
-        /// The parts, each on another config.
+        /// The parts, each on a different config.
         parts: Vec<Part>,
         /// The serial number of the change; each document has its own.
         serial: u64,
@@ -230,7 +230,7 @@ impl Part {
 }
 
 impl Operation {
-    /// Whether it is a change. A transaction with checks only is not.
+    /// Whether the operation is a change. A transaction that has only checks is not a change.
     pub fn is_change(&self) -> bool {
         match self {
             Self::Put { .. } | Self::Delete { .. } | Self::Rollback { .. } | Self::Schema { .. } => true,

@@ -76,7 +76,7 @@ pub struct SchemaStart {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Key {
     pub name: String,
-    /// The schema that it is usually bound to.
+    /// The schema that the key is usually bound to.
     pub schema: Option<String>,
 }
 
@@ -110,7 +110,7 @@ fn schema_name(n: usize) -> String {
 }
 
 impl Key {
-    /// Whether its schema changes while it is written.
+    /// Whether the key's schema changes while the key is written.
     pub(crate) fn is_raced(&self) -> bool {
         self.schema.as_deref() == Some(RACED)
     }
@@ -149,7 +149,7 @@ pub(crate) fn joined(environment: &str, key: &str) -> String {
     if environment == DEFAULT { key.to_owned() } else { format!("{environment}:{key}") }
 }
 
-/// Whether a key is in the prefix's environment and starts with it.
+/// Whether a key is in the prefix's environment and starts with the prefix.
 pub(crate) fn covers(prefix: &str, key: &str) -> bool {
     let ((wanted, prefix), (environment, key)) = (split(prefix), split(key));
     wanted == environment && key.starts_with(prefix)

@@ -1,4 +1,4 @@
-//! Records a history. One counter assigns a moment to each begin and each end.
+//! Records a history. One counter assigns a logical time to the start and the end of each operation.
 
 use crate::client::Focus;
 use crate::event::{Event, Outcome};
@@ -43,7 +43,7 @@ impl Recorder {
         Self::default()
     }
 
-    /// The events so far, in order of begin.
+    /// The events so far, in order of start.
     pub fn events(&self) -> Vec<Event> {
         self.history().events.clone()
     }
@@ -98,8 +98,8 @@ impl Recorder {
         history.token
     }
 
-    /// Records the start of an operation, optionally with an idempotency key; returns its number. Until its
-    /// end is recorded it may have happened.
+    /// Records the start of an operation, optionally with an idempotency key; returns its number. The outcome is
+    /// unknown until the end is recorded.
     pub(crate) fn begin(&self, client: usize, node: &str, token: Option<u64>, operation: Operation) -> usize {
         let mut history = self.history();
         history.moment += 1;

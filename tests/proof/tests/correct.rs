@@ -32,7 +32,7 @@ fn the_same_seed_gives_the_same_history() {
     assert_ne!(lines(&one.events), lines(&run(6, 100, None).events));
 }
 
-/// Asserts that each kind of outcome occurs; a check is meaningless without it.
+/// Asserts that each kind of outcome occurs; otherwise the check would be meaningless.
 #[test]
 fn every_kind_of_outcome_occurs() {
     let mut seen: BTreeMap<String, usize> = BTreeMap::new();

@@ -55,7 +55,7 @@ fn refused(status: u16, code: &str, revision: Option<u64>, current: Option<u64>)
     Outcome::Refused { status, code: code.to_owned(), revision, current, part: None, failures: Vec::new() }
 }
 
-/// Moves an event behind all others.
+/// Moves an event after all others.
 fn at_the_end(event: &mut Event) {
     (event.begin, event.end) = (1_000_000, Some(1_000_001));
 }

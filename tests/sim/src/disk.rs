@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// Sector size in bytes; a write may be torn between two sectors.
 const SECTOR_BYTES: usize = 512;
 
-/// The end of a process.
+/// How a process crashes.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Crash {
     /// The process is killed; the operating system keeps what was written.

@@ -60,7 +60,7 @@ struct RunArgs {
     /// The file to which the trace is written.
     #[arg(long)]
     trace: Option<PathBuf>,
-    /// Prints the log of the nodes from this level on.
+    /// Prints the log of the nodes at this level and above.
     #[arg(long)]
     log: Option<String>,
 }

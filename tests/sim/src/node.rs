@@ -124,7 +124,7 @@ pub struct Machine {
     /// The fatal error of the process, if any.
     pub fatal: Arc<Mutex<Option<String>>>,
     terminate: Notify,
-    /// Whether it was ever started.
+    /// Whether the machine was ever started.
     pub on: AtomicBool,
     /// Whether its disk was erased.
     pub wiped: AtomicBool,

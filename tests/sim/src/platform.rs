@@ -72,7 +72,7 @@ impl Platform for Disks {
     }
 }
 
-/// A clock with an adjustable error.
+/// A clock with an adjustable skew.
 #[derive(Clone, Debug, Default)]
 pub struct SkewedClock {
     pub wrong_by_ms: Arc<AtomicI64>,

@@ -161,7 +161,7 @@ impl Driver<'_> {
             ));
         }
         stage.playing.set(false);
-        // The truth would not contain a change that is made after it was read.
+        // The truth must be read after the last change, or it would lack that change.
         if !self.until(HEAL_MS, false, |_| stage.busy.get() == 0) {
             return self
                 .trace

@@ -40,7 +40,7 @@ pub async fn watch(
             watcher.borrow_mut().forget();
         }
         let until = Instant::now() + Duration::from_millis(random.random_range(STAY_MS));
-        // The reason of the end is irrelevant: the next connection resumes.
+        // It does not matter why the connection ended: the next connection resumes the watch.
         let _ = session(watcher, caller, until).await;
         if end().is_some_and(|end| watcher.borrow().resume() >= Some(end)) {
             return;

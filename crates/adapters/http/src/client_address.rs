@@ -1,4 +1,4 @@
-//! The address of the client. Forwarding headers count only as far as trusted proxies wrote them.
+//! The client address. Only the forwarding header entries that trusted proxies wrote are used.
 
 use axum::extract::{ConnectInfo, Request};
 use domain::KeyRef;
@@ -11,7 +11,7 @@ const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto")
 /// Request extension: the connection uses TLS.
 #[derive(Clone, Debug, Default)]
 pub struct TlsConnection {
-    /// The API key that the certificate of the client stands for.
+    /// The API key that the client certificate maps to.
     pub key: Option<KeyRef>,
 }
 
@@ -24,8 +24,8 @@ pub(crate) struct Client {
 }
 
 impl Client {
-    /// Determines the client behind `trusted_proxies` proxies, each of which appends the address that it saw.
-    /// With fewer entries than proxies the request bypassed them, and the address of the connection counts.
+    /// Determines the client behind `trusted_proxies` proxies, each of which appends the address that it saw. If there
+    /// are fewer entries than proxies, the request bypassed the proxies, and the peer address is used.
     pub(crate) fn of(request: &Request, trusted_proxies: usize) -> Self {
         let socket = request.extensions().get::<ConnectInfo<SocketAddr>>();
         let socket = socket.map(|ConnectInfo(addr)| addr.ip().to_canonical());
@@ -50,8 +50,8 @@ pub(crate) fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(&FORWARDED_FOR)
 }
 
-/// The entry at this position from the right, from 1, over all headers of the name. Invalid entries are
-/// counted too, so that client input cannot shift the entries of proxies.
+/// The entry at this 1-based position from the right, across all headers with this name. Invalid entries are counted
+/// too, so that client input cannot shift the entries of proxies.
 fn from_right<'a>(headers: &'a HeaderMap, name: &HeaderName, place: usize) -> Option<&'a str> {
     let lines = headers.get_all(name).iter().map(HeaderValue::as_bytes);
     let entries: Vec<&[u8]> = lines.flat_map(|line| line.split(|byte| *byte == b',')).collect();
@@ -89,7 +89,7 @@ mod tests {
         check(0, &one, "10.0.0.9", false);
         check(1, &one, "203.0.113.7", true);
         check(2, &one, "10.0.0.9", true);
-        // Entries of the client are further left.
+        // Client-supplied entries are further left.
         check(1, &[("x-forwarded-for", "1.1.1.1, 203.0.113.7")], "203.0.113.7", false);
         check(2, &[("x-forwarded-for", "1.1.1.1, 203.0.113.7, 10.0.0.8")], "203.0.113.7", false);
         check(1, &[("x-forwarded-for", "1.1.1.1"), ("x-forwarded-for", "2001:db8::1")], "2001:db8::1", false);

@@ -52,7 +52,7 @@ impl<S: Send + Sync> FromRequestParts<S> for AcceptedEncoding {
 }
 
 impl Coding {
-    /// The coding with the highest weight in `Accept-Encoding`; zstd among equals. `*` is ignored.
+    /// The coding with the highest weight in `Accept-Encoding`; zstd wins a tie. `*` is ignored.
     pub(crate) fn of(headers: &HeaderMap) -> Option<Self> {
         let lines = headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
         let (mut best, mut most) = (None, 0.0);

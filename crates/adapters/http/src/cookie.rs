@@ -20,7 +20,7 @@ pub(crate) const REFRESH: &str = "__Host-guardian_refresh";
 pub(crate) const STATE: &str = "__Host-guardian_state";
 /// The header with the CSRF token.
 const CSRF: HeaderName = HeaderName::from_static("x-csrf-token");
-/// The browser's statement about the origin of a request.
+/// The header in which the browser reports the origin of a request.
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 /// Lifetime of the state cookie, in seconds.
 const STATE_SECONDS: i64 = 600;
@@ -35,7 +35,7 @@ pub(crate) fn get<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
 
 /// Sets the session cookies.
 pub(crate) fn give(headers: &mut HeaderMap, signed: &SessionTokens) {
-    // A session that was just opened or refreshed was used now.
+    // The session was just opened or refreshed, so its last use is the current time.
     let ends_in = (signed.session.ends_at.0 - signed.session.last_used_at.0) / 1000;
     let access_seconds = i64::try_from(signed.expires_in_s).unwrap_or(i64::MAX);
     set(headers, ACCESS, signed.access.expose_secret(), access_seconds, SameSite::Strict);
@@ -82,7 +82,7 @@ pub(crate) fn check_change(headers: &HeaderMap, uri: &Uri) -> Result<(), Problem
     let shown = headers.get(CSRF).map(HeaderValue::as_bytes);
     let expected = get(headers, REFRESH).map(csrf_token);
     match (shown, expected) {
-        // Digests are compared, so that the duration reveals nothing.
+        // Comparing digests prevents timing attacks.
         (Some(shown), Some(expected)) if Digest::of(&[shown]) == Digest::of(&[expected.as_bytes()]) => Ok(()),
         _ => Err(Problem::new(Code::CsrfFailed, "X-CSRF-Token must be the csrf_token of the session")),
     }

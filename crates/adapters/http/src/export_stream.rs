@@ -16,15 +16,15 @@ use tokio::sync::mpsc::{Receiver, Sender, channel};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
-/// Maximum number of concurrent files per node; further requests are refused.
+/// Maximum number of concurrent exports per node; further requests are refused.
 const SENT_AT_ONCE_MAX: usize = 8;
-/// Maximum number per principal.
+/// Maximum number of concurrent exports per principal.
 const SENT_TO_ONE_MAX: usize = 2;
-/// Maximum number per project.
+/// Maximum number of concurrent exports per project.
 const SENT_OF_PROJECT_MAX: usize = 2;
 /// Maximum time for the client to read a part.
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum duration of a file.
+/// Maximum duration of an export.
 const WHOLE_MAX: Duration = Duration::from_mins(30);
 /// Maximum size of a part, in bytes, which a client must read within [`READ_TIMEOUT`].
 const PART_BYTES_MAX: usize = 64 * 1024;
@@ -89,7 +89,7 @@ pub(crate) fn body(slot: ExportSlot, chunks: impl Stream<Item = io::Result<Bytes
     tokio::spawn(async move {
         match timeout(WHOLE_MAX, make(&sender, chunks)).await {
             Ok(Ok(true)) => {
-                // Released before the client sees the end, so that it can request the next file immediately.
+                // Release the slot before the response ends, so that the client can request the next file at once.
                 drop(slot);
                 // Fails if the client disconnected or does not read.
                 let _ = sender.send_timeout(ExportPart::End, READ_TIMEOUT).await;

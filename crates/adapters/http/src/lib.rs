@@ -5,7 +5,7 @@
 //! - `edge` is the middleware of every response.
 //! - Every operation is registered together with its documentation.
 //!
-//! It does not know storage, consensus or TLS.
+//! This crate does not depend on storage, consensus or TLS.
 
 mod client_address;
 mod compress;

@@ -75,7 +75,7 @@ impl Listing {
         Ok((u32::try_from(page.size).unwrap_or(u32::MAX), page.after))
     }
 
-    /// The response with a page of such a list.
+    /// The response with a page of a list outside the replicated state.
     pub(crate) fn plain_answer<T: Serialize>(
         self,
         items: Vec<T>,

@@ -40,7 +40,7 @@ pub trait Probes: Send + Sync {
     fn started(&self) -> bool;
 }
 
-/// A request that ended, as labels of metrics: no value is free text of a client.
+/// The metric labels of a finished request. No value is free text from a client.
 #[derive(Clone, Copy, Debug)]
 pub struct FinishedRequest<'a> {
     /// A standard method, or `OTHER`.
@@ -49,7 +49,7 @@ pub struct FinishedRequest<'a> {
     pub route: &'a str,
     /// The operation id in the `OpenAPI` document; `None` without a matching operation.
     pub operation: Option<&'a str>,
-    /// The status of the response; 499 if the client disconnected before it.
+    /// The status of the response; 499 if the client disconnected first.
     pub status: u16,
     /// The stable code of a problem.
     pub code: Option<&'static str>,
@@ -140,8 +140,8 @@ pub struct EdgeRules {
     pub cors_origins: Vec<String>,
     /// Rate limits.
     pub limits: LimitRules,
-    /// Maximum number of requests in progress, without watches, waiting reads and imports; 0 means unlimited. Reads
-    /// that accept an older state count separately, with the same maximum.
+    /// Maximum number of requests in progress, without watches, waiting reads and imports; 0 means unlimited. Stale
+    /// reads count separately, with the same maximum.
     pub requests_max: usize,
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,

@@ -33,8 +33,7 @@ pub(crate) struct RequestInfo {
     pub(crate) actor: OnceLock<Actor>,
     /// The state of the applied rate limit, once counted.
     pub(crate) limit_state: OnceLock<LimitState>,
-    /// The refusal of a sign-in over the address limit. It applies unless the user signed in from there
-    /// recently.
+    /// The refusal of a sign-in over the address limit. Ignored if the user recently signed in from this address.
     pub(crate) over_limit: OnceLock<Problem>,
     /// The slot of the request while it is in progress.
     slot: Mutex<Option<RequestSlot>>,

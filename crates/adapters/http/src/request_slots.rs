@@ -1,13 +1,13 @@
 //! Bounds the requests in progress. An overloaded node refuses the excess before any work, and its queues stay short.
 //!
-//! A tenant that sends many requests never gets the last slots, so that others are served at once: it may use up to
-//! [`SHARE`] times as many slots as are free. One such tenant gets 80 % of all slots, two get 44 % each.
+//! A tenant that sends many requests never gets the last slots, so that other tenants are served at once. A tenant may
+//! use up to [`SHARE`] times as many slots as are free. One such tenant gets 80 % of all slots, two get 44 % each.
 //!
-//! Only a part of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
-//! tenant. Refusals are paced, because clients that retry immediately would otherwise use up the processors.
+//! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
+//! tenant. Refusals are paced, because clients that retry immediately would otherwise saturate the CPUs.
 //!
-//! Reads that accept an older state have as many slots of their own. Without a leader, all other requests wait for one,
-//! and would occupy the slots of these reads.
+//! Stale reads have a separate pool of the same size. Without a leader, all other requests wait for an election and
+//! would otherwise occupy the slots that stale reads need.
 
 use crate::problem::{Code, Problem};
 use domain::{Actor, ProjectName};
@@ -17,18 +17,18 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep_until, timeout};
 
-/// Maximum number of used slots of a tenant for each free one.
+/// Maximum number of slots that a tenant may use per free slot.
 const SHARE: usize = 4;
-/// A tenant may run one request for this many slots of the node.
+/// A tenant may run one concurrent request per this many slots of the node.
 const SLOTS_PER_TURN: usize = 8;
 /// Maximum time that a request waits for its turn, or for its refusal.
 const DELAY_MAX: Duration = Duration::from_secs(4);
 /// The time between two refusals of a tenant.
 const REFUSAL_INTERVAL: Duration = Duration::from_millis(5);
-/// Maximum number of delayed refusals on the node. Further ones are immediate.
+/// Maximum number of delayed refusals on the node. Further refusals are immediate.
 const DELAYED_REFUSALS_MAX: usize = 4096;
 
-/// Whose requests are counted together: a project with all its API keys, or a user or platform API key.
+/// The unit for counting requests: a project with all its API keys, a user, or a platform API key.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 enum Tenant {
     Project(ProjectName),
@@ -67,7 +67,7 @@ pub(crate) struct RequestSlots {
     /// The number of slots; 0 means unlimited.
     max: usize,
     counts: Arc<Mutex<Counts>>,
-    /// Those of reads that accept an older state.
+    /// The slot counts of stale reads.
     stale: Arc<Mutex<Counts>>,
     delayed_refusals: Semaphore,
 }
@@ -90,8 +90,8 @@ impl RequestSlots {
         }
     }
 
-    /// Takes a slot for a request and waits for its turn; `None` if there is no limit. Refuses the request if its tenant
-    /// uses its share, or if the turn does not come in time. `accepts_stale`: whether it accepts an older state.
+    /// Takes a slot and waits for the request's turn; `None` if there is no limit. Refuses the request if its tenant
+    /// has used up its share, or if the wait times out. `accepts_stale`: whether a stale read is allowed.
     pub(crate) async fn take(
         &self,
         actor: &Actor,

@@ -1,4 +1,4 @@
-//! Slots per project or principal, so that one of them cannot use up the slots of the node.
+//! Slots per project or principal, so that no single project or principal can use up the slots of the node.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

@@ -15,7 +15,7 @@ pub(crate) fn from_slice<'de, T: Deserialize<'de>>(text: &'de [u8]) -> Result<T,
     Ok(value)
 }
 
-/// A wrapper of a deserializer or a part of one that accepts structs from objects only, at any depth.
+/// Wraps a deserializer, or a part of it, so that structs are accepted only from objects, at any depth.
 pub(crate) struct Strict<T> {
     inner: T,
     /// Whether a struct is being read, so that an array is refused.

@@ -20,16 +20,16 @@ pub(crate) fn rfc3339(at: Timestamp) -> String {
 /// Why a text is not a valid time.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum NotATime {
-    /// It is not RFC 3339.
+    /// The text is not RFC 3339.
     Form,
-    /// It is out of range in UTC.
+    /// The time is out of range in UTC.
     Range,
 }
 
 /// Parses an RFC 3339 time with any offset, truncated to milliseconds.
 pub(crate) fn from_rfc3339(text: &str) -> Result<Timestamp, NotATime> {
     let time = OffsetDateTime::parse(text, &Rfc3339).map_err(|_| NotATime::Form)?;
-    // Responses show times in UTC, where RFC 3339 ends with the year 9999; the offset could exceed it.
+    // Responses show times in UTC, where RFC 3339 ends with the year 9999; the offset could exceed that year.
     let utc = time.checked_to_offset(UtcOffset::UTC).ok_or(NotATime::Range)?;
     let ms = utc.unix_timestamp_nanos().div_euclid(1_000_000);
     i64::try_from(ms).map(Timestamp).map_err(|_| NotATime::Range)

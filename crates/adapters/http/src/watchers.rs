@@ -98,7 +98,7 @@ impl Watchers {
         let of_project = self.projects.take(project, most).ok_or_else(|| {
             used(format!("project {project} has reached its limit of {most} watchers on this node"), most)
         })?;
-        // One principal may use all slots of a project that has few.
+        // If a project has few slots, one principal may use all of them.
         let own = most.min((max / 4).max(1)).max(most.min(WATCHERS_OF_ONE_MIN));
         let of_actor = self.actors.take(&(project.clone(), actor.clone()), own).ok_or_else(|| {
             used(format!("you have reached your limit of {own} watchers of the project on this node"), own)

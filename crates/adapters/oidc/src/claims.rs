@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const GROUPS_MAX: usize = 1000;
 const GROUP_BYTES_MAX: usize = 256;
 
-/// The claims about the user, of an ID token or a userinfo response.
+/// The user claims from an ID token or a userinfo response.
 #[derive(Clone, Debug, Default, Deserialize)]
 pub(crate) struct ProfileClaims {
     email: Option<String>,
@@ -22,7 +22,7 @@ pub(crate) struct ProfileClaims {
     other: BTreeMap<String, Value>,
 }
 
-/// A boolean, or its text as Cognito and ADFS write it.
+/// A boolean, or a boolean as a string, which Cognito and ADFS send.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(untagged)]
 enum BooleanClaim {
@@ -60,7 +60,7 @@ impl ProfileClaims {
     }
 }
 
-/// The collected claims. The userinfo response fills what the ID token lacks.
+/// The collected claims. The userinfo response supplies claims that are missing from the ID token.
 #[derive(Debug, Default)]
 pub(crate) struct CollectedClaims {
     email: Option<Email>,
@@ -69,14 +69,14 @@ pub(crate) struct CollectedClaims {
 }
 
 impl CollectedClaims {
-    /// Adds claims that are not known yet. Of email addresses only a verified one is used.
+    /// Adds claims that are not known yet. An email address is used only if it is verified.
     pub(crate) fn add(&mut self, claims: &ProfileClaims, groups_claim: Option<&str>) {
         self.email = self.email.take().or_else(|| Email::from_input(claims.verified_email()?).ok());
         self.name = self.name.take().or_else(|| label(claims.name.as_deref()?));
         self.groups = self.groups.take().or_else(|| claims.groups(groups_claim?));
     }
 
-    /// Whether a used claim is missing.
+    /// Whether a claim that Guardian uses is missing.
     pub(crate) fn lacks_something(&self, groups_claim: Option<&str>) -> bool {
         self.email.is_none() || self.name.is_none() || (groups_claim.is_some() && self.groups.is_none())
     }

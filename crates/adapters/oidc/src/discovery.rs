@@ -1,6 +1,6 @@
 //! Provider metadata (OpenID Connect Discovery) and signing keys, fetched and cached.
 //!
-//! Concurrent callers share one request and its result, also a failure.
+//! Concurrent callers share one request and its result, even if the request fails.
 
 use crate::fault::{invalid, unavailable, unreachable};
 use crate::http::ProviderClient;
@@ -19,7 +19,7 @@ const KEPT: Duration = Duration::from_hours(1);
 /// Minimum interval between fetches of keys for tokens with an unknown key; any client can send such tokens.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
-/// The metadata of a provider (OpenID Connect Discovery section 3), as far as it is used.
+/// The fields of the provider metadata (OpenID Connect Discovery section 3) that Guardian uses.
 #[derive(Clone, Debug, Deserialize)]
 pub(crate) struct Metadata {
     issuer: String,
@@ -142,7 +142,7 @@ impl Discovery {
         }
         let metadata: Metadata =
             serde_json::from_slice(&response.body).map_err(|_| invalid("its configuration is malformed"))?;
-        // The issuers must be the same text (OpenID Connect Discovery section 4.3).
+        // The issuer strings must be identical (OpenID Connect Discovery section 4.3).
         if metadata.issuer != self.issuer {
             return Err(invalid("its configuration names another issuer"));
         }

@@ -58,7 +58,7 @@ pub(crate) struct ProviderClient {
     loopback_http: bool,
 }
 
-/// Host and port; `None` for a URL without them.
+/// The host and port of a URL; `None` if they are missing.
 fn authority(url: &Url) -> Option<String> {
     Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?))
 }

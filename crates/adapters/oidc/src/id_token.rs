@@ -19,7 +19,7 @@ const LEEWAY_MS: i64 = 60_000;
 /// Maximum length of a subject, in bytes (`OpenID` Connect Core section 2).
 const SUBJECT_BYTES_MAX: usize = 255;
 
-/// What the claims of an ID token must agree with.
+/// The expected values of the claims of an ID token.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ExpectedClaims<'a> {
     pub(crate) issuer: &'a str,
@@ -175,7 +175,7 @@ impl IdTokenClaims {
     }
 }
 
-/// Compares digests, so that the duration of the comparison reveals nothing about the texts.
+/// Compares digests, so that timing reveals nothing about the strings.
 fn is_same(a: &str, b: &str) -> bool {
     Digest::of(&[a.as_bytes()]) == Digest::of(&[b.as_bytes()])
 }

@@ -32,8 +32,8 @@ impl KeySet {
         Ok(Self(body.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect()))
     }
 
-    /// The only key that fits the algorithm and, if the token has one, the key id. The sender of a token
-    /// chooses its key id and its algorithm, so the type of the key decides what it may verify.
+    /// The only key that matches the algorithm and the token's key id, if any. The sender controls the key id and the
+    /// algorithm, so the key type determines which algorithms a key may verify.
     pub(crate) fn find(&self, kid: Option<&str>, algorithm: Algorithm) -> Result<DecodingKey, KeyFault> {
         let named = |key: &&Jwk| kid.is_none() || key.common.key_id.as_deref() == kid;
         let mut fitting = self.0.iter().filter(named).filter(|key| fits(key, algorithm));

@@ -8,8 +8,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::str::FromStr as _;
 
-/// Accepted signature algorithms: asymmetric only. With HMAC, any holder of the client secret could sign, and
-/// any holder of the public key if it were used as the secret.
+/// Accepted signature algorithms: asymmetric only. With HMAC, anyone with the client secret could sign tokens. So could
+/// anyone with the public key, if that key were used as the HMAC secret.
 const ALGORITHMS: [Algorithm; 9] = [
     Algorithm::RS256,
     Algorithm::RS384,
@@ -25,9 +25,9 @@ const ALGORITHMS: [Algorithm; 9] = [
 /// Why a token is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SignedFault {
-    /// It is not a token, or its header is malformed.
+    /// The input is not a token, or its header is malformed.
     Malformed,
-    /// The header states another type, or an extension that must be understood.
+    /// The header declares another type or a critical extension.
     Header,
     Algorithm,
     UnknownKey,
@@ -42,7 +42,7 @@ pub(crate) struct VerifiedPayload {
     pub(crate) algorithm: Algorithm,
 }
 
-/// The header. Keys, certificates and addresses of keys in it are ignored: the token's sender chose them.
+/// The token header. Embedded keys, certificates and key URLs are ignored, because the sender controls them.
 #[derive(Deserialize)]
 struct Header {
     alg: String,

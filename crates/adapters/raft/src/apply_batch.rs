@@ -11,7 +11,7 @@ const ENTRIES_MAX: usize = 512;
 /// The size at which a batch ends, in bytes. Applying can only pause between two batches.
 const BYTES_DUE: usize = 8 * 1024 * 1024;
 
-/// The next batch: all entries that are ready, within the limits. Waits for the first one; empty at the end.
+/// Waits for an entry, then returns all ready entries within the batch limits. Empty at the end of the stream.
 pub(crate) async fn next_batch(
     entries: &mut (impl Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin),
 ) -> io::Result<Vec<EntryResponder<TypeConfig>>> {

@@ -1,4 +1,4 @@
-//! The start of a delta snapshot. The network gets it from a member, and the store writes the history after it.
+//! The start of a delta snapshot. The network layer gets it from the receiver; the store writes the later history.
 
 use domain::{Digest, Revision};
 

@@ -2,7 +2,7 @@
 
 use std::io;
 
-/// Runs `work` on a thread that may block. A simulation runs it in place, because it has one thread.
+/// Runs `work` on a blocking thread. The simulation is single-threaded, so it runs `work` inline.
 pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> io::Result<T> {

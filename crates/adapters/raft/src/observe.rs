@@ -61,9 +61,9 @@ pub trait Observer: Send + Sync + fmt::Debug {
 /// Log entries that were appended together, or flushed together.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct AppendSize {
-    /// Their number.
+    /// The number of entries.
     pub entries: usize,
-    /// Their size.
+    /// The total size of the entries.
     pub bytes: usize,
 }
 
@@ -74,7 +74,7 @@ pub struct TracedStep {
     pub name: &'static str,
     /// Its duration.
     pub took: Duration,
-    /// The number of log entries that shared it.
+    /// The number of log entries that shared the step.
     pub entries: usize,
 }
 

@@ -1,4 +1,4 @@
-//! The faults that the simulation injects into this crate, to show that it finds them.
+//! Faults injected into this crate to prove that the simulation detects them.
 
 use crate::store::marker::Marker;
 use crate::type_config::{LogId, TypeConfig};

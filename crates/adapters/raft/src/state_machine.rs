@@ -1,7 +1,7 @@
 //! openraft's state machine: applies committed entries, makes and installs snapshots.
 //!
-//! The state on disk has everything that a snapshot does. So a checkpoint is enough to make one, after which openraft
-//! purges the log. A file is only written for members that need entries from before: when the first of them gets it.
+//! The state on disk contains everything that a snapshot needs, so a checkpoint serves as a snapshot and lets openraft
+//! purge the log. A snapshot file is written only on demand, for the first member that needs purged entries.
 
 mod file;
 
@@ -54,7 +54,7 @@ pub struct StateMachine {
     space: Arc<Space>,
     /// Size of the commands applied since the node started, in bytes.
     applied_bytes: Arc<AtomicU64>,
-    /// The end of the last snapshot. The log may be purged up to here, so a file that ends before is useless.
+    /// The log position of the last snapshot. The log may be purged up to here, so an older snapshot file is useless.
     covered: Arc<Mutex<Option<LogId>>>,
     /// Held while a snapshot file is written. One value for whole snapshots, and one for deltas.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
@@ -71,8 +71,8 @@ impl std::fmt::Debug for StateMachine {
 }
 
 impl StateMachine {
-    /// A state machine on `store`, with snapshot files in `dir`, which is created if missing. Removes those of an
-    /// earlier process, except one that was not installed yet.
+    /// A state machine on `store`, with snapshot files in `dir`, which is created if missing. Removes snapshot files
+    /// left by an earlier process, except a snapshot that is not installed yet.
     pub fn new(
         store: Arc<Store>,
         dir: PathBuf,
@@ -81,7 +81,7 @@ impl StateMachine {
     ) -> io::Result<Self> {
         std::fs::create_dir_all(&dir)?;
         let (covered, current) = (store.persisted(), dir.join(CURRENT));
-        // Received from the leader when the process ended, or restored from a backup. openraft installs it.
+        // A newer snapshot was received before the process exited, or restored from a backup. openraft installs it.
         let is_newer = || snapshot::head(&current).is_ok_and(|(found, _)| found.marker.applied > covered);
         if covered.is_some() && !is_newer() {
             remove(&current)?;
@@ -148,7 +148,7 @@ impl StateMachine {
         disk::blocking(move || work(&store)).await
     }
 
-    /// The end of the last snapshot, locked. No file is replaced meanwhile.
+    /// Locks the log position of the last snapshot. No file is replaced while the lock is held.
     fn covered(&self) -> MutexGuard<'_, Option<LogId>> {
         self.covered.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -163,9 +163,9 @@ impl StateMachine {
         RaftSnapshot { meta: described(marker), snapshot }
     }
 
-    /// Whether a member receives a snapshot. It then needs the log entries after this snapshot. If they were purged
-    /// after another one, it would have to start again, and never catch up under load. The entries are limited, because
-    /// the member may never succeed.
+    /// Whether a member is receiving a snapshot and will need the log entries that follow. If a newer snapshot purged
+    /// these entries, the member would have to start over, and would never catch up under load. The retained entries
+    /// are limited, because the transfer may never succeed.
     fn keeps_log(&self) -> bool {
         let within = |(sum, max): (&AtomicU64, u64)| sum.load(Ordering::Relaxed) < max;
         !self.transfers.is_empty()
@@ -173,7 +173,7 @@ impl StateMachine {
             && self.newer.iter().zip([AWAITED_ENTRIES_MAX, AWAITED_BYTES_MAX]).all(within)
     }
 
-    /// Deletes the last snapshot file if the disk is nearly full and no member receives one. Blocks for the disk.
+    /// Deletes the last snapshot file if disk space is low and no transfer is running. Blocks on disk I/O.
     pub fn free_disk(&self) -> io::Result<()> {
         if self.space.level() == Level::Ample || !self.transfers.is_empty() {
             return Ok(());
@@ -181,13 +181,13 @@ impl StateMachine {
         let (_covered, path) = (self.covered(), self.dir.join(CURRENT));
         match snapshot::head(&path) {
             Ok((found, _)) if found.marker.applied <= self.store.persisted() => remove(&path),
-            // There is none, or openraft installs it next.
+            // There is no snapshot file, or openraft is about to install it.
             _ => Ok(()),
         }
     }
 
-    /// Without disk space, a member that is behind has to wait. Any failure is fatal, except this one and the end of
-    /// the transfer.
+    /// Treats every error as fatal, except a cancelled transfer and a full disk. On a full disk, the lagging member has
+    /// to wait.
     fn fatal_unless_harmless(&self, error: io::Error) -> io::Error {
         match error.kind() {
             io::ErrorKind::Interrupted => error,
@@ -279,14 +279,14 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let (file, current) = (snapshot.written()?, machine.dir.join(CURRENT));
             snapshot::verify_position(file.path(), expected)?;
             let mut covered = machine.covered();
-            // The file comes first. After a crash in between, openraft finds a snapshot newer than the state and
-            // installs it.
+            // Store the file before installing it. After a crash between the two steps, openraft finds a snapshot newer
+            // than the state and installs it.
             let is_received = file.path() != current;
             if is_received {
                 replace(file.path(), &current, &machine.dir)?;
             }
             store.install(&current).inspect_err(|_| {
-                // Otherwise every start would fail in the same way. Only a restored state cannot be sent again.
+                // Remove the file, or every start would fail again. Keep a restored state, which cannot be resent.
                 if is_received || covered.is_some() {
                     let _ = remove(&current);
                 }
@@ -312,7 +312,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                             SnapshotFile::kept(path, found.bytes, file).counted(&machine.transfers);
                         return Ok(Some(RaftSnapshot { meta: described(found.marker), snapshot }));
                     }
-                    // The restored state is nowhere else.
+                    // This file is the only copy of the restored state.
                     Err(error) if covered.is_none() => return Err(error),
                     _ => {}
                 }
@@ -357,7 +357,7 @@ fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Replaces a file atomically: after a crash there is the old or the new one.
+/// Replaces a file atomically: a crash leaves either the old or the new file.
 pub(crate) fn replace(from: &Path, to: &Path, dir: &Path) -> io::Result<()> {
     std::fs::rename(from, to)?;
     std::fs::File::open(dir)?.sync_all()

@@ -142,7 +142,7 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     let entry = LogEntry { log_id: log_id(1), payload: EntryPayload::Normal(command) };
     machine.apply(futures::stream::iter([Ok((entry, None))])).await.expect("applied");
     machine.build_snapshot().await.expect("a checkpoint");
-    // There is space for the file, but not in addition to the limit.
+    // The file fits, but free space would drop below the limit.
     let refused = current(&mut machine).await.snapshot.written().expect_err("too little space");
     assert_eq!(refused.kind(), io::ErrorKind::StorageFull);
     assert!(!dir.path().join("snapshots").join(BUILDING).exists(), "it would only use space");

@@ -32,7 +32,7 @@ pub type LogEntry = openraft::type_config::alias::EntryOf<TypeConfig>;
 pub type RaftMembership = openraft::Membership<NodeId, PeerInfo>;
 /// A membership, with the log id of its entry.
 pub type StoredMembership = StoredMembershipOf<TypeConfig>;
-/// What a snapshot covers.
+/// The metadata of a snapshot.
 pub type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
 /// A snapshot whose content is a file.
 pub type RaftSnapshot = SnapshotOf<TypeConfig, crate::network::SnapshotFile>;

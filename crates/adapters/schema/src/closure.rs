@@ -25,7 +25,7 @@ impl ClosureSchema {
         Self { is: None, text, newest: newest(uses), entry: String::new() }
     }
 
-    /// A violation in this document, reported at the place of the root schema that led to it.
+    /// A violation in this document, reported at the reference in the root schema that led to the document.
     pub(crate) fn fault(&self, pointer: &str, keyword: &str, message: impl fmt::Display) -> Violation {
         match &self.is {
             None => in_schema(pointer, keyword, message),

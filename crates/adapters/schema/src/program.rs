@@ -89,7 +89,7 @@ pub(crate) enum KeywordCheck {
     Format(Format),
     Unique,
     Required(Vec<Box<str>>),
-    /// If a member with this name exists, these are required.
+    /// If a member with this name exists, the listed members are required.
     RequiredWith(Vec<(Box<str>, Vec<Box<str>>)>),
     Reference(usize),
     /// A dynamic reference: its target depends on the dynamic scope.

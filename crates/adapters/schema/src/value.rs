@@ -20,7 +20,7 @@ pub(crate) enum Json {
 /// Why a text cannot be parsed.
 #[derive(Debug)]
 pub(crate) enum JsonFault {
-    /// It is not JSON.
+    /// The text is not JSON.
     NotJson(String),
     /// The number at this pointer exceeds the limits.
     Number(String, OutOfBounds),
@@ -248,7 +248,7 @@ impl JsonReader<'_> {
             members.push((name, value));
         }
         self.at += 1;
-        // Of duplicate names the last one wins, as in the library.
+        // For duplicate names, the last member wins, as in the library.
         members.reverse();
         members.sort_by(|(a, _), (b, _)| a.cmp(b));
         members.dedup_by(|(a, _), (b, _)| a == b);

@@ -50,7 +50,7 @@ fn cipher(key: &ClusterKey) -> LessSafeKey {
 pub struct SealedTexts(ClusterKeys);
 
 impl SealedTexts {
-    /// Seals with the newest of `keys`; opens with any of them.
+    /// Encrypts with the newest of `keys`; decrypts with any of them.
     pub fn new(keys: ClusterKeys) -> Self {
         Self(keys)
     }

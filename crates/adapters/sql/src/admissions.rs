@@ -149,7 +149,7 @@ impl EpochOutbox for Database {
 
     async fn done(&self, ids: &[i64]) -> Result<(), IdentityError> {
         let mut transaction = self.begin().await?;
-        // In order, so that two transactions that remove the same entries do not deadlock.
+        // Delete in order, so that two transactions that remove the same entries do not deadlock.
         let mut ids = ids.to_vec();
         ids.sort_unstable();
         for id in ids {

@@ -124,7 +124,7 @@ pub(crate) async fn created_or_deleted(
     Ok(resources)
 }
 
-/// Each record with the start and the end of the chain; one row without a record if there is none.
+/// Selects each record with the start and end of the chain. Without records, returns one row with only the chain.
 const CHAIN: &str = "SELECT c.pruned_number, c.pruned_head, c.number AS end_number, c.head AS end_head,
         a.number, a.at, a.actor, a.address, a.user_agent, a.action, a.resource, a.project, a.outcome,
         a.request_id, a.trace_id, a.revision, a.revision_index, a.detail, a.head

@@ -1,7 +1,7 @@
 //! The users affected by a change of rights, and the check for the last administrator.
 //!
-//! The affected users are added to the epoch outbox in the transaction of the change: before the change if it
-//! takes rights, after it if it gives them.
+//! The affected users are added to the epoch outbox in the same transaction as the change: before a change that revokes
+//! rights, and after a change that grants rights.
 
 use crate::connection::Connection;
 use crate::error::SqlError;

@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use domain::{Digest, ProviderName, Timestamp, UserId};
 use secrecy::ExposeSecret;
 
-/// Maximum number of pending sign-ins that a new one evicts; more than one only after the limit was lowered.
+/// Maximum number of pending sign-ins that a new sign-in evicts. Several are evicted only after the limit is lowered.
 const EVICTED_MAX: i64 = 1000;
 
 fn pending(row: &Row) -> Result<PendingSignIn, SqlError> {

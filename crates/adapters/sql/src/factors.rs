@@ -10,8 +10,8 @@ use application::{ResourceKind, UniqueField};
 use async_trait::async_trait;
 use domain::{Digest, SessionId, Timestamp, UserId};
 
-/// A row if the account requires a second factor, or if any role of the user, directly or through groups, is in an
-/// organisation that requires one or in a project that such an organisation owns.
+/// Returns a row if a second factor is required: by the account, or by an organisation in which the user has a role.
+/// Roles through groups and roles in the organisation's projects also count.
 const REQUIRED: &str = "
     WITH RECURSIVE mine (name) AS (
         SELECT group_name FROM group_members WHERE user_id = $1
@@ -91,8 +91,8 @@ impl SecondFactorStore for Database {
         keep: Option<&SessionId>,
     ) -> Result<bool, IdentityError> {
         let mut transaction = Database::begin(self).await?;
-        // A concurrent sign-in without the second factor either commits before and is ended here, or sees
-        // this change.
+        // A concurrent sign-in without the second factor either sees this change, or commits first and has its session
+        // ended here.
         users::hold(&mut transaction, user).await?;
         let confirm = "UPDATE second_factors SET confirmed = $3, last_step = $2
                        WHERE user_id = $1 AND NOT confirmed";

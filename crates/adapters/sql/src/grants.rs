@@ -1,5 +1,5 @@
-//! The grants of a user: from its own roles, those of its groups and of their parents; in projects, in
-//! organisations and on the platform.
+//! The grants of a user, from the roles of the user, the user's groups and their parent groups. Roles apply in
+//! projects, in organisations and on the platform.
 
 use crate::Database;
 use crate::error::SqlError;
@@ -9,7 +9,7 @@ use crate::statement::values;
 use application::ports::identity::{GrantHorizon, IdentityError};
 use domain::{BuiltInRole, Grant, ProjectName, RoleName, UserId};
 
-/// With `$2`, roles in organisations extend to the projects that these own now; otherwise to all projects.
+/// If `$2` is true, an organisation role applies to the organisation's current projects; otherwise to all projects.
 const GRANTS: &str = "
     WITH RECURSIVE mine (name) AS (
         SELECT group_name FROM group_members WHERE user_id = $1

@@ -53,7 +53,7 @@ fn migrator(text: fn(&Statement) -> &'static str) -> Migrator {
         Migration::new(*version, (*name).into(), MigrationType::Simple, sql, false)
     });
     let mut migrator = Migrator::with_migrations(all.collect());
-    // `check` decides about a newer schema.
+    // `check` decides whether a newer schema is acceptable.
     migrator.set_ignore_missing(true);
     migrator
 }

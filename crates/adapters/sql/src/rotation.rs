@@ -28,7 +28,7 @@ pub(crate) async fn remember(
 /// Uses a refresh token.
 pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotation, IdentityError> {
     let find = "SELECT session_id FROM refresh_tokens WHERE digest = $1";
-    // An unknown token is refused without taking a turn as writer.
+    // An unknown token is refused without starting a write transaction.
     if database.read_one(find, &values![rotate.presented]).await?.is_none() {
         return Ok(Rotation::Unknown);
     }

@@ -1,4 +1,4 @@
-//! Sessions. Ending one deletes it with its refresh tokens.
+//! Sessions. Ending a session deletes it and its refresh tokens.
 
 use crate::connection::Connection;
 use crate::epoch_outbox::raise_user;
@@ -64,7 +64,7 @@ async fn still_holds(
     if transaction.any(confirmed, user).await? { Err(IdentityError::StaleCredentials) } else { Ok(()) }
 }
 
-/// Stores the networks from which the user signed in; the least recently used ones make room.
+/// Stores the networks from which the user signed in, and evicts the least recently used networks.
 async fn remember_networks(transaction: &mut Connection, new: &NewSession) -> Result<(), SqlError> {
     let (user, at) = (new.session.user.as_str(), new.session.created_at);
     for network in &new.networks {
@@ -83,7 +83,7 @@ impl SessionStore for Database {
     async fn open(&self, new: &NewSession) -> Result<Vec<SessionId>, IdentityError> {
         let session = &new.session;
         let mut transaction = self.begin().await?;
-        // The row of the user is locked, so concurrently opened sessions count each other.
+        // The user's row is locked, so the session count includes concurrently opened sessions.
         let user = users::hold(&mut transaction, &session.user).await?;
         if user.is_none_or(|user| user.status != UserStatus::Active) {
             return Err(IdentityError::Missing(ResourceKind::User));

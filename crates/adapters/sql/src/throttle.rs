@@ -69,7 +69,7 @@ fn wait(failures: u64, newest: Option<i64>, rule: &ThrottleRule, at: Timestamp) 
     (newest.saturating_add(delay) - at.0).clamp(0, delay)
 }
 
-/// The delay after this many failures beyond the free ones; each doubles it.
+/// The delay after this many failures beyond the free attempts. Each failure doubles the delay.
 fn delay_ms(rule: &ThrottleRule, charged: u64) -> i64 {
     let doublings = u32::try_from(charged - 1).unwrap_or(u32::MAX).min(62);
     rule.delay_ms.saturating_mul(1 << doublings).min(rule.delay_max_ms)
@@ -88,7 +88,7 @@ enum AttemptStart {
     Counted,
     /// Failures delay the attempt by this many milliseconds.
     Refused(i64),
-    /// Only pending attempts delay it; their number on the key.
+    /// Only pending attempts delay this attempt; contains the number of pending attempts on the key.
     Pending {
         key: String,
         pending: u64,
@@ -171,7 +171,7 @@ impl Database {
                 SELECT MIN(id) FROM throttle_failures WHERE key = $1 AND failed_at = $2 AND pending)";
             transaction.execute(take_back, &values![key, attempt.at]).await?;
             if failed {
-                // Even if a concurrent success deleted the failures of the key meanwhile.
+                // Record the failure even if a concurrent success has cleared the key's failures.
                 let insert = "INSERT INTO throttle_failures (key, failed_at) VALUES ($1, $2)";
                 transaction.execute(insert, &values![key, attempt.at]).await?;
             }

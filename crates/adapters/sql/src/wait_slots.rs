@@ -1,4 +1,4 @@
-//! Attempts that wait for pending ones of the same key, limited for each key and in total.
+//! Attempts that wait for pending attempts on the same key, limited per key and in total.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,7 +12,7 @@ const SLOTS_MAX: u32 = 256;
 #[derive(Debug, Default)]
 pub(crate) struct WaitSlots(Mutex<BTreeMap<String, u32>>);
 
-/// A waiter; leaves when dropped.
+/// A waiter; releases its slot on drop.
 pub(crate) struct WaitSlot {
     all: Arc<WaitSlots>,
     key: String,

@@ -3,7 +3,7 @@
 use crate::register::{MetricsResult, Registry, gauges, histograms, set};
 use prometheus::{HistogramVec, IntGaugeVec};
 
-/// From an indexed read to the time limit of a statement.
+/// The buckets range from an indexed read to the statement timeout.
 const BUCKETS_SECONDS: [f64; 11] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0];
 
 /// The connections to the identity database at one moment.

@@ -20,7 +20,7 @@ const DURATION_BUCKETS_SECONDS: [f64; 14] =
 #[derive(Debug)]
 struct RequestSeries {
     method: &'static str,
-    /// 0 if it is not a status.
+    /// The status code; 0 if invalid.
     status: u16,
     requests: IntCounter,
     duration: Histogram,

@@ -1,4 +1,4 @@
-//! Metrics of users: numbers, never names.
+//! Metrics of users: only counts, never names.
 
 use crate::register::{MetricsResult, Registry, counter, counters, gauge, gauges, set};
 use prometheus::{IntCounter, IntCounterVec, IntGauge, IntGaugeVec};

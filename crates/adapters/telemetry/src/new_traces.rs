@@ -1,16 +1,16 @@
-//! The limits for traces. They bound the cost of traces, whatever the load.
+//! Rate limits for traces, which bound the cost of tracing under any load.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Maximum number of traces of one kind per second.
 const PER_SECOND_MAX: u64 = 50;
-/// The time that one trace uses up, in milliseconds.
+/// The time budget that one trace consumes, in milliseconds.
 const TRACE_MS: u64 = 1000 / PER_SECOND_MAX;
-/// The time that traces may use up in advance, in milliseconds: the traces of one second may begin at once.
+/// The burst allowance, in milliseconds: one second's worth of traces may begin at once.
 const ADVANCE_MS: u64 = 1000;
 
-/// Counts the traces of requests. Clients need no credential to continue a trace, so these have a limit too, but their
-/// own one.
+/// Rate-limits request traces. Clients need no credential to continue a trace, so continued traces have a separate
+/// limit.
 #[derive(Debug, Default)]
 pub(crate) struct RequestTraces {
     new: NewTraces,
@@ -18,7 +18,7 @@ pub(crate) struct RequestTraces {
 }
 
 impl RequestTraces {
-    /// Whether a request with this `traceparent` may be exported now, in milliseconds since 1970.
+    /// Whether a request with this `traceparent` may be exported at the given time (milliseconds since 1970).
     pub(crate) fn admit(&self, traceparent: Option<&str>, now_ms: u64) -> bool {
         match traceparent {
             // The client does not sample the trace.
@@ -32,16 +32,16 @@ impl RequestTraces {
 /// Counts traces of one kind.
 #[derive(Debug, Default)]
 struct NewTraces {
-    /// The end of the time that is used up, in milliseconds since 1970.
+    /// The time up to which the budget is consumed, in milliseconds since 1970.
     used_until_ms: AtomicU64,
 }
 
 impl NewTraces {
-    /// Whether another trace may begin now, in milliseconds since 1970.
+    /// Whether another trace may begin at the given time (milliseconds since 1970).
     fn admits(&self, now_ms: u64) -> bool {
         let end = now_ms + ADVANCE_MS;
         let next = |used: u64| {
-            // The stored time is later if the clock was set back since.
+            // The stored time is in the future if the clock has been set back.
             let used = if used > end { now_ms } else { used.max(now_ms) };
             Some(used + TRACE_MS).filter(|used| *used <= end)
         };

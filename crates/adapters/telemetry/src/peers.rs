@@ -5,7 +5,7 @@ use prometheus::{HistogramVec, IntGaugeVec};
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
-/// From a member on the same machine to one on another continent.
+/// The buckets range from a member on the same machine to a member on another continent.
 const BUCKETS_SECONDS: [f64; 12] =
     [1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 1.0];
 

@@ -3,13 +3,13 @@
 use crate::register::{MetricsResult, Registry, counter, gauge, gauges, histogram, set};
 use prometheus::{Histogram, IntCounter, IntGauge, IntGaugeVec};
 
-/// From applying one entry to a flush on a slow disk.
+/// The buckets range from applying one entry to a flush on a slow disk.
 const BUCKETS_SECONDS: [f64; 14] =
     [1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 0.1, 0.5, 1.0];
-/// From one write on a fast disk to the time limit of a proposal.
+/// The buckets range from one write on a fast disk to the proposal timeout.
 const WAIT_BUCKETS_SECONDS: [f64; 13] =
     [2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 0.5, 1.0, 5.0];
-/// From a small state to one of several gibibytes.
+/// The buckets range from a small state to a state of several gibibytes.
 const SNAPSHOT_BUCKETS_SECONDS: [f64; 9] = [0.01, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0, 60.0, 300.0];
 const FLUSH_ENTRIES_BUCKETS: [f64; 10] = [0.0, 1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 512.0];
 

@@ -25,7 +25,7 @@ pub struct MetricInfo {
     pub name: String,
     /// `counter`, `gauge` or `histogram`.
     pub kind: &'static str,
-    /// What it measures.
+    /// The help text.
     pub help: String,
     pub labels: Vec<MetricLabel>,
 }

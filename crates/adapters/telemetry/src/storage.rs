@@ -3,7 +3,7 @@
 use crate::register::{MetricsResult, Registry, gauge, gauges, histogram, set};
 use prometheus::{Histogram, IntGauge, IntGaugeVec};
 
-/// From a small checkpoint to one that takes as long as the interval between checkpoints.
+/// The buckets range from a small checkpoint to the full checkpoint interval.
 const BUCKETS_SECONDS: [f64; 10] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
 
 /// The sizes of the files of a node, in bytes.

@@ -110,8 +110,8 @@ where
         .with_filter(Targets::new().with_target(SPANS, Level::TRACE).and(dynamic_filter_fn(is_in_trace::<S>)))
 }
 
-/// Whether a span is the first of its trace on this node, or inside another exported one. Work in the background has no
-/// traces.
+/// Whether a span is the first of its trace on this node, or a child of an exported span. Background work is not
+/// traced.
 fn is_in_trace<S>(span: &Metadata<'_>, context: &LayerContext<'_, S>) -> bool
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
@@ -212,7 +212,7 @@ fn milliseconds(time: SystemTime) -> u64 {
 
 fn continue_trace(span: &Span, traceparent: &str) {
     if !span.is_disabled() {
-        // Fails if nothing is exported and the log has the level of spans.
+        // Fails if trace export is off and only the log level enables the span.
         let _ = span.set_parent(remote_context(traceparent));
     }
 }
@@ -253,7 +253,7 @@ mod tests {
         }
     }
 
-    /// The exported spans of `work`, in the order of their ends.
+    /// The exported spans of `work`, in the order in which they ended.
     fn exported(sampler: Sampler, work: impl FnOnce(&SdkTracer)) -> Vec<SpanData> {
         let kept = MemoryExporter::default();
         let provider =

@@ -16,7 +16,7 @@ const BATCH_CONFIGS: usize = 64;
 /// The limits of a batch. A list examines this many keys for each batch, however few it returns.
 const BATCH_COST: PageCost =
     PageCost { content_bytes_max: LIST_CONTENT_BYTES_MAX, reads_max: 4 * BATCH_CONFIGS };
-/// Maximum number of batches for one page. Beyond it a page ends early, possibly empty, with a position to continue.
+/// Maximum number of batches per page. At this limit the page ends early, possibly empty, with a continuation key.
 const BATCHES_MAX: usize = 64;
 
 /// The environments to compare.

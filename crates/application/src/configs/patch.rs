@@ -110,7 +110,7 @@ impl Configs {
             self.may_see(ctx, &request.id).await?;
             return self.read_back(ctx, request.expected, earlier).await;
         }
-        // Whatever version is current: a concurrent change makes the patched document outdated.
+        // The patch targets the current version, so a concurrent change outdates the result.
         let is_outdated = match request.expected {
             Precondition::Present => |rejection: &Rejection| {
                 matches!(rejection, Rejection::VersionConflict { .. } | Rejection::ConfigNotFound(_))
@@ -150,7 +150,7 @@ impl Configs {
             let content = request.patch.apply(&current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
-        // In the same view, so that a change since then outdates the patched layer.
+        // Use the same view, so that any later change makes the patched layer outdated.
         let prepared = self.prepare_in(ctx, &view, &put, &ChangeKind::Patch).await?;
         Ok((put, prepared))
     }

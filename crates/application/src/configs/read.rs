@@ -14,7 +14,7 @@ use crate::{
 };
 use domain::{ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, Revision, Version};
 
-/// Retries when the listed revision is pruned while the page is being read.
+/// Limits the attempts when the listed revision is pruned while the page is being read.
 const PRESENT_ATTEMPTS_MAX: usize = 4;
 
 impl Configs {

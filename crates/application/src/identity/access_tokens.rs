@@ -60,8 +60,8 @@ impl AccessTokenIssuer {
         if let Some(token) = self.access.sign(&claims) {
             return Ok(IssuedAccess { token, expires_in_s, must_enrol });
         }
-        // The grants are too many for a token. The token carries none and says that they are outdated, so
-        // that they are looked up.
+        // There are too many grants for a token. The token carries no grants and marks its rights as outdated, which
+        // forces a lookup.
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));
         self.cache.put(user.clone(), claims.person, now, since);
         claims.person = Arc::new(UserRights { epoch, ..UserRights::default() });

@@ -1,4 +1,4 @@
-//! Use cases of users on their own account.
+//! Use cases for a user's own account.
 
 use super::AuditAction;
 use super::audit_trail::{AuditedAction, Changes};
@@ -14,7 +14,7 @@ use domain::{SessionId, UserRights};
 use secrecy::SecretString;
 use std::sync::Arc;
 
-/// Use cases of users on their own account.
+/// Use cases for a user's own account.
 #[derive(Clone)]
 pub struct Account {
     pub(super) callers: Callers,
@@ -95,8 +95,8 @@ impl Account {
         Ok(())
     }
 
-    /// Ends all sessions of the caller and returns their number. With `except_current` the session of
-    /// the request stays. All earlier access tokens become invalid, so that session must refresh.
+    /// Ends all sessions of the caller and returns their number. With `except_current` the session of the request
+    /// stays. All earlier access tokens become invalid, so the remaining session must refresh.
     pub async fn end_all(&self, ctx: &RequestContext, except_current: bool) -> Result<u64, Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         let keep = ctx.session.as_ref().filter(|_| except_current);

@@ -72,7 +72,7 @@ audit_actions! {
     UserUninvite = "user.uninvite",
 }
 
-/// Whether audit records can have this action, or an action with this beginning if the text ends with `*`.
+/// Whether audit records can have this action, or an action with this prefix if the text ends with `*`.
 pub fn is_audit_action(text: &str) -> bool {
     let changes = ChangeAction::ALL.iter().map(|action| action.as_str());
     let mut all = AuditAction::ALL.iter().map(|action| action.as_str()).chain(changes);

@@ -24,7 +24,7 @@ pub struct Audit {
     pub(super) refusals: Arc<Refusals>,
 }
 
-/// A read of much data at once, which is audited.
+/// A bulk read, which is audited.
 #[derive(Clone, Debug)]
 pub enum BulkRead {
     /// An export of a project.
@@ -45,7 +45,7 @@ pub struct RefusedRequest {
     pub operation: String,
     /// The path of the request.
     pub resource: String,
-    /// The project that it concerned, if any.
+    /// The project that the request concerned, if any.
     pub project: Option<ProjectName>,
     /// The error code of the response, such as `forbidden` or `unauthenticated`.
     pub code: String,
@@ -66,7 +66,7 @@ impl Audit {
             Some(Ok(project)) => {
                 let resource = Resource::Project(&project);
                 let caller = self.callers.require(ctx, Permission::AuditRead, resource).await?;
-                // Records of an earlier project of the same name are not visible to this one.
+                // Records of an earlier project of the same name are not visible in the current project.
                 if caller
                     .ctx
                     .require(&caller.view, Permission::AuditRead, Resource::Platform, self.callers.now())
@@ -152,7 +152,7 @@ impl Audit {
     /// Records that a request was refused; `actor` is `None` for an anonymous request.
     ///
     /// - Equal refusals are folded into one record with a count.
-    /// - Never waits: the record is written by the next [`Audit::flush`]. If the queue is full, it is dropped
+    /// - Never waits: the record is written by the next [`Audit::flush`]. If the queue is full, the record is dropped
     ///   and counted.
     pub fn record_refusal(&self, caller: &AnonymousCaller, actor: Option<&Actor>, refusal: RefusedRequest) {
         let principal = actor.map(ToString::to_string);
@@ -174,7 +174,7 @@ impl Audit {
         }
     }
 
-    /// Records that the caller read much data at once.
+    /// Records a bulk read by the caller.
     pub async fn record_bulk_read(
         &self,
         ctx: &RequestContext,

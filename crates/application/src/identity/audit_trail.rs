@@ -113,7 +113,7 @@ impl AuditTrail {
     }
 }
 
-/// What follows every change to users and their rights: epochs are raised, and the change is audited.
+/// The steps after every change to users and their rights: raising epochs and auditing the change.
 #[derive(Clone, Debug)]
 pub(super) struct Changes {
     pub(super) epochs: Epochs,

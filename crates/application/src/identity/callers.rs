@@ -76,7 +76,7 @@ impl Callers {
         self.require(ctx, permission, resource).await
     }
 
-    /// The user who is the caller. Fails for other principals.
+    /// The calling user. Fails for other principals.
     pub(super) async fn require_user(
         &self,
         ctx: &RequestContext,
@@ -88,7 +88,7 @@ impl Callers {
         }
     }
 
-    /// The user who is the caller. Fails also for dry runs, and if the user must first set up a second factor.
+    /// The calling user. Also fails for dry runs, and if the user must first set up a second factor.
     pub(super) async fn require_enrolled_user(&self, ctx: &RequestContext) -> Result<port::User, Error> {
         refuse_dry_run(ctx)?;
         let (id, _) = self.require_user(ctx).await?;
@@ -141,7 +141,7 @@ impl Callers {
     }
 }
 
-/// The newest available view, and whether it is unconfirmed: true if no leader confirmed it.
+/// The newest available view, and a flag that is true if no leader confirmed the view.
 pub(super) async fn newest_view(core: &Core) -> Result<(View, bool), Error> {
     match core.state.view(Freshness::LINEARIZABLE).await {
         Ok(view) => Ok((view, false)),

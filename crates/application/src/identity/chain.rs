@@ -69,14 +69,14 @@ pub fn next_head(before: Digest, number: u64, record: &NewAuditRecord) -> Digest
 pub struct ChainVerification {
     /// The number of verified records.
     pub records: u64,
-    /// The first record that is missing or does not match the chain; `None` if all do.
+    /// The first record that is missing or does not match the chain; `None` if all records match.
     pub first_bad: Option<u64>,
     /// The last verified record, or the last pruned one if none was verified.
     pub last: ChainPosition,
 }
 
-/// Verifies the chain from its oldest record to its end. Concurrent writes and pruning are allowed. With an
-/// anchor, the log must contain all records from its cut to its end.
+/// Verifies the chain from its oldest record to its end. Concurrent writes and pruning are allowed. With an anchor, the
+/// log must contain all records from the anchor's cut to the anchor's end.
 pub async fn verify_audit(
     log: &dyn AuditLog,
     anchor: Option<&AuditAnchor>,

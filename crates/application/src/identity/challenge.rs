@@ -1,8 +1,8 @@
 //! Challenges: sealed tokens for sign-ins that wait for the second factor. Nothing is stored for them.
 //!
-//! They are sealed with the key of the cluster, so any node can process the next step. Each contains a digest
-//! of the stored password and of the second factor's progress. The next step changes one of these, so each
-//! challenge is valid once. Any password change invalidates it.
+//! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains a digest of
+//! the stored password and of the second factor's progress. The next step changes one of these values, so each
+//! challenge is valid once. Any password change invalidates the challenge.
 
 use super::debug_by_name;
 use super::durations::later;
@@ -77,8 +77,8 @@ impl Challenges {
         (self.env.clock.now() < pending.expires_at).then_some(pending)
     }
 
-    /// The user, the second factor and the stored password hash of a challenge. `None` if any of them changed
-    /// since it was issued.
+    /// The user, the second factor and the stored password hash of a challenge. `None` if any of them changed since the
+    /// challenge was issued.
     pub(super) async fn challenge_subject(
         &self,
         pending: &PendingChallenge,

@@ -46,7 +46,7 @@ impl Users {
             for key in keys {
                 match self.callers.core.commit(ctx, Command::RevokeApiKey { key }).await {
                     Ok(_) => revoked += 1,
-                    // Already revoked, or the caller may not revoke it and it remains.
+                    // The key is already revoked, or stays valid because the caller may not revoke it.
                     Err(Error::Rejected(_) | Error::Forbidden(_)) => {}
                     Err(error) => return Err(error),
                 }

@@ -69,8 +69,8 @@ impl Emails {
 }
 
 impl Callers {
-    /// The users whose e-mail addresses the caller may see in a response on `project`, or on the platform
-    /// with `None`. They are those that another operation also returns to the caller:
+    /// The users whose e-mail addresses the caller may see in a response for `project`, or on the platform with `None`.
+    /// An address is visible only if another operation also returns it to the caller:
     ///
     /// | Caller | sees the address of | as in |
     /// |---|---|---|
@@ -80,8 +80,8 @@ impl Callers {
     /// | `project:member:read` on the platform | users with a role on the platform or in any project | the same |
     /// | `platform:organisation:read` on the platform | users with a role in any organisation | the same |
     ///
-    /// All other callers see none. A permission in one project shows nothing in responses on another, and
-    /// `audit:record:read` shows nothing.
+    /// All other callers see no addresses. A permission in one project reveals no addresses in responses for another
+    /// project, and `audit:record:read` reveals none at all.
     fn visible_emails(&self, caller: &AuthorizedCaller, project: Option<&ProjectName>) -> VisibleEmails {
         let AuthorizedCaller { ctx, view } = caller;
         let may =

@@ -56,7 +56,7 @@ debug_by_name!(GroupMirror);
 /// The groups of a user at a provider.
 struct ProviderGroups<'a> {
     provider: &'a ProviderName,
-    /// The provider's names, and the groups of this platform.
+    /// Maps the provider's group names to the groups of this platform.
     mapping: Vec<(String, GroupName)>,
     /// The groups of the user, by the provider's names.
     groups: &'a [String],
@@ -72,7 +72,7 @@ pub struct ProviderRedirect {
     pub state: SecretString,
 }
 
-/// The return of a sign-in from a provider.
+/// The callback from a provider that completes a sign-in.
 #[derive(Clone, Debug)]
 pub struct FinishExternal {
     /// The provider to whose redirect URL the user returned.

@@ -14,8 +14,7 @@ use domain::{Digest, Permission, Resource, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use std::time::Duration;
 
-/// The time after a sign-in in which users without a password may set up a second factor without a new
-/// sign-in.
+/// How long after a sign-in a user without a password may set up a second factor without a new sign-in.
 const RECENT_SIGN_IN: Duration = Duration::from_mins(10);
 
 /// Use cases for second factors.
@@ -39,7 +38,7 @@ pub struct Enrolment {
 /// A confirmed second factor.
 #[derive(Clone, Debug)]
 pub struct RecoveryCodes {
-    /// The recovery codes. Each replaces the second factor once; returned only once.
+    /// The recovery codes, returned only once. Each code can be used once instead of the second factor.
     pub recovery_codes: Vec<SecretString>,
 }
 

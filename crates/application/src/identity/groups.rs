@@ -26,7 +26,7 @@ pub struct PutGroup {
     pub name: GroupName,
     /// The display name.
     pub label: KeyLabel,
-    /// The group that contains it.
+    /// The parent group.
     pub parent: Option<GroupName>,
 }
 

@@ -1,4 +1,4 @@
-//! Use cases of administrators on invitations.
+//! Use cases for administering invitations.
 
 use super::AuditAction;
 use super::audit_trail::{AuditTrail, AuditedAction};
@@ -31,7 +31,7 @@ pub struct CreatedInvitation {
     pub token: SecretString,
 }
 
-/// Use cases of administrators on invitations.
+/// Use cases for administering invitations.
 #[derive(Clone)]
 pub struct Invitations {
     pub(super) checks: RoleChecks,
@@ -112,8 +112,8 @@ impl Invitations {
         Ok(())
     }
 
-    /// An invitation replaces one for the same address and scope. The caller must have all rights that the
-    /// replaced one gives.
+    /// An invitation replaces an earlier invitation for the same address and scope. The caller must have all rights
+    /// that the earlier invitation grants.
     async fn check_may_replace(
         &self,
         caller: &AuthorizedCaller,

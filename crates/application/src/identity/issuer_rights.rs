@@ -1,4 +1,4 @@
-//! Checks that the issuer of an invitation or a password reset still has the right to it when it is used.
+//! Checks, when an invitation or a password reset is used, that its issuer still has the right to issue it.
 
 use super::callers::{AuthorizedCaller, Callers, newest_view};
 use super::epochs::Epochs;
@@ -66,7 +66,7 @@ pub(super) struct Registrations {
 debug_by_name!(Registrations);
 
 impl Registrations {
-    /// Registers the first user. Fails with `RegistrationClosed` if there is one.
+    /// Registers the first user. Fails with `RegistrationClosed` if a user already exists.
     pub(super) async fn register_first(&self, new: &NewUser) -> Result<User, Error> {
         match self.admissions.register(new, &RegisterBy::Bootstrap).await {
             Err(IdentityError::Taken(UniqueField::FirstUser)) => Err(Error::RegistrationClosed),

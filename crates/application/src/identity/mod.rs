@@ -107,7 +107,7 @@ pub struct Identity {
     pub sign_in: SignIn,
     /// Sign-in through identity providers.
     pub external: ExternalSignIn,
-    /// Users on their own account.
+    /// Account self-service.
     pub account: Account,
     /// Second factors.
     pub factors: Factors,

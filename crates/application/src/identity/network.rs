@@ -17,7 +17,7 @@ pub(super) fn network(address: &str) -> String {
     }
 }
 
-/// The unit that one host controls: an IPv4 address, or an IPv6 network of 64 bits.
+/// The address range that one host controls: an IPv4 address, or an IPv6 network of 64 bits.
 pub(super) fn source(address: &str) -> String {
     match address.parse::<IpAddr>().map(|address| address.to_canonical()) {
         Ok(IpAddr::V4(v4)) => v4.to_string(),

@@ -34,7 +34,7 @@ pub struct PutOrganisation {
     pub name: OrganisationName,
     /// The display name.
     pub label: KeyLabel,
-    /// Whether every user with a role in it must use a second factor.
+    /// Whether every user with a role in the organisation must use a second factor.
     pub second_factor_required: bool,
 }
 
@@ -51,7 +51,7 @@ impl Organisations {
         Ok(UnversionedPage::take(found, size, |organisation| organisation.name.clone()))
     }
 
-    /// Creates or changes an organisation. To change one, the caller must have all permissions of the roles
+    /// Creates or changes an organisation. To change an organisation, the caller must have all permissions of the roles
     /// in it, because the change decides whether their holders need a second factor.
     pub async fn put(&self, ctx: &RequestContext, request: PutOrganisation) -> Result<Organisation, Error> {
         let caller = self
@@ -95,8 +95,8 @@ impl Organisations {
         Ok(self.store.projects(name).await?)
     }
 
-    /// Makes an organisation the owner of a project. If another organisation owns it, the caller must have
-    /// all permissions of the roles there.
+    /// Makes an organisation the owner of a project. If another organisation owns the project, the caller must have all
+    /// permissions of the roles in that organisation.
     pub async fn own(
         &self,
         ctx: &RequestContext,
@@ -129,8 +129,8 @@ impl Organisations {
         Err(Error::Contended)
     }
 
-    /// Checks that the caller may move the project into or out of this organisation, which changes the roles
-    /// that apply to it.
+    /// Checks that the caller may move the project into or out of this organisation, which changes the roles that apply
+    /// to the project.
     async fn require_move_rights(
         &self,
         ctx: &RequestContext,

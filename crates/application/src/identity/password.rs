@@ -46,7 +46,7 @@ pub(super) struct SetPassword<'a> {
 }
 
 impl Passwords {
-    /// Checks a password against a stored hash. Takes equally long without one.
+    /// Checks a password against a stored hash. Takes the same time if there is no hash.
     pub(super) async fn check(
         &self,
         password: &SecretString,
@@ -69,8 +69,8 @@ impl Passwords {
         Ok(NewUser { id, email, name, password, identity: None, second_factor_required: false, at })
     }
 
-    /// Checks the new password, stores it, and ends all sessions except one. False if the stored password is
-    /// no longer the one before. The caller must raise the epochs.
+    /// Checks the new password, stores it, and ends all sessions except one. Returns false if the stored hash no longer
+    /// equals `before`. The caller must raise the epochs.
     pub(super) async fn set(&self, request: SetPassword<'_>) -> Result<bool, Error> {
         let SetPassword { user, has_factor, before, new, keep } = request;
         let owner = PasswordOwner { email: &user.email, name: &user.name, has_factor };

@@ -1,6 +1,6 @@
 //! Password resets: sealed tokens that an administrator issues. Nothing is stored for them.
 //!
-//! Each contains a digest of the stored password, so it is valid once, and any password change invalidates it.
+//! A token contains a digest of the stored password, so it is single-use, and any password change invalidates it.
 
 use super::challenge::{bound_to, text};
 use super::debug_by_name;
@@ -21,7 +21,7 @@ const RESET_VALIDITY: Duration = Duration::from_hours(24);
 #[derive(Debug, Deserialize, Serialize)]
 struct PendingReset {
     user: UserId,
-    /// The actor that issued it, who must still have the right to when it is used.
+    /// The issuer, who must still have the right to reset the password when the token is used.
     issuer: Actor,
     expires_at: Timestamp,
     bound_to: Digest,

@@ -96,7 +96,7 @@ impl Projector {
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
             // A restore lost the changes after the backup, but the audit log has them. Roles in the projects and
-            // environments of these changes must not apply to those that have the same names now.
+            // environments of these changes must not apply to current resources with the same names.
             let backup = Revision(gaps.member(gaps.rank(from.0)));
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }
@@ -107,9 +107,9 @@ impl Projector {
         Ok(entries.len() == PROJECTION_BATCH_MAX)
     }
 
-    /// Removes the roles in deleted projects and environments, so that they do not apply to later ones of the
-    /// same name. This happens before the batch is written, so that it happens at least once. No role can be
-    /// granted in a later project before that ([`Projector::wait_for_projection`]).
+    /// Removes the roles in deleted projects and environments, so that they do not apply to successors of the same
+    /// name. This happens before the batch is written, so that it happens at least once. No role can be granted in a
+    /// later project before the removal ([`Projector::wait_for_projection`]).
     async fn forget_deleted(&self, from: Revision, deleted: &[DeletedResource]) -> Result<(), Error> {
         if deleted.is_empty() || self.progress.read().await? != from {
             return Ok(());
@@ -121,8 +121,8 @@ impl Projector {
         Ok(())
     }
 
-    /// Waits until the roles of earlier projects and environments of the same name are removed. Rights that
-    /// are resolved afterwards apply to the current ones.
+    /// Waits until the roles of earlier projects and environments of the same name are removed. Rights that are
+    /// resolved afterwards apply to the current projects and environments.
     pub(super) async fn wait_for_projection(
         &self,
         caller: &AuthorizedCaller,

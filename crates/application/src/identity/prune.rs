@@ -20,7 +20,7 @@ const KEY_USE_RETENTION_MS: i64 = KEY_USE_RETENTION_DAYS * 24 * 60 * 60 * 1000;
 const PRUNE_BATCH_MAX: u32 = 5000;
 /// Maximum time for pruning one kind before the next, in milliseconds.
 const PRUNE_TIME_MAX_MS: i64 = 2000;
-/// The interval of anchoring the audit log in the replicated state and of pruning it, in milliseconds.
+/// The interval at which the audit log is anchored in the replicated state and pruned, in milliseconds.
 const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 
 /// The audit log differs from its anchor, so none of it is pruned.

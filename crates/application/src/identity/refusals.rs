@@ -1,8 +1,8 @@
 //! Folds equal refusals of requests into one audit record with a count, so that a client that is refused
 //! repeatedly does not fill the audit log.
 //!
-//! The first refusal of a kind is recorded immediately. Further ones are counted for a minute, or an hour for anonymous
-//! requests, and recorded together at its end. The path is not part of the kind, because clients can choose it freely.
+//! The first refusal of a kind is recorded immediately. Repeats are counted for a minute, or an hour for anonymous
+//! requests, and then recorded together. The path is not part of the kind, because clients can choose it freely.
 //!
 //! The audit records are one chain and are pruned in its order, so records of anonymous requests cannot be
 //! pruned earlier than others. Instead, their number is limited: at most 594 an hour on each node, whatever
@@ -43,8 +43,7 @@ pub(super) struct RefusalKind {
 /// The refusals of one kind since the first was recorded.
 #[derive(Debug)]
 struct FoldedRefusals {
-    /// The first refusal that was not recorded, as the record for all further ones; `None` if there is none
-    /// yet.
+    /// The first unrecorded refusal, whose record represents all further refusals; `None` if there is none yet.
     next: Option<NewAuditRecord>,
     since: Timestamp,
     count: u64,
@@ -122,7 +121,7 @@ impl Refusals {
         }
     }
 
-    /// Removes and returns the records of groups whose time is over, or of all with `None`.
+    /// Removes and returns the records of groups whose window has ended, or of all groups with `None`.
     pub(super) fn take(&self, now: Option<Timestamp>) -> Vec<NewAuditRecord> {
         let mut taken = Vec::new();
         for groups in [&self.principals, &self.anonymous] {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 /// Users that are read at a time.
 const USERS_BATCH: u32 = 1000;
 
-/// What does not match between the state of a backup and the identity database.
+/// The mismatches between the state of a backup and the identity database.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct IdentityMismatch {
     /// The database lacks audit records that the state confirms: it is older than the backup, or of another cluster.

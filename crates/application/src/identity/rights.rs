@@ -7,7 +7,7 @@ use crate::ports::identity::{GrantHorizon, RoleStore, SecondFactorStore};
 use domain::{Epoch, Grant, UserId, UserRights};
 use std::sync::Arc;
 
-/// Maximum number of grants of one user that are considered, those of the platform first.
+/// Maximum number of grants of one user that are considered, platform grants first.
 const GRANTS_MAX: usize = 2000;
 
 /// Resolves the rights of users.
@@ -43,7 +43,7 @@ impl Rights {
 
     /// All rights of a user at the given epoch, whether or not the user must first set up a second factor.
     pub(super) async fn without_enrolment(&self, user: &UserId, epoch: Epoch) -> Result<UserRights, Error> {
-        // Read before the grants, so that these contain none for resources deleted up to this revision.
+        // Read this revision first, so that no grant refers to a resource that was deleted up to it.
         let as_of = Some(self.progress.read().await?);
         let grants = self.grants(user, GrantHorizon::Now).await?;
         Ok(UserRights { epoch, grants, as_of })
@@ -65,14 +65,13 @@ impl Rights {
     }
 }
 
-/// The grants without those that another grant covers; at most [`GRANTS_MAX`], those of the platform
-/// first.
+/// Removes grants that another grant covers. Returns at most [`GRANTS_MAX`] grants, platform grants first.
 fn effective_grants(grants: Vec<Grant>) -> Vec<Grant> {
     effective_grants_by(grants, covers)
 }
 
-/// The same with `covers` as parameter. Only grants of the platform or of the same project can cover a grant,
-/// so only these are compared. Grants beyond the limit are not examined.
+/// As `effective_grants`, with `covers` as a parameter. Only grants of the platform or of the same project can cover a
+/// grant, so only these are compared. Grants beyond the limit are not examined.
 fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &Grant) -> bool) -> Vec<Grant> {
     grants.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));
     let (mut kept, mut of_platform): (Vec<Grant>, usize) = (Vec::new(), 0);

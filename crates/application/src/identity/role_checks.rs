@@ -165,7 +165,7 @@ pub(super) fn project_of(scope: &RoleScope) -> Option<&ProjectName> {
     }
 }
 
-/// The scope in its form for the audit log.
+/// The scope, formatted for the audit log.
 pub(super) fn scope_text(scope: &RoleScope) -> String {
     match scope {
         RoleScope::Platform => "platform".to_owned(),
@@ -174,7 +174,7 @@ pub(super) fn scope_text(scope: &RoleScope) -> String {
     }
 }
 
-/// The subject in its form for the audit log.
+/// The subject, formatted for the audit log.
 pub(super) fn subject_text(subject: &Subject) -> String {
     match subject {
         Subject::User(user) => format!("user:{user}"),

@@ -1,8 +1,8 @@
 //! Throttling of failed attempts, without locking out the users whose account or network is attacked.
 //!
 //! - Passwords and codes can be guessed, so attempts are counted before they are checked.
-//! - In a network from which the user has recently signed in, only attempts on this user from there count. So
-//!   failures elsewhere never delay the user there.
+//! - In a network from which the user has recently signed in, only attempts on this user from this network count.
+//!   Failures in other networks never delay the user in this network.
 //! - In other networks, the attempts on the account and from the network count too.
 //! - Random tokens cannot be guessed. They are looked up first. Only failures are counted, per network.
 
@@ -18,18 +18,18 @@ use std::sync::Arc;
 const SECOND_MS: i64 = 1000;
 const MINUTE_MS: i64 = 60 * SECOND_MS;
 
-/// One account from one network, or from one address if the user has recently signed in from it. A user who
-/// mistypes is delayed after five failures.
+/// The rule for one account from one network, or from one address if the user has recently signed in from that address.
+/// A user who mistypes is delayed after five failures.
 const ACCOUNT_FROM_NETWORK: ThrottleRule =
     ThrottleRule { free: 4, delay_ms: SECOND_MS, delay_max_ms: 15 * MINUTE_MS, window_ms: 15 * MINUTE_MS };
-/// One account from any network. The delays are short, so that an attacker cannot lock out a user for long.
+/// The rule for one account from any network. Delays are short, so an attacker cannot lock out a user for long.
 const ACCOUNT: ThrottleRule =
     ThrottleRule { free: 20, delay_ms: SECOND_MS, delay_max_ms: 30 * SECOND_MS, window_ms: 60 * MINUTE_MS };
-/// One network, for all accounts that have not recently signed in from it. Many users may share the network.
+/// The rule for one network, which many users may share. Covers accounts with no recent sign-in from that network.
 const NETWORK: ThrottleRule =
     ThrottleRule { free: 50, delay_ms: SECOND_MS, delay_max_ms: 5 * MINUTE_MS, window_ms: 60 * MINUTE_MS };
-/// Sign-ins through providers begun from one network. Prevents one network from evicting the pending sign-ins
-/// of others.
+/// The rule for provider sign-ins started from one network. Prevents one network from evicting the pending sign-ins of
+/// others.
 const BEGIN: ThrottleRule =
     ThrottleRule { free: 300, delay_ms: SECOND_MS, delay_max_ms: SECOND_MS, window_ms: 15 * MINUTE_MS };
 /// How long a sign-in from a network counts as recent.
@@ -38,14 +38,14 @@ const RECENT_NETWORK_MS: i64 = 30 * 24 * 60 * MINUTE_MS;
 const UNKNOWN_USER: &str = "unknown";
 /// The window in which failures of one address count as suspicious, and the shortest time between two alerts.
 const SUSPICION_MS: i64 = 60 * MINUTE_MS;
-/// One challenge: the allowed attempts, and then a delay that is longer than its validity.
+/// The rule for one challenge: the allowed attempts, and then a delay that is longer than its validity.
 const CHALLENGE: ThrottleRule = ThrottleRule {
     free: super::challenge::CHALLENGE_ATTEMPTS_MAX - 1,
     delay_ms: 10 * MINUTE_MS,
     delay_max_ms: 10 * MINUTE_MS,
     window_ms: 10 * MINUTE_MS,
 };
-/// The second factor of one user, over all challenges. With five attempts and then a delay that doubles up to
+/// The rule for one user's second factor, across all challenges. With five attempts and then a delay that doubles up to
 /// 15 minutes, guessing a six-digit code takes years.
 const FACTOR: ThrottleRule = ThrottleRule {
     free: 5,
@@ -161,8 +161,7 @@ impl Throttling {
         Ok(attempt)
     }
 
-    /// An attempt to confirm a new second factor. Counted by session, so that a stolen session delays no
-    /// other.
+    /// An attempt to confirm a new second factor. Counted per session, so a stolen session cannot delay others.
     pub(super) fn confirm_attempt(&self, ctx: &RequestContext, user: &UserId) -> ThrottledAttempt {
         self.attempt(key("factor-confirm", &[user.as_str(), session(ctx)]), FACTOR)
     }
@@ -192,7 +191,7 @@ impl Throttling {
             window_ms: SUSPICION_MS,
         };
         let source = source(address);
-        // Two fewer, because this failure is not yet counted and the attempt after `free` still passes.
+        // Subtract two, because this failure is not yet counted and the attempt after `free` still passes.
         let counted = rule(self.suspicious_failures.saturating_sub(2));
         let failures = self.failure(key("suspicious", &[&source]), counted);
         let alarm = self.failure(key("alarm", &[&source]), rule(0));
@@ -243,8 +242,8 @@ impl Throttling {
         }
     }
 
-    /// The narrowest unit around the address from which the user has recently signed in: the address or its
-    /// network. An unknown user costs the same query, so that the time reveals nothing.
+    /// The narrowest address range from which the user has recently signed in: the address itself or its network. An
+    /// unknown user costs the same query, so that the timing reveals nothing.
     pub(super) async fn recent_network(
         &self,
         user: Option<&UserId>,
@@ -257,7 +256,7 @@ impl Throttling {
     }
 }
 
-/// The units to store for the address of a sign-in.
+/// The address ranges to store for the address of a sign-in.
 pub(super) fn networks_of(address: &str) -> Vec<String> {
     let mut networks = vec![source(address), network(address)];
     networks.dedup();
@@ -268,7 +267,7 @@ fn session(ctx: &RequestContext) -> &str {
     ctx.session.as_ref().map_or("", SessionId::as_str)
 }
 
-/// A digest of what is counted, so that the store does not contain names.
+/// The throttle key. It is a digest, so that the store does not contain names.
 fn key(kind: &str, parts: &[&str]) -> String {
     let mut bytes = kind.as_bytes().to_vec();
     for part in parts {

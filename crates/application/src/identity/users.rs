@@ -1,4 +1,4 @@
-//! Use cases of administrators on users.
+//! Use cases for administering users.
 
 use super::audit_trail::{AuditedAction, Changes};
 use super::callers::{AuthorizedCaller, Callers, refuse_own_account};
@@ -15,7 +15,7 @@ use domain::{Actor, Email, KeyLabel, Permission, Resource, SessionId, Timestamp,
 use secrecy::SecretString;
 use std::sync::Arc;
 
-/// Use cases of administrators on users.
+/// Use cases for administering users.
 #[derive(Clone)]
 pub struct Users {
     pub(super) callers: Callers,

@@ -9,14 +9,14 @@ use domain::{ChangeKind, ConfigId, ConfigRevision, EnvironmentId, Revision};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How often a watcher yields while another one derives a change. The other one may have stopped, because its client
-/// does not read.
+/// How many times a watcher yields while another watcher derives a change. The other watcher may be stalled because its
+/// client does not read.
 const WAITS_MAX: usize = 64;
 
 /// The changed configs by revision, each with the newest changed layer.
 type ChangedLayers = BTreeMap<(Revision, ConfigId), Arc<ConfigRevision>>;
 
-/// Whether an environment in the chain got another base after the revision. Any document may then have changed.
+/// Whether the base of an environment in the chain changed after the revision. Any document may then have changed.
 pub(crate) fn is_relinked(view: &View, id: &EnvironmentId, since: Revision) -> bool {
     let changed = |below: &EnvironmentId| {
         let environment = view.state.environment(below);
@@ -115,7 +115,7 @@ async fn derive(
         earlier => is_same(earlier?.as_ref(), now.as_ref()),
     };
     let shown = now.map_or_else(|| gone(id, layer), |now| now.shown);
-    // The document can consist of older layers, for example after the deletion of a newer one.
+    // The document can consist of older layers, for example after a newer layer was deleted.
     Ok((!is_same).then(|| Arc::new(ConfigRevision { revision: *revision, ..shown })))
 }
 

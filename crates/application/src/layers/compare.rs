@@ -25,7 +25,7 @@ use std::sync::Arc;
 const BATCH_DOCUMENTS: usize = 512;
 /// Maximum number of changed documents that a dry run lists.
 const CHANGED_LISTED_MAX: usize = 1000;
-/// Size of the listed documents after which a dry run only names further ones, in bytes.
+/// Size of the listed documents after which a dry run only names further documents, in bytes.
 const CHANGED_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Maximum number of configs without a schema that a response lists.
 const UNBOUND_LISTED_MAX: usize = 100;
@@ -38,15 +38,15 @@ type SchemaKey = (SchemaName, SchemaVersion);
 struct DocumentSource {
     layers: Vec<(EnvironmentName, Version)>,
     is_merged: bool,
-    /// The schema version that it must satisfy; `None` in an abstract environment.
+    /// The schema version that the document must satisfy; `None` in an abstract environment.
     schema: Option<SchemaKey>,
 }
 
 /// The views before and after a change.
 pub(super) struct Change<'a> {
-    /// The view before it.
+    /// The view before the change.
     pub(super) before: &'a View,
-    /// The view after it.
+    /// The view after the change.
     pub(super) after: View,
     /// The revision of an earlier check of the same change, if any.
     pub(super) since: Option<Revision>,
@@ -141,8 +141,8 @@ impl<'a> Comparison<'a> {
         self.check_pending().await
     }
 
-    /// The keys whose layers in these environments changed after the revision. Other changes may be held back while
-    /// this one is checked again, so it must not look at all documents.
+    /// The keys whose layers in these environments changed after the revision. Other changes may be blocked while this
+    /// change is checked again, so the check must not scan all documents.
     async fn keys_changed_after(
         &self,
         environments: &[EnvironmentId],
@@ -189,7 +189,7 @@ impl<'a> Comparison<'a> {
                 // The layers must merge even without a schema.
                 None if source.is_merged => {
                     self.merge(&ids)?;
-                    // Documents can have a megabyte, and there may be one for each environment.
+                    // A document can be a megabyte in size, and each environment may have its own.
                     yield_now().await;
                 }
                 None => {}
@@ -304,7 +304,7 @@ impl<'a> Comparison<'a> {
             let firsts: Vec<_> = firsts.map(|id| (id.clone(), Version::default())).collect();
             let found = match validator.survey(&self.effective, firsts).await {
                 Err(CheckFault::Archive(error)) => {
-                    // One of them cannot be merged: name it.
+                    // One of the documents cannot be merged. Find it for the error.
                     documents.iter().try_for_each(|ids| self.merge(ids))?;
                     return Err(error.into());
                 }

@@ -1,5 +1,5 @@
-//! Derived changes to effective documents. All watchers of an environment receive the same changes, so the first one
-//! derives them.
+//! Derived changes to effective documents. All watchers of an environment receive the same changes, so the first
+//! watcher derives them.
 
 use domain::{ConfigId, ConfigRevision, Revision};
 use std::collections::BTreeMap;
@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of changes. A transaction in a base can change 128 configs in 64 environments.
 const CHANGES_MAX: usize = 8192;
-/// Maximum size of their documents, in bytes; the newest change stays whatever its size.
+/// Maximum size of the cached documents, in bytes; the newest change stays whatever its size.
 const BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// The config at the revision of a change to one of its layers; `None` if its document did not change.
@@ -16,11 +16,11 @@ pub(super) type DerivedChange = Option<Arc<ConfigRevision>>;
 /// The state of a change.
 #[derive(Clone, Debug)]
 pub(super) enum Derivation {
-    /// The caller derives it.
+    /// The caller derives the change.
     Begun,
-    /// Another watcher derives it.
+    /// Another watcher derives the change.
     Pending,
-    /// It was derived.
+    /// The change is already derived.
     Done(DerivedChange),
 }
 

@@ -8,7 +8,7 @@ use domain::{ConfigId, ConfigRevision, Digest, Revision};
 pub(super) struct LayerRevisions {
     /// The layers that make the document, from the environment down.
     pub(super) layers: Vec<ConfigRevision>,
-    /// The layer whose binding is valid, if it is not one of `layers`.
+    /// The layer whose binding applies, if it is not one of `layers`.
     pub(super) bound: Option<ConfigRevision>,
     /// The highest revision of any change that can affect the document.
     pub(super) revision: Revision,

@@ -13,12 +13,12 @@ use domain::{BaseLink, ConfigId, ConfigRevision, Content, EnvironmentId, Revisio
 /// A change to an effective document.
 #[derive(Clone, Debug)]
 pub enum EffectiveChange {
-    /// A layer changed it; the version without its document.
+    /// A layer changed the document. Contains the layer's version without its content.
     Layer(ConfigRevision),
-    /// The environment got another base.
+    /// The base of the environment changed.
     Base {
         environment: EnvironmentId,
-        /// The base since then.
+        /// The new base.
         link: BaseLink,
     },
 }

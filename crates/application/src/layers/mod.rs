@@ -28,7 +28,7 @@ use domain::{Config, ConfigRevision, EnvironmentName, LayerMode, Revision, Versi
 use std::fmt;
 use std::ops::Deref;
 
-/// A config as an environment shows it.
+/// A config as seen from an environment.
 ///
 /// In an environment with a base, `version` is the version of the environment's own layer (0 without one), and
 /// `revision` is the highest revision of any change that can affect the document. The other metadata are from the
@@ -44,7 +44,7 @@ pub struct ShownConfig {
 /// A layer of an effective document.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct LayerRef {
-    /// The environment that has it.
+    /// The environment that owns the layer.
     pub environment: EnvironmentName,
     pub version: Version,
     /// How the layer combines with the layers below.
@@ -75,7 +75,7 @@ impl ShownConfig {
     }
 
     /// A layer of an environment with a base, for a caller that may not read the document, and for a layer that hides
-    /// it.
+    /// the config.
     pub(crate) fn layer_alone(shown: ConfigRevision) -> Self {
         Self { layers: Some(vec![LayerRef::from(&shown)]), shown }
     }

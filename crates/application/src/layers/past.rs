@@ -13,7 +13,7 @@ use domain::{BaseLink, ChangeKind, ConfigId, ConfigRevision, EnvironmentId, Laye
 pub(super) enum LayerCause {
     /// A layer was written or deleted.
     Layer(ConfigRevision),
-    /// An environment got another base.
+    /// The base of an environment changed.
     Base(EnvironmentId, BaseLink),
 }
 
@@ -102,7 +102,7 @@ pub(super) async fn layers_at(
             break;
         }
         let environment = at.environment_id();
-        // Also for an environment without a base, because it may have had one.
+        // Check even if the environment has no base now, because it may have had a base earlier.
         if let Some(link) = link_at(view, &environment, instant).filter(|_| !decided) {
             past.see(link.revision, || LayerCause::Base(environment.clone(), link.clone()));
         }

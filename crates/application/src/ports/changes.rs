@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Maximum number of changes that one read returns.
 pub const CHANGES_READ_MAX: usize = 64;
-/// A read returns no further change once the documents of the returned ones exceed this size, in bytes.
+/// A read stops once the documents of the returned changes exceed this size, in bytes.
 pub const CHANGES_READ_BYTES_MAX: usize = 256 * 1024;
 /// Maximum number of changes, of any environment, that one read examines.
 pub const CHANGES_EXAMINED_MAX: usize = 1024;
@@ -63,7 +63,7 @@ pub struct ConfigChange {
     pub place: ChangePosition,
     /// Whether it is the last requested change in its revision.
     pub last_of_revision: bool,
-    /// The version that it created.
+    /// The version that the change created.
     pub shown: Arc<ConfigRevision>,
 }
 
@@ -159,8 +159,8 @@ impl<'a> ChangeSelector<'a> {
 /// Notifies one watcher of changes in an environment.
 #[async_trait]
 pub trait ChangeSignal: Send + fmt::Debug {
-    /// The last revision that may have changed the environment. No change lies between it and the revision of
-    /// a view that was taken before the call.
+    /// The last revision that may have changed the environment. No change lies between this revision and the revision
+    /// of a view that was taken before the call.
     fn newest(&self) -> Revision;
 
     /// Waits until the environment, or the rights to read it, changed since the last call or since the signal

@@ -28,15 +28,15 @@ pub struct ClusterMember {
     pub reachable: bool,
     /// The index of its last applied log entry; `None` if unknown.
     pub applied_index: Option<u64>,
-    /// Number of log entries by which it is behind the most advanced member that answered; `None` if unknown.
+    /// Number of log entries by which this member lags the most advanced member that answered; `None` if unknown.
     pub lag: Option<u64>,
     /// The address for the other members.
     pub peer_addr: String,
     /// The address for clients.
     pub api_url: String,
-    /// The release that it runs; `None` if unknown.
+    /// The release that the member runs; `None` if unknown.
     pub release: Option<String>,
-    /// The newest format version that it supports; `None` if it did not answer.
+    /// The newest format version that the member supports; `None` if it did not answer.
     pub format_version_max: Option<u32>,
 }
 
@@ -75,7 +75,7 @@ pub enum MemberFault {
     /// The node responds but is not waiting to join: it was not started for joining, or its disk is empty
     /// although the cluster knows the node.
     NotJoining,
-    /// The node joined as a learner but did not catch up in time. A retry continues.
+    /// The node joined as a learner but did not catch up in time. A retry resumes the admission.
     Behind,
     /// No voter would remain.
     LastVoter,
@@ -116,7 +116,7 @@ pub enum MembershipError {
 /// A completed membership change.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct MembershipOutcome {
-    /// The revision at which it was accepted.
+    /// The revision at which the change was accepted.
     pub revision: Revision,
     /// Whether anything changed.
     pub changed: bool,
@@ -136,6 +136,6 @@ pub trait Membership: Send + Sync {
     /// Transfers leadership to the member `to`, or to the most advanced one. Returns the new leader.
     async fn transfer(&self, to: Option<MemberId>) -> Result<MemberId, MembershipError>;
 
-    /// Starts a snapshot of the state on this node, which shortens its log. Does not wait for the end.
+    /// Starts a snapshot of the state on this node, which shortens its log. Does not wait for completion.
     async fn snapshot(&self) -> Result<(), ConsensusError>;
 }

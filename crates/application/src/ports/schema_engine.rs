@@ -28,7 +28,7 @@ pub enum CheckFault {
         /// The limit, in steps.
         steps_max: u64,
     },
-    /// The project has too many pending checks, or this one waited too long.
+    /// The project has too many pending checks, or this check waited too long.
     #[error("too many schema checks of the project are waiting")]
     Busy,
     /// A document could not be read from the archive.
@@ -64,7 +64,7 @@ pub trait Validator: Send + Sync {
 
     /// Checks many documents, and returns the violations of each in the same order.
     ///
-    /// - Reads one document after another, and delays other checks by at most one of them.
+    /// - Reads one document at a time, so other checks wait for at most one document.
     /// - `None` for a document that the archive does not have.
     async fn survey(
         &self,

@@ -16,9 +16,9 @@ use std::ops::Bound;
 pub struct CreateEnvironment {
     /// The environment.
     pub id: EnvironmentId,
-    /// Its base; `None` for none.
+    /// The base environment, if any.
     pub base: Option<EnvironmentName>,
-    /// Whether it is abstract: only a base, whose documents may be incomplete.
+    /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     pub is_abstract: bool,
     pub description: Description,
 }
@@ -88,7 +88,7 @@ impl Projects {
     }
 
     /// Changes the base or the description of an environment. Checks every effective document of this environment and
-    /// of those above.
+    /// of the environments above it.
     pub async fn update_environment(
         &self,
         ctx: &RequestContext,

@@ -28,8 +28,7 @@ impl Schemas {
         Ok(Page { items, next: page.next, revision: page.revision, stale_for_ms: page.stale_for_ms })
     }
 
-    /// The configs bound to a schema at any version that the caller may read, in order of environment and
-    /// key.
+    /// The configs that are bound to any version of a schema and readable by the caller, by environment and key.
     pub async fn bound(
         &self,
         ctx: &RequestContext,

@@ -48,7 +48,7 @@ struct Inner {
     proposals: u64,
     /// Further members, which exist only in the membership.
     others: Vec<NewMember>,
-    /// Those of them that have no vote.
+    /// The further members that have no vote.
     learners: BTreeSet<MemberId>,
     refusal: Option<MemberFault>,
 }

@@ -1,7 +1,7 @@
 //! Promotions: apply changes from one environment to the layers of another.
 //!
-//! The changes to a layer count from its last promotion to the same environment. A three-way merge applies them, so
-//! other values of the target are kept. All changes are one transaction.
+//! A promotion covers the changes to a layer since its last promotion to the same environment. A three-way merge
+//! applies them, so other values of the target are kept. All changes are one transaction.
 
 mod conflicts;
 mod layer;
@@ -60,7 +60,7 @@ pub struct Promote {
 }
 
 impl Transactions {
-    /// Applies the changes to an environment to another one, as one revision or not at all.
+    /// Applies the changes from one environment to another, as one revision or not at all.
     pub async fn promote(
         &self,
         ctx: &RequestContext,
@@ -132,8 +132,8 @@ async fn promoted_steps(view: &View, request: &Promote) -> Result<Vec<Step>, Err
     conflicts.finish().map(|()| steps)
 }
 
-/// The keys of the filter that the source has or, if deletions are promoted, had. Also those that it had at the time of
-/// the plan. Fails if the source never had a key that the request names.
+/// The keys that match the filter and exist in the source, now or at the time of the plan. Includes deleted keys if
+/// deletions are promoted. Fails if the source never had a key that the request names.
 fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, Error> {
     let (mut keys, from) = (BTreeSet::new(), &request.from);
     for range in request.filter.ranges() {
@@ -185,7 +185,7 @@ fn guarded(view: &View, mut step: Step) -> Step {
     step
 }
 
-/// The error with names of configs instead of operations, which the caller does not know.
+/// Rewrites the error to name configs instead of operations, because the caller does not know the operations.
 fn named(error: Error, steps: &[Step]) -> Error {
     match error {
         Error::Step { error, .. } => *error,

@@ -192,8 +192,8 @@ impl Import {
     }
 }
 
-/// The number of writes before those with the key of `next`. The layers of a key must be written together, because a
-/// single layer may not satisfy the schema. Returns the number of all writes if the layers of this key fill a
+/// The number of writes before the writes with the key of `next`. The layers of a key must be written together, because
+/// a single layer may not satisfy the schema. Returns the number of all writes if the layers of this key fill a
 /// transaction.
 fn whole_keys(batch: &[Write], next: &ConfigRecord) -> usize {
     match batch.iter().rposition(|write| write.record.key != next.key) {

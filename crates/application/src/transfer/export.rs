@@ -154,8 +154,8 @@ impl Export {
         Ok(Some(SchemaRecord { name, version, mode, schema: shown.schema, newest }))
     }
 
-    /// Sorts the versions by the revisions that registered them. Then a version comes after those that it
-    /// refers to, and references without a version resolve to the same version again.
+    /// Sorts the versions by the revisions that registered them. Then a version comes after the versions that it refers
+    /// to, and references without a version resolve to the same version again.
     async fn order(&mut self) -> Result<(), Error> {
         let mut by_revision = BTreeMap::new();
         for (name, version) in std::mem::take(&mut self.schemas) {
@@ -245,7 +245,7 @@ impl Export {
     }
 }
 
-/// The schemas that the environment's configs are bound to, and those that these refer to.
+/// The schemas that the environment's configs are bound to, and the schemas that they reference.
 fn bound_schemas(view: &View, environment: &EnvironmentId) -> BTreeSet<SchemaName> {
     let mut names = BTreeSet::new();
     let mut found: Vec<SchemaName> = Vec::new();

@@ -59,8 +59,7 @@ pub struct ImportRequest {
     pub source: ExportHeader,
 }
 
-/// An import in progress. Dropping it keeps the changes made so far; importing the same records again
-/// continues.
+/// An import in progress. Dropping it keeps the changes made so far. Importing the same records again resumes it.
 #[derive(Debug)]
 pub struct Import {
     pub(super) tools: Transfer,
@@ -145,7 +144,7 @@ impl Transfer {
     async fn import_view(&self, ctx: &RequestContext, project: &ProjectName) -> Result<View, Error> {
         let (permission, resource) = (Permission::EnvironmentRead, Resource::Project(project));
         let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
-        // A caller who may only read must not occupy one of the limited imports.
+        // A read-only caller must not occupy one of the limited import slots.
         let writes = [Permission::DocumentWrite, Permission::SchemaWrite, Permission::EnvironmentWrite];
         let now = self.core.env.clock.now();
         authorize_somewhere(&view.state, ctx.principal(), &writes, project, now)?;
@@ -193,12 +192,12 @@ impl Import {
         self.report.failed += 1;
     }
 
-    /// Whether the import was stopped by an outside failure, so that further records are useless.
+    /// Whether the import was stopped by an external failure, so that further records are useless.
     pub fn is_stopped(&self) -> bool {
         self.report.stopped.is_some()
     }
 
-    /// Ends the import. `end` are the line and the totals of the last line of a complete file; without it
+    /// Ends the import. `end` has the line number and the totals of the last line of a complete file; without `end`,
     /// nothing is deleted.
     pub async fn finish(mut self, end: Option<(u64, Totals)>) -> ImportReport {
         if let Some((line, schema)) = self.pending.take() {

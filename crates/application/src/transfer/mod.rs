@@ -79,7 +79,7 @@ pub enum ExportRecord {
 #[derive(Clone, Debug)]
 pub struct EnvironmentRecord {
     pub name: EnvironmentName,
-    /// Its base; `None` for none.
+    /// The base environment, if any.
     pub base: Option<EnvironmentName>,
     /// Whether it is abstract.
     pub is_abstract: bool,

@@ -35,7 +35,7 @@ pub(super) enum ImportAction {
 /// The binding of a config of the file.
 #[derive(Debug)]
 enum PlannedBinding {
-    /// Its schema version is registered, or it has none.
+    /// The bound schema version is registered, or the config has no binding.
     Registered(Option<Binding>),
     /// Its schema version is on an earlier line of the file and not registered yet.
     NotRegistered,
@@ -168,7 +168,7 @@ impl Import {
         Ok(Some(ImportAction::Schema { id, record: record.clone(), new }))
     }
 
-    /// Registers the version in the trial, by the same use case as later. Returns its validator.
+    /// Registers the version in the trial, with the same use case as the real import. Returns its validator.
     async fn try_schema(
         &mut self,
         id: &SchemaId,

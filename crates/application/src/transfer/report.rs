@@ -4,7 +4,7 @@ use super::Totals;
 use crate::{Effect, EffectAction, Error, ResourceKind};
 use domain::{Rejection, Revision};
 
-/// Maximum number of failures that a report lists. It counts all of them.
+/// Maximum number of failures that a report lists. The total counts all failures.
 pub(super) const FAILURES_LISTED_MAX: usize = 100;
 /// Maximum number of effects that a dry run lists. The counts include all of them.
 const EFFECTS_LISTED_MAX: usize = 1000;
@@ -31,7 +31,7 @@ pub struct ImportFailure {
     pub error: Error,
 }
 
-/// The report of an import; of a dry run, what it would do.
+/// The report of an import. For a dry run, it describes the planned changes.
 #[derive(Debug, Default)]
 pub struct ImportReport {
     /// The records that were read.
@@ -46,15 +46,14 @@ pub struct ImportReport {
     pub failed: u64,
     /// The first refused records.
     pub failures: Vec<ImportFailure>,
-    /// The reason why the import stopped although no record is wrong. Importing the same records again
-    /// continues.
+    /// The reason why the import stopped although no record is wrong. Importing the same records again resumes it.
     pub stopped: Option<Error>,
-    /// The newest revision that it made or read.
+    /// The newest revision that the import created or read.
     pub revision: Revision,
 }
 
 impl ImportReport {
-    /// Reports a refused record or an outside failure.
+    /// Reports a refused record or an external failure.
     pub(super) fn fail(&mut self, line: u64, error: Error) {
         if is_outside(&error) {
             self.stopped.get_or_insert(error);
@@ -90,7 +89,7 @@ impl ImportReport {
     }
 }
 
-/// Whether the error is an outside failure rather than a problem of a record.
+/// Whether the error is an external failure rather than a problem of a record.
 fn is_outside(error: &Error) -> bool {
     match error {
         Error::NoLeader
@@ -108,7 +107,7 @@ fn is_outside(error: &Error) -> bool {
     }
 }
 
-/// Truncates the violations of a failure, because failures are many and quote documents.
+/// Truncates the violations of a failure, because there can be many failures and they quote documents.
 fn shortened(mut error: Error) -> Error {
     match &mut error {
         Error::ValidationFailed { violations, .. } | Error::SchemaInvalid(violations) => {

@@ -88,7 +88,7 @@ async fn failures_delay_attempts_until_a_success_resets_them() {
     }
     assert_eq!(waits, [1000, 2000, 4000], "each further failure doubles the wait");
     assert_eq!(world.id.passwords.checks() - before, 3, "a delayed attempt computes no hash");
-    // Other networks are not throttled by it.
+    // Other networks are not throttled by these failures.
     sign_in.login(&from("198.51.100.1"), login("ann", PASSWORD)).await.expect("no lock-out");
     world.test.clock.advance(8000);
     world.signed("ann").await;
@@ -100,7 +100,7 @@ async fn guesses_elsewhere_do_not_delay_users_in_their_recent_networks() {
     world.person("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
-    // Always the first attempt after the wait, from many networks.
+    // Makes an attempt as soon as each delay ends, from many networks.
     let mut kept_up = 0;
     for n in 0..200 {
         match sign_in.login(&from(&format!("198.51.{n}.1")), login("ann", "wrong")).await {

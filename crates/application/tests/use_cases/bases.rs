@@ -175,7 +175,7 @@ async fn concurrent_changes_of_an_environment_are_combined() {
     }
 }
 
-/// The documents under both bases were invalid. While `prod` moves, the one that it has becomes valid.
+/// The documents under both bases were invalid. While `prod` changes its base, its current document becomes valid.
 #[tokio::test]
 async fn a_new_base_must_not_break_a_document_that_was_repaired_meanwhile() {
     let world = World::layered().await;

@@ -190,7 +190,7 @@ impl Consensus for Recorder {
     }
 }
 
-/// An effective document, and the layer whose binding is valid.
+/// An effective document, and the layer whose binding applies.
 struct Naive {
     document: Option<Value>,
     binding: Option<Binding>,
@@ -311,7 +311,7 @@ async fn world() -> (World, Application, Arc<Recorder>) {
     let application = Application::new(&ports);
     world.create_schema("s", "{}").await.expect("created");
     for number in 1..ENVIRONMENTS.len() {
-        // `e1` has the base `default`, `e2` and `e3` have `e1`; `e4` begins without one.
+        // `e1` has the base `default`, `e2` and `e3` have `e1`; `e4` begins without a base.
         let base = (number < 4).then(|| environment(number / 2).name);
         let (id, is_abstract, description) = (environment(number), false, Description::default());
         let new = CreateEnvironment { id, base, is_abstract, description };

@@ -62,7 +62,7 @@ async fn a_promotion_applies_changes_and_preserves_other_values() {
     assert_eq!(world.show("prod", "db").await.as_deref(), Some(r#"{"pool":9,"url":"prod","trace":true}"#));
     let again = world.promoted(promote(&[])).await.expect("nothing is left");
     assert!(again.item.results.is_empty(), "{again:?}");
-    // Only what changed since then is moved: the target may have changed the other values.
+    // Only later changes are promoted: the target may have changed the other values.
     world.merge_layer("prod", r#"{"url":"prod","pool":50,"trace":true}"#).await;
     world.merge_layer("staging", r#"{"pool":9}"#).await;
     world.promoted(promote(&["db"])).await.expect("no conflict");
@@ -167,7 +167,7 @@ async fn a_plan_can_be_promoted_exactly() {
     let world = World::staged().await;
     world.merge_layer("staging", r#"{"pool":9}"#).await;
     let planned = world.test.node.state().revision();
-    // A change to the base concerns the effects of the plan.
+    // A change to the base alters the effects of the plan.
     world.put("db", r#"{"pool":5,"x":1}"#).await;
     let refused = world.promoted(Promote { expected: Some(planned), ..promote(&[]) }).await;
     assert!(matches!(refused, Err(Error::PlanOutdated { .. })), "{refused:?}");

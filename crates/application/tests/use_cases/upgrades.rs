@@ -1,4 +1,4 @@
-//! A cluster whose upgrade is not complete refuses what members with an older release could not read.
+//! A cluster whose upgrade is not complete refuses changes that members with an older release could not read.
 
 use application::ports::{MemberFault, MemberRefusal};
 use application::testing::application;

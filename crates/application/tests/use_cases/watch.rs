@@ -159,7 +159,7 @@ async fn a_large_reset_shows_one_revision_despite_concurrent_changes() {
     let mut items = Vec::new();
     loop {
         let part = watch.idle().await.expect("the watch continues");
-        // Each part finds another state.
+        // The state changes between the parts.
         world.delete("k000").await;
         world.put("k000", "1").await;
         world.put("k149", "1").await;

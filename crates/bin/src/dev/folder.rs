@@ -106,7 +106,7 @@ impl Folder {
         self.of(name).join(SETTINGS_FILE)
     }
 
-    /// The program as one word of a shell.
+    /// The program path, quoted for the shell.
     pub(super) fn program(&self) -> String {
         if in_path(&self.program) { "guardian".to_owned() } else { quoted(&self.program) }
     }
@@ -207,7 +207,7 @@ fn in_path(program: &Path) -> bool {
     })
 }
 
-/// Quotes a path as one word of a shell.
+/// Quotes a path for the shell.
 pub(super) fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+".contains(&byte);

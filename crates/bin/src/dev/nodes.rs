@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 /// Maximum time for a node to stop before it is killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The end of a node's process.
+/// The exit of a node's process.
 #[derive(Debug)]
 pub(super) struct NodeExit {
     pub(super) name: String,
@@ -72,7 +72,7 @@ impl Nodes {
     pub(super) async fn next_exit(&mut self) -> NodeExit {
         match self.tasks.join_next().await {
             Some(Ok(ended)) => ended,
-            // A task panicked or none is left: no end will be reported.
+            // A task panicked or no task is left, so no exit will be reported.
             _ => std::future::pending().await,
         }
     }
@@ -121,7 +121,7 @@ async fn watch(mut child: Child, pid: u32, name: String, stop: CancellationToken
         i32::try_from(pid).ok().and_then(Pid::from_raw).map(|pid| kill_process(pid, Signal::TERM));
     let patience = if matches!(signalled, Some(Ok(()))) { STOP_TIMEOUT } else { Duration::ZERO };
     if tokio::time::timeout(patience, child.wait()).await.is_err() {
-        // Fails only if it has ended meanwhile.
+        // Fails only if the process has already exited.
         let _ = child.start_kill();
     }
     let status = child.wait().await.ok();

@@ -8,15 +8,15 @@ use std::time::Duration;
 const CLIENT_CLOSED_REQUEST: u16 = 499;
 /// Requests with this status or a higher one are always logged, unless the log is disabled.
 const ALWAYS_FROM: u16 = 500;
-/// The code of requests that a busy node refuses. Logging all of them would keep it busy.
+/// The problem code with which an overloaded node refuses requests. Logging every refusal would add to the load.
 const REFUSED: &str = "overloaded";
-/// One of this many refused requests is logged.
+/// One in this many refused requests is logged.
 const REFUSED_EVERY: u64 = 100;
 
 /// Writes the access log.
 #[derive(Debug)]
 pub(crate) struct AccessLog {
-    /// One of this many requests is logged; 0 disables the log.
+    /// One in this many requests is logged; 0 disables the log.
     every: u64,
     node: String,
     requests: AtomicU64,

@@ -35,7 +35,7 @@ const PROBES_ONLY_MAX: Duration = Duration::from_secs(5);
 /// A connection whose client reads nothing is dropped after this multiple of the write timeout. A stalled
 /// stream is reset after one write timeout.
 const STALLED_TIMES: u32 = 2;
-/// Ages vary by up to one eighth, so that connections that started together do not end together.
+/// The maximum age has up to one eighth of jitter, so that connections opened together do not close together.
 const AGE_SPREAD: u32 = 8;
 
 /// Shared state of connections.
@@ -55,11 +55,11 @@ pub(super) struct ConnectionServer {
 enum Verdict {
     /// The connection stays open.
     Keep,
-    /// It accepts no new requests and closes when all responses are sent.
+    /// The connection accepts no new requests and closes when all responses are sent.
     Retire,
-    /// It is closed gracefully; no response is pending.
+    /// The connection is closed gracefully; no response is pending.
     Close,
-    /// It is dropped at once.
+    /// The connection is dropped immediately.
     Drop,
 }
 

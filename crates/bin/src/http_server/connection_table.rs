@@ -23,7 +23,7 @@ const WARNING_INTERVAL: Duration = Duration::from_mins(1);
 pub(super) struct ConnectionLimits {
     /// Maximum in total.
     pub(super) total: usize,
-    /// Maximum per address; `None` behind proxies, which all connections come from.
+    /// Maximum per address; `None` behind proxies, because all connections then come from the proxies.
     pub(super) per_address: Option<usize>,
     /// Additional slots for probes.
     pub(super) probes: usize,
@@ -43,7 +43,7 @@ pub(super) struct ConnectionState {
     sent_ms: AtomicU64,
     /// Cancelled to evict the connection.
     pub(super) evicted: CancellationToken,
-    /// Whether it only serves probes.
+    /// Whether the connection only serves probes.
     pub(super) probes_only: bool,
 }
 
@@ -130,7 +130,7 @@ pub(super) struct ConnectionTable {
 #[derive(Debug, Default)]
 struct Inner {
     clients: HashMap<IpAddr, Vec<Arc<ConnectionState>>>,
-    /// Evictions for the same address: start of the current second, and the number since.
+    /// Evictions for the same address: the start of the current second, and the count in that second.
     evictions: HashMap<IpAddr, (Instant, u32)>,
     total: usize,
     probes: VecDeque<Arc<ConnectionState>>,
@@ -207,10 +207,10 @@ impl ConnectionTable {
 }
 
 impl Inner {
-    /// Evicts the connection of an address with the highest priority; false if all have pending requests.
+    /// Evicts the address's connection with the highest eviction priority; false if all have pending requests.
     fn evict(&mut self, key: IpAddr) -> bool {
         let links = self.clients.get(&key).into_iter().flatten();
-        // The first among equals is the oldest.
+        // On a tie, the oldest connection comes first.
         let spare = links
             .filter_map(|state| Some((state.eviction_priority()?, state)))
             .min_by_key(|(spare, _)| Reverse(*spare));
@@ -231,7 +231,7 @@ impl Inner {
         *count > EVICTIONS_PER_SECOND_MAX
     }
 
-    /// The address with the most connections, among those with an idle one.
+    /// The address with the most connections, among the addresses that have an idle connection.
     fn largest(&self) -> Option<IpAddr> {
         let idle = |links: &Vec<Arc<ConnectionState>>| links.iter().any(|state| state.idle().is_some());
         let clients = self.clients.iter().filter(|(_, links)| idle(links));

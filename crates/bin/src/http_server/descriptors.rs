@@ -5,7 +5,7 @@ use super::ConnectionRules;
 use super::connection_table::ConnectionLimits;
 use rustix::process::{Resource, getrlimit};
 
-/// Maximum number of connections, in addition to those of watchers.
+/// Maximum number of connections, not counting watcher connections.
 const CONNECTIONS_MAX: usize = 10_000;
 /// Additional connections that only serve probes.
 const PROBES_MAX: usize = 32;
@@ -37,7 +37,7 @@ pub(super) fn slots(rules: &ConnectionRules) -> ConnectionLimits {
     ConnectionLimits { total, per_address, probes: PROBES_MAX }
 }
 
-/// The connections within a limit of open files: the limit without the reserve, at least half of it.
+/// The number of connections for an open-file limit: the limit minus the reserve, but at least half of the limit.
 fn granted(limit: usize) -> usize {
     let reserved = (DESCRIPTORS_RESERVED + PROBES_MAX + limit / SEGMENTS_FRACTION).min(limit / 2);
     (limit - reserved).max(1)

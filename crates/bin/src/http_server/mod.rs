@@ -38,7 +38,7 @@ use tokio_util::task::TaskTracker;
 /// Timeout of the head of the first request, and of each later one on HTTP/1.1, including idle time.
 const HEADER_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum size of a request head, in bytes. Larger than the API's limits (16 KiB of headers, 8 KiB of URL),
-/// so that those apply first and the refusal is a problem document.
+/// so that the API's limits apply first and the refusal is a problem document.
 const HEAD_BYTES_MAX: u32 = 32 * 1024;
 /// Maximum number of concurrent streams of an HTTP/2 connection.
 const STREAMS_MAX: u32 = 100;

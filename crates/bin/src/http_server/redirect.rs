@@ -1,4 +1,4 @@
-//! The port without TLS that sends browsers to the one with TLS.
+//! The plain HTTP port that redirects browsers to the TLS port.
 
 use axum::Router;
 use axum::extract::Request;
@@ -15,7 +15,7 @@ pub(crate) fn redirects(port: u16) -> Router {
 }
 
 fn redirect(request: &Request, port: u16) -> Response {
-    // The secret was already readable on the network. A redirect would hide the mistake from its owner.
+    // The secret was already sent in plain text. A redirect would hide this mistake from the secret's owner.
     if request.headers().contains_key(AUTHORIZATION) || request.headers().contains_key(API_KEY) {
         let text =
             "This port has no TLS and accepts no credentials. Use https, and replace the credential.\n";

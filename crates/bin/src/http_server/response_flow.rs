@@ -31,7 +31,7 @@ pub(super) struct ResponseFlow {
     unsent: AtomicUsize,
     /// The time of the last sent part, or of the first unsent one, in milliseconds of the state's clock.
     progress_ms: AtomicU64,
-    /// Waker of the wait for the last part.
+    /// Wakes the task that waits for the last part.
     waker: Mutex<Option<Waker>>,
     /// Released at the end of the response.
     hold: OnceLock<ResponseReservation>,
@@ -70,7 +70,7 @@ impl ResponseFlow {
         self.access.clone()
     }
 
-    /// Stores the hold until the end of the response.
+    /// Holds the reservation until the end of the response.
     pub(super) fn keep(&self, hold: ResponseReservation) {
         // Set once: there is one response.
         let _ = self.hold.set(hold);

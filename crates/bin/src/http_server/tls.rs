@@ -33,7 +33,7 @@ pub struct ClientTlsRules {
     pub client_ca_file: Option<PathBuf>,
     /// The accepted versions of TLS.
     pub versions: Vec<&'static SupportedProtocolVersion>,
-    /// The API keys that client certificates stand for, by a name in the certificate.
+    /// Maps a name in a client certificate to an API key.
     pub client_keys: BTreeMap<String, KeyRef>,
 }
 
@@ -53,7 +53,7 @@ pub enum ClientTlsError {
     /// The private key is not PEM.
     #[error("{0} contains no private key in PEM")]
     Key(PathBuf),
-    /// The certificate and the key do not fit together, or use an unsupported algorithm.
+    /// The certificate and the key do not match, or use an unsupported algorithm.
     #[error("the certificate and the key cannot be used: {0}")]
     Pair(#[from] rustls::Error),
     /// The authority cannot verify clients.
@@ -61,7 +61,7 @@ pub enum ClientTlsError {
     Verifier(#[from] rustls::server::VerifierBuilderError),
 }
 
-/// What was read from the files.
+/// The data loaded from the files.
 #[derive(Clone, Debug)]
 struct LoadedTls {
     config: Arc<ServerConfig>,
@@ -132,7 +132,7 @@ impl ClientTls {
         self.loaded().not_after
     }
 
-    /// Reads the files again and replaces the certificate if they changed. The current one stays if they cannot be used.
+    /// Reloads the certificate if the files changed. Keeps the current certificate if the new files are unusable.
     pub(crate) async fn reload(&self) -> Result<(), ClientTlsError> {
         let rules = self.rules.clone();
         let read = tokio::task::spawn_blocking(move || rules.load()).await;

@@ -50,7 +50,7 @@ impl Authority {
         connect_with(server, config).await
     }
 
-    /// A client that offers these versions of TLS, and no protocol above it.
+    /// A client that offers these TLS versions and no ALPN protocol.
     fn client(
         &self,
         versions: &[&'static SupportedProtocolVersion],
@@ -131,7 +131,7 @@ async fn a_changed_certificate_is_used_for_new_connections() {
     let mut open = first.connect(&server, None).await.expect("the first authority");
     assert!(ask(&mut open).await.expect("a response").ends_with("no key"));
 
-    // A key that does not fit is refused, and the current pair stays.
+    // A mismatched key is refused, and the current pair stays in use.
     let unmatched = (second.issue("localhost").0, second.issue("localhost").1);
     place(dir.path(), "unmatched", &unmatched);
     tls.reload().await.expect_err("the key is that of another certificate");

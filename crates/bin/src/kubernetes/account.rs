@@ -11,7 +11,7 @@ const FILES: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 /// Timeout of one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// A service account, and where the Kubernetes API is.
+/// A service account and the address of the Kubernetes API.
 pub(crate) struct Account {
     http: Client,
     /// The URL of the API, without a path.

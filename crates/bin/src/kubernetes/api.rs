@@ -16,7 +16,7 @@ pub(super) struct SecretsApi(pub(super) Account);
 pub(super) struct Secret {
     name: String,
     data: BTreeMap<String, String>,
-    /// The version on which a change is based. A change is refused if the Secret has a newer one.
+    /// The `resourceVersion` on which a change is based. The change is refused if the Secret has a newer version.
     version: String,
 }
 

@@ -12,9 +12,8 @@ pub(super) fn schema() -> Json {
     settings.into_generator().into_root_schema_for::<Settings>().to_value()
 }
 
-/// Removes unknown and invalid values, so that the others can be validated too; returns their errors, in the
-/// order of their keys. Values that are not set get their default, so that a missing required one is an
-/// error.
+/// Removes unknown and invalid values, so that the remaining values can still be validated. Returns the errors, sorted
+/// by key. Unset values get their default, so that a missing required value is an error.
 pub(super) fn take_invalid(root: &mut Value) -> Vec<Fault> {
     let mut faults = Vec::new();
     keep(root, &schema(), "", &mut faults);
@@ -57,7 +56,7 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
             for (at, table) in tables.iter_mut().enumerate() {
                 keep(table, items, &format!("{path}[{at}]"), faults);
             }
-            // An element without its settings would be refused again.
+            // An element whose invalid settings were removed would cause a second error.
             faults.len() == before
         }
         _ => {
@@ -72,7 +71,7 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
     }
 }
 
-/// Converts text from the environment and the command line, and numbers in place of text.
+/// Converts strings from the environment and the command line, and numbers given where a string is expected.
 fn convert(value: &mut Value, schema: &Json) {
     let converted = match (&value.kind, schema["type"].as_str()) {
         (ValueKind::String(text), Some("integer")) => text.parse().ok().map(ValueKind::I64),
@@ -106,7 +105,7 @@ fn rejected_value(value: &Json, schema: &Json) -> String {
     }
 }
 
-/// What a value must be: its type and its range.
+/// Describes the expected type and range of a value.
 pub(super) fn expected(schema: &Json, key: &str) -> String {
     if let Some(format) = schema["format"].as_str().and_then(formats::find) {
         return format.expected.to_owned();
@@ -138,7 +137,7 @@ fn list(schema: &Json) -> String {
     }
 }
 
-/// The unit that the end of a key names.
+/// The unit in the suffix of a key.
 fn unit(key: &str) -> &'static str {
     const UNITS: &[(&str, &str)] = &[
         ("_ms", " ms"),

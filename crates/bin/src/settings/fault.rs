@@ -50,7 +50,7 @@ pub enum SettingsError {
     /// The file cannot be read.
     #[error("cannot read the settings file {0}")]
     NoFile(PathBuf, #[source] std::io::Error),
-    /// Invalid settings, all of them.
+    /// All invalid settings.
     #[error("invalid settings:{}", lines(.0))]
     Faults(Vec<Fault>),
 }

@@ -18,7 +18,7 @@ pub(super) const PATH: &str = "path";
 pub(super) const PLACE: &str = "place";
 pub(super) const SHA256: &str = "sha256";
 
-/// A format: what a value must be, and whether it is.
+/// A format: a description of valid values, and a validation function.
 pub(super) struct Format {
     pub(super) name: &'static str,
     pub(super) expected: &'static str,

@@ -123,7 +123,7 @@ fn on_one_machine(settings: &Settings) -> bool {
     members.len() < 2 || members.iter().all(|member| here(host(&member.peer_addr)))
 }
 
-/// The secrets of the folder, followed by those of the environment as the newest.
+/// The secrets from the folder, followed by the secrets from the environment, which count as the newest.
 fn secrets(
     faults: &mut Faults,
     own: &IdentitySection,
@@ -152,7 +152,7 @@ fn secrets(
     Secrets::load(&sources).map_err(|fault| faults.add("identity.secrets_dir", fault.to_string())).ok()
 }
 
-/// Reads a secret from a file, without surrounding blanks.
+/// Reads a secret from a file and trims surrounding whitespace.
 fn secret(faults: &mut Faults, key: &str, name: &str, folder: &Path) -> Option<SecretString> {
     match SecretSource::file(key, &folder.join(name)).read() {
         Ok(text) if text.expose_secret().is_empty() => {

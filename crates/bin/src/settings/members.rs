@@ -1,7 +1,7 @@
 //! The settings of this node and of the initial members.
 //!
-//! The settings contain the node ids of all members, or no node ids. Without them, a node draws its id when its data
-//! folder is new, and finds the other members by name. All members can then have the same file.
+//! The settings contain either the node ids of all members or none. Without ids, a node with a new data folder
+//! generates its id and finds the other members by name. All members can then use the same file.
 
 use super::fault::Faults;
 use super::{MemberEntry, Settings};
@@ -31,7 +31,7 @@ pub(super) fn members(faults: &mut Faults, settings: &Settings, data_dir: &Path)
     let declared = &settings.cluster.members;
     check_distinct(faults, declared);
     if declared.is_empty() {
-        // A separate error.
+        // An empty list is reported as a separate error.
         return None;
     }
     if declared.iter().any(|member| member.id.is_empty() != settings.node.id.is_empty()) {

@@ -2,7 +2,7 @@
 //!
 //! - Every setting is declared once, in the module `sections`; other keys are refused.
 //! - Relative paths are relative to the folder of the file.
-//! - Settings contain no secret: secrets are in files, and of the administrator key there is only its SHA-256.
+//! - Settings contain no secrets: secrets are in files, and only the SHA-256 of the administrator key is configured.
 
 mod backup;
 mod check;

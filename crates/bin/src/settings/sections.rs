@@ -80,7 +80,7 @@ pub struct HttpSection {
     #[schemars(range(min = 100, max = 60_000))]
     pub watch_heartbeat_ms: u64,
     /// The number of proxies that every request passes. That many entries of `X-Forwarded-For`, from the right,
-    /// are trusted, and `X-Forwarded-Proto`. With 0 the address of the connection is used, so that all clients
+    /// are trusted, as is `X-Forwarded-Proto`. With 0 the address of the connection is used, so that all clients
     /// behind a proxy count as one address.
     #[default = 0]
     #[schemars(range(max = 8))]
@@ -126,7 +126,7 @@ pub struct TlsSection {
     #[schemars(extend("format" = PATH))]
     pub key_file: String,
     /// The authority of client certificates, PEM. Clients may then send a certificate. Without one they need an API key
-    /// or a session as before.
+    /// or a session.
     #[schemars(extend("format" = PATH))]
     pub client_ca_file: String,
     /// The API keys that client certificates stand for: a name in the certificate (DNS name, URI, email address or
@@ -151,7 +151,7 @@ pub struct PeerSection {
     #[default = "tls/ca.pem"]
     #[schemars(length(min = 1), extend("format" = PATH))]
     pub ca_file: String,
-    /// The certificate of this member, PEM, for `<node.name>.<cluster.id>.guardian.internal`. One for
+    /// The certificate of this member, PEM, for `<node.name>.<cluster.id>.guardian.internal`. A certificate for
     /// `*.<cluster.id>.guardian.internal` is valid for every member.
     #[default = "tls/cert.pem"]
     #[schemars(length(min = 1), extend("format" = PATH))]
@@ -175,7 +175,7 @@ pub struct BootstrapSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftSection {
-    /// Number of log entries between two snapshots. A member that lacks fewer entries gets only these, up to 100,000.
+    /// Number of log entries between two snapshots. As many entries, up to 100,000, are kept for members that lag.
     #[default = 100_000]
     #[schemars(range(min = 10, max = 10_000_000))]
     pub snapshot_every_entries: u64,
@@ -190,7 +190,7 @@ pub struct RaftSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSection {
-    /// Maximum memory for the cache of the state file. More makes writes cheaper if there are more than about 20,000
+    /// Maximum memory for the cache of the state file. A larger cache makes writes cheaper above about 20,000
     /// configs.
     #[default = 33_554_432]
     #[schemars(range(min = 1_048_576, max = 1_099_511_627_776_u64))]
@@ -299,12 +299,12 @@ pub struct LimitsSection {
     #[schemars(range(max = 1_000_000))]
     pub anonymous_per_second: u32,
     /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
-    /// 64 KiB count, and they are made one after the other. 0 disables the limit. Beyond it a change waits up to 5
+    /// 64 KiB count, and they are made one after the other. 0 disables the limit. Above the limit, a change waits up to 5
     /// seconds, with at most 16 MiB of the project waiting, and is then refused with 503 `overloaded`.
     #[default = 4]
     #[schemars(range(max = 65_536))]
     pub large_mib_per_second: u64,
-    /// MiB of responses that one principal has requested and not read yet. Beyond it a request waits briefly and
+    /// MiB of responses that one principal has requested and not read yet. Above the limit, a request waits briefly and
     /// is then refused with 503 `overloaded`.
     #[default = 64]
     #[schemars(range(min = 16, max = 65_536))]
@@ -360,7 +360,7 @@ pub struct IdentitySection {
     #[default = 24]
     #[schemars(range(min = 1, max = 720))]
     pub session_max_hours: u64,
-    /// Maximum number of sessions per user. A new one ends the least recently used.
+    /// Maximum number of sessions per user. A new session revokes the least recently used one.
     #[default = 10]
     #[schemars(range(min = 1, max = 100))]
     pub sessions_max: u32,

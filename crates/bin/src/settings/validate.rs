@@ -1,4 +1,4 @@
-//! Rules between settings, and what the settings refer to: files, certificates, secrets. Single values have
+//! Validates rules across settings, and the referenced files, certificates and secrets. Individual values have already
 //! been checked against their declaration. Reports all errors at once.
 
 use super::fault::Faults;

@@ -50,11 +50,11 @@ pub struct TargetStatus {
     pub version: Option<u64>,
     /// The reason for the state.
     pub reason: Option<String>,
-    /// The start of the state (RFC 3339).
+    /// When the target entered this state (RFC 3339).
     pub at: String,
 }
 
-/// The known data of a target.
+/// The tracked state of a target.
 #[derive(Clone, Debug)]
 pub struct Entry {
     /// The status. [`TargetState::Unauthorized`] is not stored here.
@@ -84,7 +84,7 @@ pub struct UpdateOutcome {
 pub struct Board(watch::Sender<Vec<Entry>>);
 
 impl Board {
-    /// The targets by path, with the configs from which they were made before the agent ended.
+    /// Creates the board from each target's path and the configs that it was written from in the previous run.
     pub fn new(targets: impl Iterator<Item = (String, Option<Arc<Configs>>)>) -> Self {
         let entry = |(path, applied)| {
             let state = TargetState::Pending;
@@ -94,7 +94,7 @@ impl Board {
         Self(watch::Sender::new(targets.map(entry).collect()))
     }
 
-    /// The state of all targets, and its changes.
+    /// Subscribes to the state of all targets.
     pub fn subscribe(&self) -> watch::Receiver<Vec<Entry>> {
         self.0.subscribe()
     }

@@ -17,10 +17,10 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// Time limit for the last copies.
+/// Timeout for saving the last known good state at shutdown.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The work of an agent.
+/// The targets that an agent writes and the configs that it serves.
 #[derive(Debug)]
 pub struct Plan {
     pub project: String,

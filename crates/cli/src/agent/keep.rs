@@ -12,18 +12,18 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// Shortest pause before rejected content is tried again. A full disk or a wrong template may have been repaired.
+/// Minimum delay before rejected content is retried. A full disk or a broken template may have been fixed.
 const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_mins(5);
 
 /// Updates one target.
 pub struct Keeper {
     pub target: Arc<Target>,
-    /// Its index on the board.
+    /// The target's index on the board.
     pub index: usize,
     /// The configs.
     pub replica: watch::Receiver<Replica>,
-    /// The board for its state.
+    /// The board that tracks the target's state.
     pub board: Arc<Board>,
     /// Runs the check of new content.
     pub processes: Arc<dyn Processes>,

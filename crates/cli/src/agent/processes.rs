@@ -1,4 +1,4 @@
-//! Runs commands and sends signals for the agent. Tests of the core replace this.
+//! Runs commands and sends signals for the agent. Tests of the core use a fake implementation.
 
 use crate::memory;
 use futures_util::FutureExt as _;
@@ -22,7 +22,7 @@ const OUTPUT_PAUSE: Duration = Duration::from_millis(100);
 pub struct CommandLine {
     /// The program and its arguments.
     pub words: Vec<String>,
-    /// The time after which it is killed.
+    /// The timeout after which the command is killed.
     pub limit: Duration,
 }
 
@@ -155,7 +155,7 @@ mod tests {
         assert!(ended.expect_err("it hangs").contains("did not end within 1000 ms"));
         let child = fs::read_to_string(file).expect("the id of the child");
         let stat = format!("/proc/{}/stat", child.trim());
-        // A zombie counts as exited, because no process may wait for it here.
+        // A zombie counts as exited, because there may be no process to reap it.
         while fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z ")) {
             sleep(Duration::from_millis(10)).await;
         }

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 const TIMEOUT_MS: u64 = 30_000;
 const DEBOUNCE_MS: u64 = 200;
-/// Maximum wait for the other targets of a revision. The check of one may hang.
+/// Maximum wait for the other targets of a revision. A target's check may hang.
 const TOGETHER_MAX: Duration = Duration::from_secs(5);
 /// Shortest pause after a failed reload.
 const RETRY_MIN: Duration = Duration::from_secs(1);

@@ -33,9 +33,9 @@ pub struct Target {
     pub path: PathBuf,
     /// The environment; `None` for the default environment of the agent.
     pub environment: Option<String>,
-    /// The configs from which it is made.
+    /// The configs from which the target is rendered.
     pub patterns: Vec<Pattern>,
-    /// Whether it may be removed or emptied.
+    /// Whether the target may be removed or emptied.
     pub allow_empty: bool,
     /// Mode and owner.
     pub attributes: Attributes,
@@ -109,7 +109,7 @@ impl Target {
         })
     }
 
-    /// The content for these configs. The error is the reason why there is none.
+    /// Renders the content for these configs. The error explains why rendering failed.
     pub fn content(&self, configs: &Configs) -> std::result::Result<PathContent, String> {
         match &self.source {
             _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(PathContent::Nothing),

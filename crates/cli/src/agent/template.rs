@@ -65,7 +65,7 @@ fn render(source: &str, configs: &Configs) -> Result<String, String> {
     })
 }
 
-/// The value for a template. A number that no type can represent exactly becomes a text.
+/// The value for a template. A number that no type can represent exactly becomes a string.
 fn value(node: &JsonNode<'_>) -> Value {
     match node {
         JsonNode::Scalar("null") => Value::from(()),

@@ -26,7 +26,7 @@ pub struct EditArgs {
     /// Edit as JSON. Default: YAML, if that keeps the document exactly
     #[arg(long)]
     json: bool,
-    /// Reason for the change; the history and the audit have it
+    /// Reason for the change; recorded in the history and the audit
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
 }
@@ -136,7 +136,7 @@ fn difference(old: &Document, new: &Document) -> Result<Document> {
 }
 
 impl Draft {
-    /// The text at the beginning of a line with a remark.
+    /// The prefix of a remark line.
     fn mark(&self) -> &'static str {
         if self.syntax == Syntax::Yaml { "#! " } else { "//! " }
     }

@@ -28,7 +28,7 @@ pub struct GetArgs {
     /// Only a part of the document, by its JSON Pointer, such as /limits/0
     #[arg(long, value_name = "POINTER")]
     pointer: Option<String>,
-    /// Print a text without quotes
+    /// Print a string without quotes
     #[arg(long)]
     string: bool,
 }

@@ -11,7 +11,7 @@ use guardian_client::{Method, PAGE_SIZE_MAX};
 /// `guardian list`.
 #[derive(Args, Debug)]
 pub struct ListArgs {
-    /// Beginning of the keys
+    /// Key prefix
     #[arg(add = complete::keys())]
     prefix: Option<String>,
     /// List deleted configs

@@ -4,9 +4,9 @@ use diffy::{ConflictStyle, MergeOptions};
 
 #[derive(Debug)]
 pub struct MergeResult {
-    /// The text, with marks around lines that both changes affect.
+    /// The merged text, with conflict markers around lines that both changes affect.
     pub text: String,
-    /// Whether there are such lines.
+    /// Whether the text has conflicts.
     pub has_conflicts: bool,
 }
 

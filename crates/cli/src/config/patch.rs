@@ -27,7 +27,7 @@ pub struct PatchArgs {
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 struct PatchArg {
-    /// Members to change; null removes one (JSON Merge Patch, RFC 7396). @FILE and - as in `guardian set`
+    /// Members to change; null removes a member (JSON Merge Patch, RFC 7396). @FILE and - as in `guardian set`
     #[arg(long, value_name = "PATCH")]
     merge: Option<String>,
     /// Operations to apply in order (JSON Patch, RFC 6902). @FILE and - as in `guardian set`

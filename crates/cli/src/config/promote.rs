@@ -16,7 +16,7 @@ pub struct PromoteArgs {
     /// Keys of the configs. Default: all changed configs
     #[arg(value_name = "KEY", conflicts_with = "prefix", add = complete::keys())]
     keys: Vec<String>,
-    /// Only configs whose keys begin with this
+    /// Only configs with this key prefix
     #[arg(long, value_name = "PREFIX")]
     prefix: Option<String>,
     /// Source environment
@@ -37,7 +37,7 @@ pub struct PromoteArgs {
     /// Apply the changes since this revision. Default: since the last promotion
     #[arg(long, value_name = "REVISION")]
     since: Option<u64>,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]

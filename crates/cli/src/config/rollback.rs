@@ -29,7 +29,7 @@ pub struct RollbackArgs {
     /// With --all: a revision, or a time (RFC 3339)
     #[arg(long, value_name = "REVISION|TIME", requires = "all")]
     to: Option<String>,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]

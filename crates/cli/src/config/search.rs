@@ -13,9 +13,9 @@ use serde::Serialize;
 /// `guardian search`.
 #[derive(Args, Debug)]
 pub struct SearchArgs {
-    /// Text to find in keys, names of members and values; upper and lower case are the same
+    /// Text to find in keys, member names and values; case-insensitive
     text: String,
-    /// Only configs whose keys begin with this
+    /// Only configs with this key prefix
     #[arg(long, value_name = "PREFIX")]
     prefix: Option<String>,
 }
@@ -42,7 +42,7 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     invocation.out.list(&hits, &table)
 }
 
-/// The places of a config that contain the text. A key that contains it is one place.
+/// Finds the matches in a config. A matching key counts as one match.
 fn find(config: &ConfigItem, wanted: &str) -> Vec<Hit> {
     let (key, Some(document)) = (&config.meta.key, &config.content) else { return Vec::new() };
     let hit =

@@ -19,7 +19,7 @@ pub struct SetArgs {
     /// The document: JSON, @FILE (JSON, YAML or TOML by its extension), or - for JSON on standard input
     #[arg(allow_hyphen_values = true)]
     value: String,
-    /// Take the value as a text, not as JSON
+    /// Treat the value as a string, not as JSON
     #[arg(long)]
     string: bool,
     /// Change only the members that the value has
@@ -36,10 +36,10 @@ pub struct SetArgs {
     change: ChangeArgs,
 }
 
-/// The binding of the config. Without these options, the binding stays.
+/// The binding of the config. Without these options, the binding is unchanged.
 #[derive(Args, Debug)]
 struct SchemaArgs {
-    /// Schema that the document must satisfy, such as limits, or limits@3 to stay with version 3
+    /// Schema that the document must satisfy, such as limits, or limits@3 to pin version 3
     #[arg(long, value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
     schema: Option<BindingField>,
     /// Remove the binding to a schema

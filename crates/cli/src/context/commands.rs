@@ -87,7 +87,7 @@ pub fn run(args: ContextArgs, options: &super::Options, out: &Output) -> Result 
             file.content.contexts.remove(&name);
             file.content.current.take_if(|current| *current == name);
             file.write()?;
-            // It may have no session.
+            // The context may have no session.
             let _ = fs::remove_file(file.session(&name));
             out.text(&format!("Deleted the context {name}."))
         }

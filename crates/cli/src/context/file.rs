@@ -43,23 +43,23 @@ pub struct Context {
     pub project: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// A file with an API key. A relative path begins at the folder of the contexts.
+    /// A file with an API key. A relative path is resolved against the folder of the context file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub api_key_file: Option<PathBuf>,
-    /// A file with the certificates of the authorities to trust (PEM), as for the API key.
+    /// A file with the CA certificates to trust (PEM). The path is resolved like `api_key_file`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ca_file: Option<PathBuf>,
-    /// A file with a client certificate and its key (PEM), as for the API key.
+    /// A file with a client certificate and its key (PEM). The path is resolved like `api_key_file`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate_file: Option<PathBuf>,
 }
 
-/// The file with the contexts, read.
+/// The parsed context file.
 #[derive(Clone, Debug)]
 pub struct ContextFile {
     path: PathBuf,
     pub content: Contexts,
-    /// Locked until the last clone is dropped; only for a change.
+    /// Held until the last clone is dropped. Only set if the file was read for a change.
     _lock: Option<Arc<File>>,
 }
 
@@ -122,7 +122,7 @@ impl ContextFile {
         made.map_err(|error| Failure::io(format_args!("cannot create {}", folder.display()), &error))
     }
 
-    /// A path in the file; a relative one begins at its folder.
+    /// Resolves a path relative to the folder of the context file.
     pub fn resolve(&self, path: &Path) -> PathBuf {
         self.folder().join(path)
     }
@@ -136,7 +136,7 @@ impl ContextFile {
         self.path.parent().unwrap_or(Path::new("."))
     }
 
-    /// A context by name, with a suggestion if there is none.
+    /// Looks up a context by name. The error suggests a similar name.
     pub fn get(&self, name: &str) -> Result<&Context> {
         self.content.contexts.get(name).ok_or_else(|| {
             let names = self.content.contexts.keys().map(String::as_str);

@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Variables with an API key or access token, or with the path of a file with one.
+/// Variables that hold an API key or access token, or the path of a file that contains the credential.
 const TOKEN: &str = "GUARDIAN_TOKEN";
 const TOKEN_FILE: &str = "GUARDIAN_TOKEN_FILE";
 /// Time limit for the response of a node that may be dead, in seconds.
@@ -91,8 +91,8 @@ impl Target {
         self.client_of(&[url.to_owned()], self.credential_at(url)?, Some(seconds))
     }
 
-    /// The credential for one node. A node behind a TLS proxy gets none if it has no TLS itself, because the network
-    /// could read the credential.
+    /// The credential for one node. A node behind a TLS proxy gets no credential unless the node itself uses TLS,
+    /// because the credential would be sent in plain text.
     fn credential_at(&self, url: &str) -> Result<Credential> {
         let has_tls = |url: &str| url.starts_with("https:");
         let exposes = self.servers()?.iter().all(|server| has_tls(server)) && !has_tls(url);

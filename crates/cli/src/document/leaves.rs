@@ -3,7 +3,7 @@
 use exact_json::{JsonNode, NESTING_MAX, compact, parse};
 use guardian_client::api::Document;
 
-/// A step from a value to one inside it.
+/// A step from a value to a nested value.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum PathStep {
     /// The member of an object.
@@ -12,7 +12,7 @@ pub enum PathStep {
     Item(usize),
 }
 
-/// A value that is neither an object nor a list, or an empty one.
+/// A scalar value, an empty object or an empty list.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Leaf {
     /// The steps on the path to the value.

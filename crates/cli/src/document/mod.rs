@@ -50,7 +50,7 @@ pub fn argument(value: &str) -> Result<Document> {
     }
 }
 
-/// The text of an argument, as [`argument`], for a config that is a text.
+/// Like [`argument`], but for a config whose document is a string.
 pub fn text_argument(value: &str) -> Result<Document> {
     let text = match value.strip_prefix('@') {
         _ if value == "-" => standard_input()?,
@@ -100,7 +100,7 @@ pub fn parse(text: &str, syntax: Syntax, name: &str) -> Result<Document> {
     }
 }
 
-/// The message of a JSON error without its place.
+/// The message of a JSON error without its position.
 fn plain(error: &serde_json::Error) -> String {
     let text = error.to_string();
     text.rsplit_once(" at line ").map_or(text.clone(), |(message, _)| message.to_owned())

@@ -1,4 +1,4 @@
-//! TOML to JSON. The order of members is kept; dates become texts.
+//! TOML to JSON. The order of members is kept; dates become strings.
 
 use crate::failure::{Failure, Result};
 use guardian_client::api::Document;

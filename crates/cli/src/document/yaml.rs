@@ -49,7 +49,7 @@ impl Serialize for AsJson<'_> {
 }
 
 /// The members of a mapping, with included members in the place of the merge key. Own members take precedence, then
-/// those of earlier mappings. `None` if something else than a mapping is included.
+/// those of earlier mappings. `None` if anything other than a mapping is included.
 ///
 /// `Value::apply_merge` changes the order, and does not resolve the merge keys of included mappings.
 fn merged_members(mapping: &Mapping) -> Option<Vec<(&Value, &Value)>> {

@@ -22,7 +22,7 @@ pub struct ApplyArgs {
     /// Also delete configs that the folder does not have
     #[arg(long)]
     prune: bool,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
     /// Reason for the changes, such as the id of a commit
@@ -55,7 +55,7 @@ impl Plan {
         for schema in &self.schemas {
             schema.apply(project, message).await?;
         }
-        // The plan could not check the documents before.
+        // The plan could not check the documents until their environments and schemas existed.
         if !self.environments.is_empty() || !self.schemas.is_empty() {
             self.check_configs(project).await?;
         }

@@ -14,18 +14,18 @@ use std::path::PathBuf;
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Action {
-    /// It is created.
+    /// The config is created.
     Create,
-    /// It gets another document or binding.
+    /// The config gets a new document or binding.
     Update,
-    /// It is deleted.
+    /// The config is deleted.
     Delete,
 }
 
 /// A config that differs.
 #[derive(Clone, Debug)]
 pub struct PlannedChange {
-    /// What happens.
+    /// The planned action.
     pub action: Action,
     pub environment: String,
     pub key: String,
@@ -98,7 +98,7 @@ impl PlannedChange {
         }
     }
 
-    /// The file, or the name of a config without one.
+    /// The path of the file, or the name of the config if it has no file.
     pub fn place(&self) -> String {
         let name = || format!("{}/{}", self.environment, self.key);
         self.path.as_ref().map_or_else(name, |path| path.display().to_string())
@@ -114,7 +114,7 @@ impl PlannedChange {
         unified(self.before.as_ref().map(|before| &before.content), self.after.as_ref())
     }
 
-    /// Whether it is in an environment with a base.
+    /// Whether the config is in an environment with a base.
     pub fn is_layered(&self) -> bool {
         self.mode.is_some()
             || self.before.as_ref().is_some_and(|before| before.mode != LayerModeBody::Replace)

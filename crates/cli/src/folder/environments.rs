@@ -10,7 +10,7 @@ use std::iter::successors;
 #[derive(Clone, Debug)]
 pub struct EnvironmentDifference {
     pub name: String,
-    /// Whether it must be created.
+    /// Whether the environment must be created.
     pub is_new: bool,
     base: BaseField,
     /// `None` if this does not change.
@@ -51,7 +51,7 @@ impl EnvironmentDifference {
         self.change(project, base, self.is_abstract.filter(|is_abstract| *is_abstract), message).await
     }
 
-    /// Makes the changes that require the new configs, such as the end of being abstract.
+    /// Makes the changes that require the new configs, such as clearing the abstract flag.
     pub async fn complete(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         let is_removed = self.base == BaseField::Null && !self.is_new;
         let base = if is_removed { BaseField::Null } else { BaseField::Missing };
@@ -110,7 +110,7 @@ impl Manifest {
             BaseField::Missing | BaseField::Null => None,
         };
         let mut names: Vec<&String> = self.environments.keys().collect();
-        // The server refuses a circle.
+        // The server refuses a cycle.
         names.sort_by_key(|name| successors(Some(*name), below).take(self.environments.len()).count());
         names
     }

@@ -30,7 +30,7 @@ pub fn mode_folder(environment: &Path, mode: LayerModeBody) -> PathBuf {
     }
 }
 
-/// The new file of a document in a folder. The server chooses the name, which must not lead to another place.
+/// The path for a new document in a folder. The name comes from the server and must not escape the folder.
 pub fn new_file(folder: &Path, name: &str, extension: &str) -> Result<PathBuf> {
     let is_plain = |part: &str| !part.is_empty() && !part.starts_with('.') && !part.contains(['\\', '\0']);
     if name.split('/').all(is_plain) {
@@ -39,7 +39,7 @@ pub fn new_file(folder: &Path, name: &str, extension: &str) -> Result<PathBuf> {
     Err(Failure::new(exit::FAILED, format!("{name:?} cannot name a file in {}", folder.display())))
 }
 
-/// Refuses a symbolic link that leaves the folder around it.
+/// Refuses a symbolic link that points outside its parent folder.
 pub fn check_link(path: &Path) -> Result {
     let around = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     if path.is_symlink() { check_link_in(path, &canonical(around)?) } else { Ok(()) }

@@ -25,7 +25,7 @@ pub struct Manifest {
     #[serde(default = "schemas", skip_serializing_if = "is_schemas")]
     pub schemas: String,
     /// The schema of each config, by key or by `PREFIX*`: `NAME`, `NAME@VERSION`, or null for none. The longest match
-    /// counts. Other configs keep their binding.
+    /// wins. Other configs keep their binding.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub bindings: BTreeMap<String, Option<String>>,
 }
@@ -36,7 +36,7 @@ pub struct EnvironmentSettings {
     /// The base; `null` removes the base. If this is missing, the base does not change.
     #[serde(default, skip_serializing_if = "BaseField::is_missing")]
     pub base: BaseField,
-    /// Whether it is abstract: only a base, whose documents may be incomplete.
+    /// Whether the environment is abstract: only a base, whose documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
 }
@@ -91,7 +91,7 @@ impl Manifest {
         self.environments.values().any(|settings| *settings != EnvironmentSettings::default())
     }
 
-    /// As [`Self::read`], for commands that need one.
+    /// Like [`Self::read`], but fails if there is no manifest.
     pub fn require(folder: &Path) -> Result<Self> {
         Self::read(folder)?.ok_or_else(|| {
             let missing = Failure::usage(format!("{} has no {FILE}", folder.display()));

@@ -73,7 +73,7 @@ impl Plan {
             plan.add(project, folder, manifest, environment, prune).await?;
         }
         if plan.configs.iter().any(PlannedChange::is_layered) {
-            // The layers of a key are changed together, because a single change could make a document above invalid.
+            // A key's layers change together: changing only one could invalidate a document in an environment above.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
         Ok(plan)

@@ -22,7 +22,7 @@ pub struct PullArgs {
     /// Folder to write. Without guardian.yaml in it, every environment of the project is written
     #[arg(short, long, value_name = "DIR", default_value = ".")]
     folder: PathBuf,
-    /// Format of new files. Existing files keep theirs
+    /// Format of new files. Existing files keep their format
     #[arg(long, value_enum, default_value = "json")]
     format: FileFormat,
 }

@@ -31,7 +31,7 @@ pub struct ServerConfigs {
     pub own: BTreeMap<String, ServerConfig>,
     /// The bindings of inherited configs, by key.
     pub inherited: BTreeMap<String, ServerBinding>,
-    /// Whether it has a base.
+    /// Whether the environment has a base.
     pub has_base: bool,
 }
 

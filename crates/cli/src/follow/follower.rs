@@ -66,7 +66,7 @@ impl Replica {
         self.current_at.map(|at| at.elapsed() + self.age_at_start)
     }
 
-    /// The number of changes to the configs and the failure. 0 until the first one.
+    /// The number of times that the configs or the failure have changed; initially 0.
     pub fn generation(&self) -> u64 {
         self.generation
     }

@@ -1,4 +1,4 @@
-//! Follows configs in memory, with a copy on disk for times without a reachable node.
+//! Follows configs in memory, with a copy on disk as a fallback while no node is reachable.
 
 mod follower;
 mod pattern;

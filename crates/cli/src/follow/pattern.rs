@@ -12,7 +12,7 @@ const FILTERS_MAX: usize = 100;
 pub enum Pattern {
     /// The config with this key.
     Key(String),
-    /// The configs whose keys begin with this.
+    /// The configs whose keys begin with this prefix.
     Prefix(String),
 }
 

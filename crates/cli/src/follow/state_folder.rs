@@ -92,7 +92,7 @@ impl StateFolder {
 
     /// Removes a marker file or a copy.
     pub fn remove(&self, name: &str) {
-        // It may not exist.
+        // The file may not exist.
         let _ = fs::remove_file(self.path.join(name));
     }
 }
@@ -119,7 +119,7 @@ impl Write for ChecksumWriter {
 fn fill(file: File, content: &impl Serialize, age: Duration) -> io::Result<()> {
     file.set_len(0)?;
     let mut body = ChecksumWriter { file: BufWriter::new(file), checksum: Hasher::new() };
-    // The checksum replaces the zero at the end.
+    // The zero is a placeholder; the checksum overwrites it after the content is written.
     body.file.write_all(header(0).as_bytes())?;
     serde_json::to_writer(&mut body, content)?;
     let (mut file, checksum) = (body.file.into_inner()?, body.checksum.finalize());

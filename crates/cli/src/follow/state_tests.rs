@@ -80,7 +80,7 @@ fn configs_that_may_be_missing_by_mistake_are_retained() {
     check(&[], &["all +a +b", "?b creation=7"], "a (b)");
     check(&[], &["all +a +b @5", "all +a @4"], "a (b)");
     check(&[], &["all +a +b @5", "?b @20000000"], "a (b)");
-    // It is retained until it is written or deleted.
+    // The config is retained until it is written or deleted.
     check(&[], &["all +a +b", "all +a cluster=other", "all +a cluster=other"], "a (b)");
     check(&[], &["all +a +b", "all +a cluster=other", "-b cluster=other"], "a");
 }

@@ -30,7 +30,7 @@ struct Range {
 
 #[derive(Deserialize)]
 struct Header {
-    /// The gateway returns a text, `etcdctl` a number.
+    /// The gateway returns a string, `etcdctl` a number.
     revision: Value,
 }
 
@@ -57,7 +57,7 @@ pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
     };
     let mut client = reqwest::Client::builder().connect_timeout(CONNECT_TIMEOUT).timeout(PAGE_TIMEOUT);
     if url.starts_with("http://") {
-        // The system's authorities are not loaded, because a small container has none.
+        // The system's CA certificates are not loaded, because a small container has none.
         client = client.tls_certs_only(Vec::new());
     }
     let client = client.build().map_err(failed)?;

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 pub struct Layers {
     /// The documents for the environment of the command, by key.
     pub common: BTreeMap<String, DocumentFile>,
-    /// The documents that override them, by environment and key.
+    /// The documents that override `common`, by environment and key.
     pub profiles: BTreeMap<String, BTreeMap<String, DocumentFile>>,
 }
 
@@ -39,7 +39,7 @@ impl Layers {
             let present = add_environment(&mut plan, project, &profile, base).await?;
             plan.configs.extend(changes(&profile, &files, &present));
         }
-        // The layers of a key are changed together, because a single change could make a document above invalid.
+        // A key's layers change together: changing only one could invalidate a document in an environment above.
         plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         Ok(plan)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 const BLANKS: [char; 3] = [' ', '\t', '\u{c}'];
 
-/// The values in a properties file, which is in UTF-8 or, as older ones, in Latin-1.
+/// Parses a properties file in UTF-8 or, for older files, Latin-1.
 pub fn parse(bytes: &[u8]) -> Result<BTreeMap<String, String>, String> {
     let latin = |_| bytes.iter().copied().map(char::from).collect::<String>();
     let text = str::from_utf8(bytes).map_or_else(latin, str::to_owned).replace("\r\n", "\n");
@@ -43,7 +43,7 @@ fn split(line: &str) -> (&str, &str) {
 }
 
 fn unescaped(text: &str) -> Result<String, String> {
-    // An escape is a unit of UTF-16: some characters need two.
+    // Each escape is one UTF-16 code unit; some characters need a surrogate pair.
     let (mut units, mut chars) = (Vec::new(), text.chars());
     while let Some(c) = chars.next() {
         let escaped = if c == '\\' { chars.next() } else { None };

@@ -1,4 +1,4 @@
-//! `guardian account`: what users do with their own accounts.
+//! `guardian account`: users manage their own accounts.
 
 use crate::exit;
 use crate::failure::{Failure, Result};

@@ -22,7 +22,7 @@ pub enum ApiKeyCommand {
     /// Create an API key. Its secret is printed once; `-o raw` prints nothing else
     #[command(after_help = "Example: guardian api-key create 'checkout in prod' --only-env prod")]
     Create(CreateArgs),
-    /// Replace the secret of an API key. The old one stays valid for a while
+    /// Replace the secret of an API key. The old secret stays valid for a while
     #[command(
         after_help = "Example: guardian api-key rotate 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f --overlap 3600"
     )]
@@ -50,10 +50,10 @@ pub struct CreateArgs {
     /// Only this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     environments: Vec<String>,
-    /// Only configs whose keys begin with this. May be repeated
+    /// Only configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
-    /// When it expires (RFC 3339). Default: never
+    /// Expiry time (RFC 3339). Default: never
     #[arg(long, value_name = "TIME")]
     expires_at: Option<String>,
     #[command(flatten)]
@@ -121,7 +121,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     }
 }
 
-/// Makes a call whose answer has a secret, and prints it.
+/// Makes a call whose response contains a secret, and prints the secret.
 async fn issue(invocation: &Invocation, call: Call, change: &ChangeArgs) -> Result {
     if invocation.out.format() == Some(Format::Raw) && !change.dry_run {
         let call = call.query_if("message", change.message.as_ref());

@@ -1,4 +1,4 @@
-//! `guardian audit`: who did what.
+//! `guardian audit`: lists and verifies audit records.
 
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -42,10 +42,10 @@ pub struct ListArgs {
     /// success, denied or failure
     #[arg(long, value_name = "OUTCOME", value_parser = ["success", "denied", "failure"])]
     outcome: Option<String>,
-    /// The earliest time (RFC 3339)
+    /// Start of the time range, inclusive (RFC 3339)
     #[arg(long, value_name = "TIME")]
     from: Option<String>,
-    /// The time after the latest one (RFC 3339)
+    /// End of the time range, exclusive (RFC 3339)
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
     /// The number of records

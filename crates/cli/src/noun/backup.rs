@@ -11,7 +11,7 @@ use guardian_client::{Download, Method};
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// Describes the progress.
+/// The label of the progress bar.
 const WHAT: &str = "Backing up";
 
 /// `guardian cluster backup`.
@@ -64,7 +64,7 @@ fn name(download: &Download) -> Result<BackupName> {
     name.ok_or_else(|| Failure::new(exit::FAILED, "the response does not name the cluster and the revision"))
 }
 
-/// The name from the headers of the response. The server chooses it, so it must not lead to another folder.
+/// The name from the response headers. It comes from the server and must not escape the folder.
 fn name_of(cluster: Option<&str>, revision: Option<&str>) -> Option<BackupName> {
     let is_id = |id: &&str| id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     let cluster = cluster.filter(is_id)?.to_owned();

@@ -29,17 +29,17 @@ pub enum ClusterCommand {
     Add {
         /// The body that `guardian add-member` prints: JSON, @FILE, or -
         member: String,
-        /// Without a vote. `guardian cluster promote` gives it one
+        /// Add the member as a learner. `guardian cluster promote` makes it a voter
         #[arg(long)]
         learner: bool,
     },
-    /// Give a vote to a member that was added with --learner
+    /// Promote a member that was added with --learner to a voter
     #[command(after_help = "Example: guardian cluster promote node4")]
     Promote(MemberArg),
     /// Change the addresses of a member
     #[command(after_help = "Example: guardian cluster update node3 --peer-addr 10.0.1.3:9080")]
     Update(UpdateArgs),
-    /// Remove a member for good
+    /// Remove a member permanently
     #[command(after_help = "Example: guardian cluster remove node3")]
     Remove(MemberArg),
     /// Replace a dead member by a new one, which must run with `cluster.join`
@@ -248,7 +248,7 @@ async fn find_dead(invocation: &Invocation, name: &str, new: &NewMemberBody) -> 
         Err(failure) if failure.status == exit::NOT_FOUND => return Err(failure.detail(resume)),
         found => found?,
     };
-    // The new member may have the name of the old one. Its removal would make its id unusable.
+    // The new member may have the name of the old one. Removing the new member would make its id unusable.
     if old.id == new.id {
         return Err(
             Failure::new(exit::CONFLICT, format!("{name} has the id of the new member")).advise(resume)

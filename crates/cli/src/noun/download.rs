@@ -12,7 +12,7 @@ use std::path::Path;
 /// The path that stands for standard output.
 pub const STANDARD_OUTPUT: &str = "-";
 
-/// The body of a response, perhaps encrypted.
+/// The body of a response, optionally encrypted.
 pub struct DownloadBody {
     download: Download,
     encryptor: Option<Encryptor>,
@@ -36,7 +36,7 @@ impl DownloadBody {
     }
 }
 
-/// Writes content to a file, or to standard output without one. An incomplete file is removed.
+/// Writes content to a file, or to standard output if no file is given. An incomplete file is removed.
 pub async fn save(
     invocation: &Invocation,
     mut download: DownloadBody,

@@ -41,10 +41,10 @@ pub struct EnvironmentArgs {
 /// An environment to create.
 #[derive(Args, Debug)]
 pub struct CreateArgs {
-    /// Environment whose configs it inherits
+    /// Environment to inherit configs from
     #[arg(long, value_name = "NAME")]
     base: Option<String>,
-    /// Make it only a base, whose documents may be incomplete
+    /// Make the environment only a base, whose documents may be incomplete
     #[arg(long = "abstract")]
     is_abstract: bool,
     #[command(flatten)]
@@ -55,13 +55,13 @@ pub struct CreateArgs {
 #[derive(Args, Debug)]
 #[command(group = clap::ArgGroup::new("changes").required(true).multiple(true))]
 pub struct UpdateArgs {
-    /// Environment whose configs it inherits
+    /// Environment to inherit configs from
     #[arg(long, value_name = "NAME", group = "changes")]
     base: Option<String>,
     /// Remove the base
     #[arg(long, conflicts_with = "base", group = "changes")]
     no_base: bool,
-    /// Whether it is only a base, so that its documents may be incomplete
+    /// Whether the environment is only a base, so that its documents may be incomplete
     #[arg(long = "abstract", value_name = "true|false", group = "changes")]
     is_abstract: Option<bool>,
     #[command(flatten)]
@@ -71,7 +71,7 @@ pub struct UpdateArgs {
 /// An environment to delete.
 #[derive(Args, Debug)]
 pub struct DeleteArgs {
-    /// Delete it even if it inherits configs
+    /// Delete the environment even if it inherits configs
     #[arg(long)]
     inherited: bool,
     #[command(flatten)]

@@ -39,7 +39,7 @@ pub struct SetArgs {
     /// Display name. Default for a new group: the name
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
-    /// Group whose roles the users of this one also have
+    /// Parent group. The users of this group also get the parent's roles
     #[arg(long, value_name = "GROUP")]
     parent: Option<String>,
     /// Remove the parent

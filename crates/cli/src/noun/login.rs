@@ -40,7 +40,7 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
         SignInResultBody::Signed(signed) => *signed,
         SignInResultBody::Challenge(challenge) => {
             let code = prompt::secret("Code of your second factor, or a recovery code")?;
-            // Codes of a device have six digits, and recovery codes are longer.
+            // TOTP codes have six digits, and recovery codes are longer.
             let is_code = code.expose().len() <= 8;
             let (code, recovery_code) = if is_code { (Some(code), None) } else { (None, Some(code)) };
             let body = SecondFactorBody { challenge: challenge.challenge, code, recovery_code };
@@ -56,7 +56,7 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
     invocation.out.text(&format!("Signed in as {} in the context {name}.", signed.user.email))
 }
 
-/// The context of the session. Without one, it is created with the servers of the options.
+/// The context that stores the session. If there is no context, creates one with the servers from the options.
 fn context(invocation: &Invocation, options: &Options) -> Result<(String, SessionFile)> {
     let target = &invocation.target;
     if let (Some(name), Some(session)) = (target.context_name(), target.session()) {
@@ -135,7 +135,7 @@ pub async fn logout(invocation: &Invocation) -> Result {
     }
 }
 
-/// Shows the caller with its rights.
+/// Shows the caller with its permissions.
 pub async fn whoami(invocation: &Invocation) -> Result {
     let who: CallerBody = invocation.call(Method::GET, &["auth", "me"])?.json().await?;
     let (name, text) = match &who {

@@ -1,4 +1,4 @@
-//! `guardian member`: who has which role in a project, in an organisation, or on the platform.
+//! `guardian member`: role grants in a project, in an organisation, or on the platform.
 
 use super::whole;
 use crate::failure::Result;
@@ -11,7 +11,7 @@ use guardian_client::{Call, Method};
 /// `guardian member`.
 #[derive(Debug, Subcommand)]
 pub enum MemberCommand {
-    /// List who has a role
+    /// List the users and groups that have a role
     #[command(after_help = "Example: guardian member list")]
     List(ScopeArgs),
     /// Show the role of a user or group
@@ -20,12 +20,12 @@ pub enum MemberCommand {
     /// Give a role to a user or group. It replaces the current role
     #[command(after_help = "Example: guardian member grant group:payments editor --only-env staging")]
     Grant(GrantArgs),
-    /// Take the role from a user or group
+    /// Revoke the role of a user or group
     #[command(after_help = "Example: guardian member revoke group:payments")]
     Revoke(SubjectArgs),
 }
 
-/// Where the role holds. The default is the project.
+/// The scope of the role. The default is the project.
 #[derive(Args, Debug)]
 pub struct ScopeArgs {
     /// In an organisation, instead of the project
@@ -36,7 +36,7 @@ pub struct ScopeArgs {
     platform: bool,
 }
 
-/// A user or group, and where its role holds.
+/// A user or group, and the scope of its role.
 #[derive(Args, Debug)]
 pub struct SubjectArgs {
     /// Id or e-mail address of a user, or group:NAME
@@ -56,7 +56,7 @@ pub struct GrantArgs {
     /// Only this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME")]
     environments: Vec<String>,
-    /// Only configs whose keys begin with this. May be repeated
+    /// Only configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
 }

@@ -23,7 +23,7 @@ pub enum OrganisationCommand {
     /// List the projects of an organisation
     #[command(after_help = "Example: guardian org projects acme")]
     Projects(NameArg),
-    /// Add a project to an organisation. Its members get their roles in the project
+    /// Add a project to an organisation. The organisation's members get their roles in the project
     #[command(after_help = "Example: guardian org add-project acme shop")]
     AddProject(ProjectArgs),
     /// Remove a project from an organisation
@@ -39,7 +39,7 @@ pub struct SetArgs {
     /// Display name. Default for a new organisation: the name
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
-    /// Require a second factor of users with a role in it. `--second-factor=false` ends this
+    /// Require a second factor for users with a role in the organisation. `--second-factor=false` turns this off
     #[arg(long, value_name = "true|false", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     second_factor: Option<bool>,
 }

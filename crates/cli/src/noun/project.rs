@@ -126,7 +126,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
     }
 }
 
-/// Changes a project. The server replaces all quotas, and the whole retention, so the others are read first.
+/// Changes a project. The server replaces quotas and retention as a whole, so the current values are read first.
 async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
     let UpdateArgs { name, display_name, keep_versions, keep_days, quotas, change } = args;
     let mut body = ProjectChange { display_name, quotas: None, retention: None };
@@ -156,7 +156,7 @@ fn changed(present: Option<u64>, limit: Option<Limit>) -> Option<u64> {
 }
 
 /// The quotas that differ from their defaults. The API shows only the quotas in force, so dry runs find the defaults.
-/// That of `history_bytes` depends on `bytes`, so every difference is part of the next dry run.
+/// The default of `history_bytes` depends on `bytes`, so every difference is part of the next dry run.
 async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody) -> Result<Value> {
     let (mut own, present) = (json!({}), json!(present));
     let mut defaults = quotas_with(invocation, project, &own).await?;
@@ -169,7 +169,7 @@ async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody
     Ok(own)
 }
 
-/// The quotas that would be in force if a project had only these.
+/// The effective quotas of a project that sets only the given quotas.
 async fn quotas_with(invocation: &Invocation, project: &str, own: &Value) -> Result<Value> {
     let call = invocation.call(Method::PATCH, &["projects", project])?.body(&json!({ "quotas": own }));
     let changed: ProjectBody = call.query("dry_run", true).json().await?;

@@ -36,7 +36,7 @@ pub enum SchemaCommand {
     /// Bind configs to a schema
     #[command(after_help = "Example: guardian schema bind limits --prefix checkout.")]
     Bind(BindArgs),
-    /// Remove configs from their schemas
+    /// Unbind configs from their schemas
     #[command(after_help = "Example: guardian schema unbind --key checkout.limits")]
     Unbind(UnbindArgs),
     /// List the configs that are bound to a schema
@@ -75,7 +75,7 @@ pub struct SetArgs {
     name: String,
     /// JSON Schema: JSON, @FILE, or - for standard input
     schema: String,
-    /// What happens to documents that fail this and later versions
+    /// How to handle documents that fail this and later versions
     #[arg(long, value_enum)]
     mode: Option<Mode>,
     #[command(flatten)]
@@ -86,7 +86,7 @@ pub struct SetArgs {
 enum Mode {
     /// The version is refused
     Strict,
-    /// They stay until they are next written
+    /// Failing documents are kept until they are next written
     Ratchet,
 }
 
@@ -115,7 +115,7 @@ pub struct UnbindArgs {
     /// Config. May be repeated
     #[arg(short, long = "key", value_name = "KEY", required_unless_present = "prefixes", add = complete::keys())]
     keys: Vec<String>,
-    /// Beginning of the keys of several configs. May be repeated
+    /// Key prefix of several configs. May be repeated
     #[arg(long = "prefix", value_name = "PREFIX")]
     prefixes: Vec<String>,
     #[command(flatten)]

@@ -18,7 +18,7 @@ pub enum SessionCommand {
     Revoke(RevokeArgs),
 }
 
-/// Whose sessions.
+/// The user who owns the sessions.
 #[derive(Args, Debug)]
 pub struct UserArgs {
     /// E-mail address or id of another user

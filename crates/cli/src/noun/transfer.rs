@@ -15,18 +15,18 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Size of the pieces in which a file is read.
+/// Size of the chunks in which a file is read.
 const CHUNK_BYTES: usize = 64 * 1024;
 const MEDIA_TYPE: &str = "application/x-ndjson";
 /// Typical size of a line of an export without its document.
 const LINE_BYTES: u64 = 100;
-/// Maximum delay of an export by the estimate of its size.
+/// Timeout for estimating the size of an export.
 const ESTIMATE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// `guardian export`.
 #[derive(Args, Debug)]
 pub struct ExportArgs {
-    /// File to write. Default, and -: standard output
+    /// File to write, or - for standard output (the default)
     file: Option<PathBuf>,
     /// Export the whole project, not only the environment
     #[arg(long)]
@@ -47,10 +47,10 @@ pub struct ImportArgs {
     /// With --from: import only names with this prefix, and remove it from the keys
     #[arg(long, requires = "from", value_name = "PREFIX")]
     strip_prefix: Option<String>,
-    /// With --from: do not ask
+    /// With --from: do not ask for confirmation
     #[arg(short, long, requires = "from")]
     yes: bool,
-    /// What happens to configs that exist
+    /// How to handle existing configs
     #[arg(long, value_enum, default_value = "merge", conflicts_with = "from")]
     mode: Mode,
     /// Change the bases of existing environments to those of the file
@@ -74,7 +74,7 @@ enum Mode {
     Replace,
 }
 
-/// The content of a file, piece by piece.
+/// The content of a file, read in chunks.
 struct Chunks(File);
 
 impl Iterator for Chunks {

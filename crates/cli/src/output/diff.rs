@@ -17,7 +17,7 @@ pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
     text.split_inclusive('\n').skip(2).collect()
 }
 
-/// A unified diff with colours, if standard output has them.
+/// A unified diff with colours, if standard output supports colours.
 pub fn coloured(diff: &str) -> String {
     let mut out = String::new();
     for line in diff.lines() {

@@ -29,18 +29,18 @@ pub fn counted(count: &impl ToString, noun: &str) -> String {
     format!("{count} {noun}{ending}")
 }
 
-/// The format of what a command prints.
+/// The output format of a command.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Table,
     /// JSON, as the API returns it.
     Json,
     /// YAML, with the members of the JSON.
     Yaml,
-    /// Names only, one a line.
+    /// Names only, one per line.
     Name,
-    /// Only the value: the exact bytes of a document, a secret; lists as one JSON object a line.
+    /// Only the value: the exact bytes of a document, a secret; lists as one JSON object per line.
     Raw,
 }
 

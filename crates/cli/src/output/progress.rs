@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Work that ends earlier has no bar.
+/// Work that finishes within this time shows no progress bar.
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
 
 const BYTES: &str = "{msg} {spinner} {bytes} {bytes_per_sec}";
@@ -13,7 +13,7 @@ const BYTES_OF_TOTAL: &str = "{msg} {bar:24} {bytes}/{total_bytes} {bytes_per_se
 const ITEMS: &str = "{msg} {spinner} {pos} {rate}";
 const ITEMS_OF_TOTAL: &str = "{msg} {bar:24} {pos}/{len} {rate} {eta} left";
 
-/// The progress of a piece of work. It is removed from the terminal at its end.
+/// A progress bar. It is removed from the terminal when the work ends.
 #[derive(Debug)]
 pub struct Progress {
     bar: ProgressBar,
@@ -46,7 +46,7 @@ impl Progress {
         Self { bar, started: Instant::now() }
     }
 
-    /// Adds completed work. A total that was estimated too low grows with it.
+    /// Adds completed work. A total that was estimated too low is raised to match.
     pub fn add(&self, amount: u64) {
         if self.bar.is_hidden() && self.started.elapsed() > SHOWN_AFTER {
             self.bar.set_draw_target(ProgressDrawTarget::stderr());

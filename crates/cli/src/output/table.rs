@@ -1,4 +1,4 @@
-//! Tables without lines. On a narrow terminal, the last columns are omitted. The first one is always shown.
+//! Tables without borders. On a narrow terminal, the last columns are omitted. The first one is always shown.
 
 use console::{Alignment, measure_text_width, pad_str, style, truncate_str};
 
@@ -84,7 +84,7 @@ fn line(cells: &[String], widths: &[usize], limit: usize) -> String {
     truncate_str(padded.join(GAP).trim_end(), limit, "…").into_owned()
 }
 
-/// Text in one line: a message may have several.
+/// Joins a multi-line text, such as a message, into one line.
 fn one_line(text: &str) -> String {
     text.lines().map(str::trim).collect::<Vec<_>>().join(" ")
 }

@@ -41,7 +41,7 @@ impl Child {
         self.process.stdin.take()
     }
 
-    /// Waits for the end. Returns the status of the command, or 128 and the number of the signal that ended it.
+    /// Waits for the command to exit. Returns its exit status, or 128 plus the number of the signal that killed it.
     pub async fn wait(&mut self) -> Result<u8> {
         let status = loop {
             orphans::reap(self.process.id());
@@ -63,7 +63,7 @@ impl Child {
         }
     }
 
-    /// Requests the end of the command, and kills it after `patience`.
+    /// Asks the command to terminate, and kills it after `patience`.
     pub async fn stop(&mut self, patience: Duration) -> Result {
         self.signal(Signal::TERM);
         if timeout(patience, self.wait()).await.is_err() {

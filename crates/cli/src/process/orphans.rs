@@ -1,24 +1,24 @@
-//! Removes orphans: processes that outlive the command that started them. Guardian becomes their parent, as the first
-//! process of a container does anyway. Without this, they would remain as zombies.
+//! Reaps orphans: processes that outlive the command that started them. Guardian becomes their subreaper, like PID 1 of
+//! a container. Otherwise they would remain as zombies.
 
 use rustix::process::{Pid, WaitOptions, getpid, set_child_subreaper, waitpid};
 use std::fs;
 
 /// Makes this process the parent of all orphans of its commands.
 pub fn adopt() {
-    // Best effort: after an error, the first process of the machine is their parent.
+    // Best effort: if this fails, orphans are reparented to PID 1.
     let _ = set_child_subreaper(Some(getpid()));
 }
 
-/// Removes the orphans that have exited. `command` is the running command, whose exit status is still needed.
+/// Reaps the orphans that have exited. `command` is the running command, whose exit status is still needed.
 pub fn reap(command: Option<u32>) {
     let own = getpid().as_raw_pid();
-    // A kernel without this list has no orphans to show.
+    // If the kernel does not provide this list, no orphans are found.
     let children = fs::read_to_string(format!("/proc/self/task/{own}/children")).unwrap_or_default();
     for child in children.split_ascii_whitespace().filter_map(|id| id.parse::<u32>().ok()) {
         let child = Some(child).filter(|child| Some(*child) != command).and_then(|id| i32::try_from(id).ok());
         if let Some(child) = child.and_then(Pid::from_raw) {
-            // It may still be running.
+            // The orphan may still be running.
             let _ = waitpid(Some(child), WaitOptions::NOHANG);
         }
     }

@@ -23,7 +23,7 @@ pub struct RunArgs {
     /// Config whose values become environment variables. May be repeated
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
     pub keys: Vec<String>,
-    /// Beginning of the keys of several configs. May be repeated
+    /// Key prefix of several configs. May be repeated
     #[arg(long = "prefix", value_name = "PREFIX")]
     pub prefixes: Vec<String>,
     /// Leave the key out of the names: `PORT` instead of `WEB_PORT`
@@ -38,7 +38,7 @@ pub struct RunArgs {
     /// Shortest time between two restarts or signals, in milliseconds. The first change is not delayed
     #[arg(long, value_name = "MS", default_value_t = 200)]
     debounce: u64,
-    /// Seconds to wait for the end of the command before it is killed
+    /// Seconds to wait for the command to exit before it is killed
     #[arg(long, value_name = "SECONDS", default_value_t = 10)]
     stop_timeout: u64,
     /// Folder for the last known good values. The command then starts even if no node can be reached

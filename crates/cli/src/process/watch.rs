@@ -29,7 +29,7 @@ const BATCH_MAX: usize = 1000;
 /// `guardian watch`.
 #[derive(Args, Debug)]
 pub struct WatchArgs {
-    /// Beginning of the keys. Default: every config
+    /// Key prefix. Default: every config
     #[arg(add = complete::keys())]
     prefix: Option<String>,
     /// A config. May be repeated
@@ -123,7 +123,7 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     }
 }
 
-/// Waits for an event, and collects further ones until a time. The result is empty at the end of the watch.
+/// Waits for an event, and collects more until a deadline. The result is empty at the end of the watch.
 async fn batch<S>(events: &mut S, until: Instant) -> Vec<std::result::Result<WatchUpdate, Error>>
 where
     S: Stream<Item = std::result::Result<WatchUpdate, Error>> + Unpin,
@@ -218,7 +218,7 @@ impl Change {
         }
     }
 
-    /// One line: for people, the key alone, or a JSON object.
+    /// Formats a change as one line: human-readable text, the key alone, or a JSON object.
     fn line(&self, format: Option<Format>) -> Result<String> {
         match format {
             None | Some(Format::Table) => {
@@ -232,8 +232,7 @@ impl Change {
     }
 }
 
-/// Runs the command for one change, and passes signals on to it. A signal that ends programs also ends the
-/// watch.
+/// Runs the command for one change, and passes signals on to it. A termination signal also ends the watch.
 async fn execute(command: &[String], change: &Change, signals: &mut Signals) -> Result<u8> {
     let mut process = Command::new(&command[0]);
     process

@@ -1,5 +1,4 @@
-//! The configs that a watch has delivered. With them, it drops repeated events and converts a new snapshot to
-//! changes.
+//! Tracks the configs that a watch has delivered, to drop duplicate events and to convert a new snapshot to changes.
 
 use super::{ConfigDeletion, ConfigOrigin, WatchUpdate};
 use guardian_api::{WatchEvent, WatchMeta, WatchPut};
@@ -86,7 +85,7 @@ impl DeliveredConfigs {
     }
 
     fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<WatchUpdate>) {
-        // An unknown config was deleted before, so the event is repeated.
+        // An unknown config was already deleted, so this event is a duplicate.
         if self.revisions.remove(&meta.key).is_some() {
             out.push_back(WatchUpdate::Deleted(ConfigDeletion {
                 key: meta.key,

@@ -55,7 +55,7 @@ pub enum WatchUpdate {
     Put(Box<WatchPut>),
     /// A config was deleted.
     Deleted(ConfigDeletion),
-    /// All changes up to this revision were delivered. The first one ends the initial state.
+    /// All changes up to this revision were delivered. The first such event ends the initial state.
     Synced {
         revision: u64,
         /// The cluster. It changes if another cluster responds at the same address.
@@ -71,7 +71,7 @@ pub struct ConfigDeletion {
     pub revision: u64,
     /// The actor; `None` if the deletion happened during an interruption.
     pub deleted_by: Option<String>,
-    /// When it was deleted; `None` as for the actor.
+    /// When the config was deleted; `None` if the deletion happened during an interruption.
     pub deleted_at: Option<String>,
 }
 

@@ -3,13 +3,13 @@
 use reqwest::header::HeaderMap;
 use serde::{Deserialize, Serialize};
 
-/// The cluster that sent configs, and the creation of their environment. Revisions with different origins cannot be
-/// compared.
+/// The cluster that sent configs, and the revision that created their environment. Revisions with different origins
+/// cannot be compared.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigOrigin {
-    /// The id of the cluster; empty if the server does not name it.
+    /// The id of the cluster; empty if the server does not report it.
     pub cluster_id: String,
-    /// The revision that created the environment; 0 if the server does not name it.
+    /// The revision that created the environment; 0 if the server does not report it.
     pub environment_revision: u64,
 }
 

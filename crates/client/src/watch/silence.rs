@@ -1,18 +1,18 @@
-//! The silence after which the connection of a watch counts as broken.
+//! The idle timeout after which the connection of a watch counts as broken.
 
 use std::mem;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The limit until the interval of the server's bookmarks is known: the longest one (`http.watch_heartbeat_ms`), and
-/// some delay.
+/// The timeout until the server's bookmark interval is known: the maximum of `http.watch_heartbeat_ms`, plus a margin
+/// for delays.
 const SILENCE_MAX: Duration = Duration::from_secs(75);
 /// The lower limit. A process that was suspended receives its events late and seems to see a shorter interval.
 const SILENCE_MIN: Duration = Duration::from_secs(30);
 /// The additional time for a slow network.
 const DELAY_MAX: Duration = Duration::from_secs(5);
 
-/// The silence of a server.
+/// Tracks how long a server has been silent.
 ///
 /// Without changes, a server sends a bookmark at a fixed interval. The first bookmark reveals the interval, so a node
 /// that has vanished without closing its connections is detected sooner.
@@ -23,7 +23,7 @@ pub(super) struct Silence {
 }
 
 impl Silence {
-    /// The silence of a new connection.
+    /// Starts tracking a new connection.
     pub(super) fn new() -> Self {
         Self { began: Instant::now(), interval: SILENCE_MAX }
     }

@@ -82,15 +82,15 @@ impl State {
         if replayed { Ok(()) } else { decide(self, stamped).map(drop) }
     }
 
-    /// The recorded time of a command with the time `at`: never earlier than that of the command before, even
-    /// when a new leader's clock is behind. Reads by time need that order. Expiry is decided by the leader's
-    /// clock alone, so that one wrong clock expires nothing permanently.
+    /// The recorded time of a command with the time `at`: never earlier than the time of the previous command, even
+    /// when a new leader's clock is behind. Reads by time need that order. Expiry is decided by the leader's clock
+    /// alone, so that one wrong clock expires nothing permanently.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
         at.max(self.header.time)
     }
 
-    /// The receipts to remove: expired ones, and the oldest of a project that has too many. A project never
-    /// evicts receipts of a smaller one.
+    /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. A project
+    /// never evicts the receipts of a project that has fewer.
     fn expired_answers(&self, stamped: &Stamped<Command>) -> Vec<Event> {
         if stamped.idempotency.is_none() {
             return Vec::new();
@@ -219,8 +219,7 @@ impl Commit {
         })
     }
 
-    /// The schemas that these events delete, with their newest version. The archive removes it and all
-    /// before.
+    /// The schemas that these events delete, with their newest version. The archive removes all versions up to it.
     pub fn schemas_gone(&self) -> impl Iterator<Item = (&SchemaId, SchemaVersion)> + '_ {
         self.events.iter().filter_map(|event| match event {
             Event::SchemaDeleted { id, version } => Some((id, *version)),

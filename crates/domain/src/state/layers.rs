@@ -16,7 +16,7 @@ pub struct LayerStack<'a> {
     /// The highest revision of any layer, deletion or base link from the environment down to the last of `layers`. It
     /// grows with every change to the document.
     pub revision: Revision,
-    /// The layer whose binding is valid. It may be below `layers`.
+    /// The layer whose binding applies. It may be below `layers`.
     pub bound: Option<&'a Config>,
 }
 
@@ -33,7 +33,7 @@ impl<'a> LayerStack<'a> {
 }
 
 impl State {
-    /// Whether the environment has a base, is one, or is abstract.
+    /// Whether the environment has a base, is a base, or is abstract.
     pub fn is_layered(&self, id: &EnvironmentId) -> bool {
         self.is_base(id)
             || self.is_abstract(id)
@@ -93,7 +93,7 @@ impl State {
         std::iter::successors(Some(id.clone()), base).take(ENVIRONMENTS_PER_CHAIN_MAX).collect()
     }
 
-    /// The environment and all above it.
+    /// The environment and all environments above it.
     pub fn subtree(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let (mut found, mut at) = (vec![id.clone()], 0);
         while let Some(next) = found.get(at).filter(|_| found.len() <= ENVIRONMENTS_PER_TREE_MAX).cloned() {
@@ -103,8 +103,8 @@ impl State {
         found
     }
 
-    /// The environments *near* this one: its chain and its subtree. Their layers of a key can affect the documents that
-    /// this environment and those above it show under the key.
+    /// The environments *near* this one: its chain and its subtree. Their layers of a key can affect that key's
+    /// effective documents in this environment and in the environments above it.
     pub fn near(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let mut near = self.subtree(id);
         near.extend(self.chain(id).into_iter().skip(1));
@@ -116,7 +116,7 @@ impl State {
         if self.above.is_empty() { 0 } else { self.subtree(&id.environment_id()).len() as u64 - 1 }
     }
 
-    /// The revision that last changed the layer: wrote or deleted it. `None` if there never was one.
+    /// The revision that last wrote or deleted the layer; `None` if the layer never existed.
     pub fn layer_changed(&self, id: &ConfigId) -> Option<Revision> {
         let live = self.config(id).map(|config| config.revision);
         live.or_else(|| self.retired_config(id).map(|retired| retired.revision))
@@ -142,7 +142,7 @@ impl State {
                 break;
             };
             if !decided {
-                // Also for an environment without a base, because it may have had one.
+                // Count this even if the environment has no base now, because it may have had a base earlier.
                 revision = revision.max(environment.linked());
             }
             let Some(base) = environment.base() else { break };

@@ -93,8 +93,8 @@ pub struct State {
     bound: OrdMap<SchemaId, OrdSet<ConfigId>>,
     /// Derived: the usage of each project; projects without usage have no entry.
     usage: OrdMap<ProjectName, Usage>,
-    /// Derived: the configs that follow each schema, by the revision of their last change. One set for each
-    /// schema rather than for each revision: a small set takes as much memory as one of sixteen entries.
+    /// Derived: the configs that follow each schema, by the revision of their last change. There is one set per schema,
+    /// not per revision: a small set takes as much memory as a set of sixteen entries.
     followers_by_age: OrdMap<SchemaId, OrdSet<(Revision, ConfigId)>>,
     /// Derived: the stored receipts by their revision, the oldest first.
     answers_by_age: OrdMap<Revision, Digest>,
@@ -108,7 +108,7 @@ impl Default for State {
             cluster_id: None,
             revision: Revision(0),
             audit_head: Digest::default(),
-            // The same in all releases, because every replica starts from it.
+            // This value must be the same in all releases, because every replica starts from it.
             active_version: FORMAT_VERSION_MIN,
             time: Timestamp::default(),
             audit_anchor: None,
@@ -153,7 +153,7 @@ impl State {
     }
 
     /// The current epoch of a user; 0 if it was never raised. A restore raises the epochs of all users, because the
-    /// backup may lack some.
+    /// backup may lack recent epoch changes.
     pub fn epoch(&self, user: &UserId) -> Epoch {
         self.epochs.get(user).copied().unwrap_or_default().max(Epoch(self.header.gaps.resumed_at()))
     }
@@ -251,7 +251,7 @@ impl State {
         })
     }
 
-    /// What remains of a deleted config; `None` while the config is live.
+    /// The tombstone of a deleted config; `None` while the config is live.
     pub fn retired_config(&self, id: &ConfigId) -> Option<DeletedConfig> {
         self.retired_configs.get(id).cloned()
     }

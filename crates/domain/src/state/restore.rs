@@ -28,7 +28,7 @@ pub struct Restore {
 /// The reason why a state cannot be restored into a new cluster.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum RestoreError {
-    /// The new cluster has the id of the earlier one, whose members could join it.
+    /// The new cluster has the id of the old cluster, so old members could join the new cluster.
     #[error("the backup is of cluster {0}: the new cluster needs another id")]
     SameCluster(ClusterId),
     /// The state is from a cluster that was never initialised.
@@ -66,9 +66,9 @@ impl State {
         Ok((commit, audit))
     }
 
-    /// The next revision after changes were lost. Clients may have seen their revisions and versions. None of them is
-    /// used again: revisions continue at the time `at` in microseconds. No cluster makes a million revisions per
-    /// second, so a second restore of the same backup uses none of them either.
+    /// The next revision after changes were lost. Clients may have seen the lost revisions and versions, so these
+    /// numbers are never reused: revisions continue at the time `at` in microseconds. No cluster makes a million
+    /// revisions per second, so a second restore of the same backup does not reuse them either.
     pub(super) fn revision_after_loss(&self, at: Timestamp) -> Revision {
         let by_time = u64::try_from(at.0).unwrap_or(0).saturating_mul(MICROSECONDS);
         Revision(by_time.max(self.revision().0).saturating_add(RESTORED_REVISIONS_SKIPPED))
@@ -80,13 +80,13 @@ impl State {
         self.header.gaps = self.header.gaps.continued(from.0, now.0);
         // The audit log in the database may be newer than the backup.
         self.header.audit_anchor = None;
-        // The earlier cluster was under maintenance, not this one.
+        // The maintenance mode of the old cluster does not carry over.
         self.header.read_only = false;
     }
 
     /// The layers to remove so that no environment shows these configs. The value says whether a layer that hides the
-    /// config takes its place. Layers above that merge with a removed layer are removed too, because alone they make
-    /// another document.
+    /// config takes its place. Layers above that merge with a removed layer are removed too, because on their own they
+    /// would produce a different document.
     fn to_remove(&self, invalid: &[ConfigId]) -> BTreeMap<ConfigId, bool> {
         let mut found = BTreeMap::new();
         for id in invalid {

@@ -15,8 +15,8 @@ impl State {
         gaps.continued(last.0, version.0)
     }
 
-    /// The number after `last` in a series of versions. The first one after a restore is at least the revision of the
-    /// restore. No version is greater than the revision that made it, so no client has seen it with other contents.
+    /// The number after `last` in a series of versions. The first version after a restore is at least the revision of
+    /// the restore. No version is greater than the revision that made it, so no client has seen it with other contents.
     pub(super) fn next_number(&self, last: u64) -> u64 {
         (last + 1).max(self.header.gaps.resumed_at())
     }

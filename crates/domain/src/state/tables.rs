@@ -1,4 +1,4 @@
-//! Changes to tables together with those derived from them.
+//! Updates of tables together with their derived tables.
 
 use super::State;
 use super::share::share_names;
@@ -94,7 +94,7 @@ impl State {
         }
     }
 
-    /// Removes a config from the derived indexes of bound configs, except from those bound to `next`, the schema of its
+    /// Removes a config from the derived indexes of bound configs, except from the index for `next`, the schema of its
     /// next version.
     pub(super) fn unbind(&mut self, config: &Config, next: Option<&SchemaName>) {
         let Some(binding) = config.binding.as_ref() else { return };

@@ -1,4 +1,4 @@
-//! Totals of the layers of each environment. With them, a change of a base reads no configs.
+//! Totals of the layers of each environment, kept so that a change of a base does not have to read configs.
 
 use super::State;
 use crate::layer::LayerTotals;
@@ -16,7 +16,7 @@ impl State {
         next.filter(|id| id.project == environment.project && id.environment == environment.name)
     }
 
-    /// Counts a layer that was written, or removed if `now` is `None`. `before` is the layer that was there.
+    /// Counts a layer that was written, or removed if `now` is `None`. `before` is the previous layer.
     pub(super) fn count_layer(&mut self, now: Option<&Config>, before: Option<&Config>) {
         let Some(newest) = now.or(before) else { return };
         let totals = self.layer_totals.entry(newest.id.environment_id()).or_default();

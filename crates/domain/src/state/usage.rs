@@ -13,7 +13,7 @@ pub(super) struct ConfigUsage {
 }
 
 impl ConfigUsage {
-    /// The share of a live config that `inherited` environments above inherit.
+    /// The usage of a live config. `inherited` is the number of environments above that inherit the config.
     pub(super) fn by(config: &Config, inherited: u64) -> Self {
         Self { documents: 1, bytes: config.bytes.into(), history: config.history(), inherited }
     }

@@ -1,4 +1,4 @@
-//! The CPU time for recording the metrics of one write: those of the request, and those of its log entry on three
+//! The CPU time for recording the metrics of one write: the request metrics, and the log entry metrics on three
 //! members.
 
 #![expect(clippy::print_stdout, reason = "a command-line report")]

@@ -1,4 +1,4 @@
-//! The Guardian client against a small server that behaves as `api.md` specifies.
+//! The Guardian client against a small server that behaves as `openapi.yaml` specifies.
 
 use std::collections::HashMap;
 use std::convert::Infallible;

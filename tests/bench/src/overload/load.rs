@@ -77,7 +77,7 @@ pub struct Pace {
     pub connections: usize,
     /// Requests per second; `None` for a closed loop.
     pub rate: Option<f64>,
-    /// How often a refused request is repeated, immediately and whatever `Retry-After` says.
+    /// How many times a refused request is retried, immediately and regardless of `Retry-After`.
     pub retries: u32,
     /// The measured time.
     pub measured: Duration,
@@ -142,7 +142,7 @@ pub async fn send(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sa
     for number in 0..pace.connections {
         let node = guardian.authority(number % guardian.nodes())?.to_owned();
         let client = TenantClient { node, tenant: tenant.clone(), sender: None };
-        // The connections take turns, so that the requests are due at equal distances.
+        // The connections take turns, so that the requests are due at equal intervals.
         let turn = plan.interval.mul_f64(float(number as u64) / connections);
         workers.spawn(work(client, number as u64, turn, plan, sample.clone()));
     }

@@ -1,7 +1,7 @@
-//! A cluster that is offered many times the requests that it can answer.
+//! Measures a cluster under a load of many times its capacity.
 //!
-//! A busy tenant sends writes and reads in an open loop, and another one sends a few requests per second. The generator
-//! shares the cores with the nodes, so it may not reach the offered rate.
+//! A busy tenant sends writes and reads in an open loop, and a second tenant sends a few requests per second. The
+//! generator shares the cores with the nodes, so it may not reach the offered rate.
 
 mod load;
 mod settings;
@@ -20,9 +20,9 @@ pub use settings::Settings;
 /// The load of the other tenant: connections, and requests per second.
 const OTHER_CONNECTIONS: usize = 6;
 const OTHER_RATE: f64 = 60.0;
-/// How often a naive client repeats a refused request.
+/// How many times a naive client retries a refused request.
 const NAIVE_RETRIES: u32 = 3;
-/// The part of the highest throughput that must remain.
+/// The fraction of the peak throughput that must remain under overload.
 const GOOD_MIN: f64 = 0.8;
 /// The factor by which the p99 of the other tenant may grow.
 const P99_GROWTH_MAX: u64 = 5;
@@ -129,7 +129,7 @@ fn print_row(
     Ok(())
 }
 
-/// The most resident memory that a node has had since its start.
+/// The peak resident memory of a node since it started.
 fn peak_memory_mb(guardian: &Guardian) -> Result<u64> {
     let mut peak_kb = 0_u64;
     for pid in guardian.pids() {

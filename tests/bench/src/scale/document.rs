@@ -14,7 +14,7 @@ pub fn key_name(key: usize) -> String {
     format!("config-{key:08}")
 }
 
-/// Writes the document of `key`, number `sequence`, behind `text`.
+/// Appends the document of `key`, number `sequence`, to `text`.
 pub fn write(text: &mut String, key: usize, sequence: u64) {
     let start = text.len();
     // Writing to a `String` cannot fail.

@@ -36,7 +36,7 @@ pub struct Settings {
     /// How many of the configs are listed with their content.
     #[arg(long, default_value_t = 10_000)]
     pub list: usize,
-    /// Restarts after a stop for each size; one after a SIGKILL follows.
+    /// Number of restarts after a clean stop, for each size. One restart after a SIGKILL follows.
     #[arg(long, default_value_t = 3)]
     pub restarts: usize,
 

@@ -75,7 +75,7 @@ impl Watchable for Etcd {
 /// An open watch.
 pub struct Events {
     stream: Streaming<WatchResponse>,
-    /// Events of the last message, the next one last.
+    /// Events of the last message, in reverse order.
     read: Vec<Event>,
     _client: EtcdClient,
     /// Ends the requests when it is dropped.

@@ -38,7 +38,7 @@ pub struct Events {
 }
 
 impl Events {
-    /// Everything up to and with `end`.
+    /// Everything up to and including `end`.
     async fn until(&mut self, end: &[u8]) -> Result<Vec<u8>> {
         loop {
             if let Some(at) = self.bytes.windows(end.len()).position(|window| window == end) {

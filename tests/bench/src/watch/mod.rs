@@ -175,7 +175,7 @@ async fn cell<C: Watchable>(cluster: &C, watchers: usize) -> Result<[u64; 2]> {
     Ok([latency.value_at_quantile(0.5), latency.value_at_quantile(0.99)])
 }
 
-/// Runs all concurrently.
+/// Runs all futures concurrently.
 async fn join_all<T>(all: impl Iterator<Item = impl Future<Output = T>>) -> Vec<T> {
     let mut all: Vec<_> = all.map(Box::pin).collect();
     let mut done: Vec<Option<T>> = all.iter().map(|_| None).collect();

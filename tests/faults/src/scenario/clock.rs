@@ -1,4 +1,4 @@
-//! F17: wrong and jumping clocks.
+//! F17: skewed and jumping clocks.
 
 use crate::network::NODES;
 use crate::stage::Stage;
@@ -19,8 +19,8 @@ const OFFSETS: std::ops::RangeInclusive<i64> = -3300..=3600;
 const STROBE_MS: std::ops::Range<u64> = 200..900;
 const STROBE_SECONDS: i64 = 288;
 
-/// F17: each node starts with a clock that is up to an hour wrong; then all clocks jump under load. This
-/// affects only the wall clock: libfaketime does not change the monotonic clock here.
+/// F17: each node starts with a clock that is off by up to an hour; then all clocks jump under load. This affects only
+/// the wall clock: libfaketime does not change the monotonic clock here.
 pub async fn wrong(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
     let (mut round, mut newest) = (0, String::new());
@@ -79,8 +79,8 @@ async fn start(stage: &Stage, at: usize) -> anyhow::Result<()> {
     stage.cluster.ready(at).await
 }
 
-/// Verifies the injection: the `Date` header of the node's responses is as wrong as its clock. The timestamps
-/// of changes prove nothing, because the leader sets them.
+/// Verifies the injection: the `Date` header of the node's responses has the same skew as its clock. The timestamps of
+/// changes prove nothing, because the leader sets them.
 async fn proves(stage: &mut Stage, at: usize, offset: i64) -> anyhow::Result<()> {
     let url = format!("{}/livez", stage.cluster.node(at).url());
     let answer = stage.cluster.http().get(url).send().await?;

@@ -22,14 +22,14 @@ const SECTOR: usize = 512;
 const TORN_RECORDS: usize = 2;
 /// Minimum number of truncations.
 const CUTS_MIN: usize = 4;
-/// Size of a document that is searched in a file.
+/// Size of a document that is searched for in a file.
 const DOCUMENT_BYTES: usize = 2000;
-/// Maximum number of kills to leave something unflushed.
+/// Maximum number of attempts to kill a node while it has unflushed data.
 const TRIES_MAX: usize = 200;
 /// Duration of a flush while something must stay unflushed.
 const SLOW: Duration = Duration::from_millis(500);
 
-/// The newest log file of a node at its death.
+/// The newest log file of a node at the time when it was killed.
 struct Tail {
     at: usize,
     path: PathBuf,
@@ -74,15 +74,13 @@ async fn refused(stage: &mut Stage, tail: &Tail, damaged: usize, what: &str) -> 
 /// F13: the tail of a dead node's log is torn: truncated within the unflushed bytes, or followed by zeros.
 /// The node must start and get the lost entries from the others.
 ///
-/// The reference truncates the last record in any case. Here only unflushed bytes are truncated, found by a
-/// power cut of a node with slow flushes: a crash affects nothing else, and a member that loses acknowledged
-/// entries must not return (see F13-acked).
+/// Only unflushed bytes are truncated; they are found by cutting the power of a node with slow flushes. A crash affects
+/// no other bytes, and a member that loses acknowledged entries must not rejoin (see F13-acked).
 ///
-/// The reference also requires that a node starts after its last sector was zeroed. Guardian refuses if the
-/// zeros begin inside a complete record, which cannot be distinguished from a damaged acknowledged record.
-/// Real power cuts leave zeros too (ext4 extends a file to the next block before it writes the data), but
-/// these begin where a flush ended, between two records, and are cut off. In the other cases the refusal is
-/// required.
+/// If the last sector is zeroed and the zeros begin inside a complete record, the node must refuse to start: it cannot
+/// distinguish this from a damaged acknowledged record. Real power cuts leave zeros too (ext4 extends a file to the
+/// next block before it writes the data). Those zeros begin where a flush ended, between two records, so the node
+/// truncates them and starts.
 pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
     let (mut rounds, mut tries, mut refusals) = (0, 0, 0);
@@ -125,8 +123,8 @@ fn splits(tail: &Tail, at: usize) -> bool {
     record.is_some_and(|record| tail.bytes[record.bytes.start..at].iter().any(|byte| *byte != 0))
 }
 
-/// Kills a node with slow flushes and cuts its power; returns what it had written, and how much of that was
-/// flushed. `None` if everything was flushed.
+/// Kills a node with slow flushes and cuts its power; returns the written bytes, and how many of them were flushed.
+/// `None` if everything was flushed.
 async fn unflushed(stage: &mut Stage, at: usize) -> anyhow::Result<Option<(Tail, usize)>> {
     stage.writes_go_on(5, WRITTEN_WITHIN).await?;
     let slow = Trace::attach(Fault::Slow(SLOW), stage.cluster.node(at).pid()?).await?;

@@ -34,8 +34,8 @@ async fn place(stage: &mut Stage, who: BadDisk) -> anyhow::Result<usize> {
     }
 }
 
-/// F9: from a random moment, every flush of the node fails with EIO. The node must end with code 70. Its power
-/// is cut too, so that unflushed data is really lost, and it is restarted.
+/// F9: from a random moment, every flush of the node fails with EIO. The node must exit with code 70. Its power is cut
+/// too, so that unflushed data is really lost, and it is restarted.
 pub async fn failing(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
     let (began, mut longest) = (Instant::now(), Duration::ZERO);
     loop {

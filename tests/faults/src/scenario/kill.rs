@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use testkit::Signal;
 
-/// Maximum time until the others have a leader and accept writes.
+/// Maximum time until the remaining nodes have a leader and accept writes.
 const FAIL_OVER_WITHIN: Duration = Duration::from_secs(10);
 /// Maximum duration of a clean stop.
 const STOPPED_WITHIN: Duration = Duration::from_secs(20);
@@ -23,8 +23,8 @@ const INSIST_WITHIN: Duration = Duration::from_secs(10);
 
 /// F1: the leader, a random node and all nodes are killed in turn, under load.
 ///
-/// The reference requires a new leader within 3 s at the 99th percentile. The value is noted; only more than
-/// 10 s is a violation, because the machine is shared.
+/// The longest failover time is recorded. The goal is 3 s at the 99th percentile, but only more than 10 s is a
+/// violation, because the machine is shared.
 pub async fn kill_nine(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut longest) = (Instant::now(), Duration::ZERO);
     for round in 0.. {
@@ -61,7 +61,7 @@ pub async fn kill_nine(stage: &mut Stage) -> anyhow::Result<()> {
 /// F2: every node in turn is stopped cleanly and restarted. A client that retries on another node always gets
 /// a response.
 ///
-/// Its requests need no idempotency key: `If-Match: *` with a whole document, and linearizable reads.
+/// The client's requests need no idempotency key: `If-Match: *` with a whole document, and linearizable reads.
 pub async fn rolling(stage: &mut Stage) -> anyhow::Result<()> {
     stage.write_beside(0, "rolling", 1).await?;
     let stop = Arc::new(AtomicBool::new(false));

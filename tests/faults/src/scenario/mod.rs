@@ -27,9 +27,9 @@ pub struct Scenario {
     pub what: &'static str,
     /// The required tools.
     pub needs: &'static [Tool],
-    /// Whether it is part of the short slice.
+    /// Whether the scenario is part of the short slice.
     pub ci: bool,
-    /// Whether it runs only if requested by its full id, because it demonstrates an open problem.
+    /// Whether the scenario runs only if requested by its full id, because it demonstrates an open problem.
     pub by_name: bool,
     /// Whether a violation is required: the fault breaks an assumption of the guarantees.
     pub control: bool,

@@ -6,10 +6,10 @@ use proof::{Caller as _, Request};
 use std::time::{Duration, Instant};
 use testkit::Signal;
 
-/// Pauses in milliseconds: shorter than an election, similar, much longer.
+/// Pauses in milliseconds: shorter than an election, about as long, and much longer.
 const PAUSES_MS: [u64; 6] = [2500, 300, 10_000, 100, 1200, 4000];
 const SHORT_RUN: Duration = Duration::from_secs(10);
-/// From this pause on, the others must have elected another leader.
+/// During a pause of at least this length, the other nodes must elect a new leader.
 const ELECTED_MS: u64 = 2500;
 const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
 /// Time between the request to the paused leader and its resumption.
@@ -17,9 +17,9 @@ const QUEUED: Duration = Duration::from_millis(50);
 
 /// F3: SIGSTOP of the leader for 0.1 to 10 s, then SIGCONT.
 ///
-/// If the pause is long enough for a new leader, a document is written through the new leader, and a read of
-/// it is sent to the paused one before it resumes. This request is the first that the resumed node handles,
-/// while it still considers itself the leader. It may refuse, but must not report the document as missing.
+/// If the pause is long enough for a new leader, a document is written through the new leader, and a read of it is sent
+/// to the paused node before it resumes. This request is the first that the resumed node handles, while it still
+/// considers itself the leader. It may refuse, but must not report the document as missing.
 pub async fn stop_leader(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
     let mut refused = 0;
@@ -56,7 +56,7 @@ pub async fn stop_leader(stage: &mut Stage) -> anyhow::Result<()> {
 
 type PendingRequest = tokio::task::JoinHandle<Result<u16, proof::CallError>>;
 
-/// Writes through another node, then sends the read to the paused one.
+/// Writes through another node, then sends the read to the paused node.
 async fn queue(stage: &mut Stage, leader: usize, round: usize) -> anyhow::Result<PendingRequest> {
     let (key, writer) = (format!("paused.{round}"), others(leader)[0]);
     let mut tries = 0;

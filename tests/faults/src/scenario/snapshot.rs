@@ -22,7 +22,7 @@ const WRITERS: usize = 4;
 const BEGUN_WITHIN: Duration = Duration::from_secs(8);
 const KILLS_MIN: usize = 4;
 const ROUNDS_MIN: usize = 2;
-/// The documents of more rounds would exceed the quota of the project.
+/// With more rounds, the documents would exceed the quota of the project.
 const ROUNDS_MAX: usize = 5;
 /// The log text of a node that installed a snapshot.
 const INSTALLED: &str = "state replaced by a snapshot";
@@ -101,8 +101,8 @@ fn installs(node: &Node) -> usize {
 }
 
 /// F14: one bit of a snapshot is flipped, either while a node receives it, or in the file that the sender keeps for
-/// other members. No node installs the damaged snapshot, and the node catches up with a sound one. A node deletes its
-/// own file when it starts.
+/// other members. No node installs the damaged snapshot, and the node catches up with an intact snapshot. A node
+/// deletes its own file when it starts.
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut received) = (Instant::now(), 0);
     for round in 0.. {
@@ -111,7 +111,7 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
         }
         let away = stage.follower().await?;
         stage.cluster.node(away).kill()?;
-        // The snapshot has only what the node misses.
+        // The snapshot contains only the data that the node lacks.
         fill(stage, others(away)[0], round).await?;
         let incoming = stage.cluster.node(away).data_dir().join("incoming");
         stage.cluster.node(away).spawn()?;

@@ -17,9 +17,9 @@ struct Bound<'a> {
 
 /// The bounds of a history. Both maps have an entry where the bound changes.
 pub(super) struct RevisionBounds<'a> {
-    /// By end of operations: the largest revision in any response up to that moment.
+    /// Keyed by operation end: the largest revision in any response up to that moment.
     floors: BTreeMap<u64, Bound<'a>>,
-    /// By start of operations: the smallest revision of any change that began at that moment or later.
+    /// Keyed by operation start: the smallest revision of any change that began at that moment or later.
     ceilings: BTreeMap<u64, Bound<'a>>,
     first: Bound<'a>,
     last: u64,
@@ -78,8 +78,7 @@ impl<'a> RevisionBounds<'a> {
             let first = request.filter(|_| event.replayed).and_then(|request| firsts.get(&request).copied());
             let floor = self.floor_bound(first.unwrap_or(event));
             let change = event.operation.is_change();
-            // An acknowledged change has the revision in its response, an unknown one the revision assigned
-            // to it.
+            // Use the revision in the response or, if the outcome is unknown, the revision assigned to the change.
             let revision = event.outcome.revision().or_else(|| commits.revision(event));
             let Some(revision) = revision else { continue };
             let made = change && !matches!(event.outcome, Outcome::Refused { .. });

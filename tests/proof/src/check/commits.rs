@@ -15,7 +15,7 @@ use crate::truth::Version;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The operations of the changes.
+/// The operation that made each change.
 #[derive(Default)]
 pub(super) struct Commits<'a> {
     /// The operation by key and version.

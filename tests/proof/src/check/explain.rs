@@ -95,7 +95,7 @@ impl StateRange<'_> {
         version < self.world.oldest(key, self.high)
     }
 
-    /// Whether the config was absent at that revision, or its version then is pruned.
+    /// Whether the config was absent at that revision, or its version at that revision was pruned.
     fn past(&self, key: &str, revision: u64, code: &str) -> bool {
         let was = self.world.newest(key, revision);
         let gone = self.world.oldest(key, self.high) > was.map_or(1, |was| was.version);

@@ -1,5 +1,5 @@
-//! Idempotency keys: a retry is applied once, and every later response states the replay; another request
-//! with the key is refused.
+//! Idempotency keys: a retry is applied once, and every later response is marked as a replay; another request with the
+//! key is refused.
 
 use super::bounds::RevisionBounds;
 use super::commits::Commits;

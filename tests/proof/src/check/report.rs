@@ -16,7 +16,7 @@ pub struct Report {
 pub struct Violation {
     /// The violated rule.
     pub rule: Rule,
-    /// The numbers of the events that show it.
+    /// The numbers of the events that show the violation.
     pub events: Vec<usize>,
     /// One sentence that quotes the events.
     pub text: String,

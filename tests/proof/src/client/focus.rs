@@ -1,4 +1,4 @@
-//! Races that random choice rarely produces: all clients do the same for a while, on request of the driver.
+//! Races that random choice rarely produces: all clients run the same workload while the driver requests it.
 
 use super::choose::{Choice, Intent, bodiless};
 use crate::document::{MAXIMA, MAXIMUM_EVER, digest, document, schema_body};
@@ -47,7 +47,7 @@ impl Focus {
     }
 }
 
-/// Whether a client reads: at least two of three, so that one read begins while another waits.
+/// Whether a client reads: at least two of three clients do, so that one read begins while another waits.
 fn reads(client: usize) -> bool {
     !client.is_multiple_of(3)
 }

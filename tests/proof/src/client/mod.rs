@@ -44,9 +44,9 @@ const REMEMBERED_MAX: usize = 6;
 /// Whether the node could serve.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Step {
-    /// It responded, possibly with a refusal.
+    /// The node responded, possibly with a refusal.
     Served,
-    /// It could not serve the request, or there was no response. The client pauses before the next step.
+    /// The node could not serve the request, or there was no response. The client pauses before the next step.
     Unserved,
 }
 

@@ -1,4 +1,4 @@
-//! What a client knows from its responses. This knowledge may be outdated, which is intended.
+//! A client's view of the state, built from its responses. The view is deliberately allowed to be outdated.
 
 use crate::event::{Outcome, ReturnedVersion};
 use crate::operation::{Operation, Part, Precondition};

@@ -18,7 +18,7 @@ const HAS_ON: f64 = 0.5;
 const REMOVES_ON: f64 = 0.1;
 /// Probability that a written layer has the member that some versions of the schema forbid.
 const HAS_EXTRA: f64 = 0.1;
-/// Probability that a new version of the schema forbids it.
+/// Probability that a new version of the schema forbids that member.
 const FORBIDS_EXTRA: f64 = 0.5;
 /// Probability that a rollback concerns a whole environment, and the highest version in a rollback of one config.
 const ROLLS_BACK_ALL: f64 = 0.3;
@@ -48,10 +48,10 @@ pub struct LayerClient<C> {
     results: LayerResults,
 }
 
-/// What a client saw.
+/// The observations of a client.
 #[derive(Clone, Debug, Default)]
 pub struct LayerResults {
-    /// The documents that it read.
+    /// The documents that the client read.
     pub reads: Vec<LayerRead>,
     /// The acknowledged changes to the base of `moving`, with their revisions.
     pub bases: Vec<(u64, &'static str)>,

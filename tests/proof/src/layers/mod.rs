@@ -25,7 +25,7 @@ const TREE: [&str; 4] = ["common", "staging", "prod", "moving"];
 const ABSTRACT: [&str; 2] = ["common", "staging"];
 /// The bases of `moving`.
 const MOVES: [&str; 2] = ["common", "prod"];
-/// The bases that they begin with.
+/// The initial bases of the environments.
 const FIRST_BASES: [(&str, Option<&str>); 4] =
     [("common", None), ("staging", Some("common")), ("prod", Some("staging")), ("moving", Some("common"))];
 /// The environments whose layers are bound to the schema. The other environments inherit the binding.

@@ -32,7 +32,7 @@ pub struct Truth {
     pub list: Vec<ReturnedVersion>,
     /// The head of the audit chain.
     pub audit: Option<Audit>,
-    /// Contradictions in the responses from which it was read.
+    /// Contradictions in the responses from which the truth was read.
     pub faults: Vec<String>,
 }
 
@@ -95,7 +95,7 @@ pub struct SchemaVersion {
 pub struct Audit {
     /// The node, by the caller's name.
     pub node: String,
-    /// The revision that it had applied.
+    /// The revision that the node had applied.
     pub revision: u64,
     pub head: String,
 }

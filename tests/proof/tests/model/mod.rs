@@ -68,13 +68,13 @@ pub enum Bug {
     BreaksInvented,
     /// Reports a changed config as not modified.
     UnchangedInvented,
-    /// Rolls back to another version than requested.
+    /// Rolls back to a different version than requested.
     RollbackElsewhere,
-    /// Stores another document than written.
+    /// Stores a different document than the client wrote.
     ContentTorn,
     /// Deletes a config without a request.
     DeletesAlone,
-    /// Returns another revision than that of the change.
+    /// Returns the wrong revision for a change.
     AckElsewhere,
     /// Omits a change from the final list.
     ListForgets,

@@ -127,7 +127,7 @@ impl Nemesis {
         }
     }
 
-    /// Erases the disk for good; sometimes the machine is started again on the empty disk.
+    /// Erases the disk permanently; sometimes the machine is started again on the empty disk.
     fn wipe(&mut self, sim: &mut Sim<'_>, trace: &mut Trace, at: usize) {
         self.crash(sim, trace, at, Crash::PowerCut, 0);
         self.down.remove(&at);

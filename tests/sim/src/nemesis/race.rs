@@ -104,8 +104,7 @@ impl Nemesis {
         self.begin_race(trace, Focus::Writes { node }, ms);
     }
 
-    /// Kills the leader when the others have an entry that it has not applied, so that its outcome is not
-    /// reported.
+    /// Kills the leader when the followers have an entry that it has not applied, so the outcome is never reported.
     pub(super) fn kill_unanswered(&mut self, sim: &mut Sim<'_>, trace: &mut Trace) {
         if self.unanswered_from.is_none_or(|from| trace.now_ms < from) {
             return;

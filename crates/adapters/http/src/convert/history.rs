@@ -37,7 +37,7 @@ pub(crate) fn history_item(shown: &ConfigRevision) -> HistoryItem {
     }
 }
 
-/// A change to the document that an environment shows.
+/// A change to the effective document of an environment.
 pub(crate) fn effective_item(change: &EffectiveChange) -> HistoryItem {
     match change {
         EffectiveChange::Layer(layer) => {

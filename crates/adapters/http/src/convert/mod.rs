@@ -30,7 +30,7 @@ use crate::problem::{Code, Problem};
 use domain::{Content, Email, KeyLabel};
 use guardian_api::Document;
 
-/// The document of a stored text, which it shares.
+/// Wraps stored content as a document without copying the text.
 fn document(content: &Content) -> Document {
     Document::from_checked(content.shared())
 }

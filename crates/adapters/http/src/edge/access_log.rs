@@ -74,7 +74,7 @@ impl AccessRecord {
         self.0.request.get()
     }
 
-    /// The response; `None` if the client disconnected before.
+    /// The response; `None` if the client disconnected first.
     pub fn response(&self) -> Option<LoggedResponse> {
         self.0.response.get().copied()
     }
@@ -90,7 +90,7 @@ impl AccessRecord {
     }
 
     pub(super) fn set_response(&self, status: StatusCode, code: Option<&'static str>) {
-        // Set once, too.
+        // The response is also set only once.
         let _ =
             self.0.response.set(LoggedResponse { status: status.as_u16(), code: code.unwrap_or_default() });
     }

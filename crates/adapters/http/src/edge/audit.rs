@@ -27,7 +27,7 @@ impl AuditedRequest {
         Self { method: request.method().clone(), uri: request.uri().clone(), audited }
     }
 
-    /// Records a refusal, unless the use case already did, as all operations that open a session do.
+    /// Records a refusal unless the use case already did. All operations that open a session record their own.
     pub(super) fn refused(&self, api: &Api, info: &RequestInfo, code: Code) {
         let noted = matches!(
             code,

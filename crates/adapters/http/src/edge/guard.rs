@@ -158,7 +158,7 @@ impl<T: Send + 'static> Future for DetachOnDrop<T> {
 
 impl<T: Send + 'static> Drop for DetachOnDrop<T> {
     fn drop(&mut self) {
-        // There is no runtime if the process ends.
+        // There is no runtime while the process shuts down.
         if let Some(rest) = self.0.take()
             && let Ok(runtime) = Handle::try_current()
         {
@@ -189,8 +189,8 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Counts a request by address before it is processed. A credential is counted where it is verified; on an
-/// operation without authentication it does not exempt from the limit.
+/// Counts a request by address before it is processed. A request with a credential is counted during authentication. On
+/// an operation without authentication, a credential does not bypass the address limit.
 fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let checked = || info.operation.is_some_and(|known| known.identifies);
     let class = match info.handling() {
@@ -201,7 +201,7 @@ fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem
     };
     match count_address(api, info, class) {
         Err(problem) if info.handling() == Handling::Login => {
-            // The handler applies the refusal, except to users who signed in from there recently.
+            // The handler applies the refusal, except to users who signed in from this address recently.
             let _ = info.over_limit.set(problem);
             Ok(())
         }

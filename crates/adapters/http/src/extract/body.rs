@@ -163,7 +163,7 @@ async fn read(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
     Ok(body.freeze())
 }
 
-/// Refuses a body. A client that sent `Expect: 100-continue` sends no body; from others the body is read, so
+/// Refuses a body. A client that sent `Expect: 100-continue` sends no body; the body of other clients is drained, so
 /// that they receive the refusal.
 pub(super) async fn refuse(headers: &HeaderMap, chunks: &mut BodyDataStream) {
     if !headers.contains_key(EXPECT) {

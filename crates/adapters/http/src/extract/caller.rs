@@ -31,7 +31,7 @@ impl FromRequestParts<Api> for Caller {
         let info = info(parts)?;
         let ctx = match identify(api, info, parts).await {
             Ok(ctx) => ctx,
-            // The edge counted a request without a credential.
+            // The edge has already counted requests without a credential.
             Err(problem) if !has_credential(&parts.headers, &parts.extensions) => return Err(problem),
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
@@ -87,7 +87,7 @@ async fn api_key_context(api: &Api, info: &RequestInfo, secret: &str) -> Result<
     Ok(key_context(api, info, actor, Some(credential)))
 }
 
-/// The context of an API key, with the digest of the secret unless a certificate stands for it.
+/// The context of an API key. Includes the digest of the secret, unless a client certificate authenticated the key.
 fn key_context(api: &Api, info: &RequestInfo, actor: Actor, credential: Option<Digest>) -> RequestContext {
     if let (Actor::ApiKey(key), Some(identity)) = (&actor, &api.app.identity) {
         identity.key_uses.record(key);
@@ -96,7 +96,7 @@ fn key_context(api: &Api, info: &RequestInfo, actor: Actor, credential: Option<D
     RequestContext { credential, origin: info.origin(), ..ctx }
 }
 
-/// The API key that the certificate of the client stands for.
+/// The API key that the client certificate maps to.
 fn certificate_key(extensions: &Extensions) -> Option<&KeyRef> {
     extensions.get::<TlsConnection>().and_then(|tls| tls.key.as_ref())
 }
@@ -174,7 +174,7 @@ pub(crate) fn has_credential(headers: &HeaderMap, extensions: &Extensions) -> bo
         || certificate_key(extensions).is_some()
 }
 
-/// Whether the only credential is a cookie, which a browser sends by itself.
+/// Whether the only credential is a cookie, which a browser sends automatically.
 pub(crate) fn by_cookie(headers: &HeaderMap) -> bool {
     !headers.contains_key(AUTHORIZATION) && !headers.contains_key(API_KEY)
 }

@@ -21,7 +21,7 @@ pub(crate) struct Change {
     message: Option<Message>,
     ctx: RequestContext,
     key: Option<String>,
-    /// The part of the request outside the body, for the digest of idempotency; empty without a key.
+    /// The part of the request outside the body, for the idempotency digest; empty without a key.
     head: Vec<u8>,
 }
 

@@ -26,7 +26,7 @@ const PROGRESS_MAX: Duration = Duration::from_mins(1);
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 /// Maximum time for the first line.
 const FIRST_LINE_MAX: Duration = Duration::from_secs(30);
-/// Maximum time for the whole body; lines imported before stay.
+/// Maximum time for the whole body; lines that were already imported are kept.
 const WHOLE_MAX: Duration = Duration::from_mins(9);
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");

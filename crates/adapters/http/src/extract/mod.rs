@@ -1,4 +1,4 @@
-//! Extractors of handlers. Each refuses with a problem that names the place of the error.
+//! Extractors for handlers. Each extractor refuses invalid input with a problem that names the location of the error.
 
 mod api_keys;
 mod audit;

@@ -87,7 +87,7 @@ pub(crate) enum Include {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct KeyQuery {
-    /// Only this key; may be repeated. With `prefix`, a config must match one of either.
+    /// Only this key; may be repeated. With `prefix`, a config must match a key or a prefix.
     #[param(required = false, schema_with = keys_schema)]
     #[serde(deserialize_with = "keys")]
     key: BTreeSet<ConfigKey>,
@@ -226,8 +226,8 @@ impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Q
     }
 }
 
-/// Refuses query parameters that the operation does not document, because ignoring them would mislead the client, and
-/// repeated ones.
+/// Refuses repeated query parameters, and parameters that the operation does not document. Ignoring them would mislead
+/// the client.
 pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(), Problem> {
     let Some(query) = uri.query() else { return Ok(()) };
     if matches!(operation.handling, Handling::Probe | Handling::Callback) {
@@ -300,7 +300,7 @@ pub(super) fn whole_number<'de, D: Deserializer<'de>>(
     })
 }
 
-/// Whether the request accepts an older state. An invalid value is refused later.
+/// Whether the request accepts a stale read. An invalid value is refused later.
 pub(crate) fn accepts_stale(uri: &Uri) -> bool {
     let mut pairs = uri.query().unwrap_or_default().split('&');
     pairs.any(|pair| matches!(pair, "consistency=stale" | "consistency=linearizable-or-stale"))

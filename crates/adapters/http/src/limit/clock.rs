@@ -4,7 +4,7 @@ use governor::clock::Clock;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Time since its creation.
+/// Measures the time since the clock was created.
 #[derive(Clone, Debug)]
 pub(super) struct TokioClock(Instant);
 

@@ -28,7 +28,7 @@ const KEYS_MAX: usize = 100_000;
 const SHARED_KEYS: u64 = 1024;
 /// Number of requests between two removals of idle keys.
 const PRUNE_EVERY: u32 = 16 * 1024;
-/// Prefix length of IPv6 addresses that are counted as one: a customer has at least one such network.
+/// IPv6 addresses with the same prefix of this length share a limit: a customer has at least one such network.
 const IPV6_PREFIX_BITS: u32 = 64;
 
 type KeyedLimiter = RateLimiter<u64, HashMapStateStore<u64>, TokioClock, StateInformationMiddleware>;
@@ -100,7 +100,7 @@ struct Limiter {
     clock: TokioClock,
     /// Requests since the last removal of idle keys.
     unseen: AtomicU32,
-    /// Whether the number of keys was near the maximum at that removal.
+    /// Whether the number of keys was near the maximum at the last removal of idle keys.
     full: AtomicBool,
 }
 

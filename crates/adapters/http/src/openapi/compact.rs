@@ -16,7 +16,7 @@ use utoipa::openapi::{OpenApi as Document, Ref, RefOr, Required, Response};
 const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
-/// Headers that follow a general rule. The description of the document states it; `components` defines them.
+/// Headers that follow a general rule. The API description states the rule; `components` defines the headers.
 const EVERYWHERE: [&str; 8] = [
     "X-Request-ID",
     "RateLimit",
@@ -129,7 +129,7 @@ pub(crate) fn compact(document: &mut Document) {
     components.responses.insert(REFUSAL.to_owned(), RefOr::T(refusal()));
 }
 
-/// Adds what the compact form leaves out to the description of the document.
+/// Extends the description of the document with the information that the compact form omits.
 fn describe(description: &mut String) {
     description.push_str(
         "\n\nEvery response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit` and\n\
@@ -206,7 +206,7 @@ fn most_common_security(document: &mut Document) -> Option<Vec<SecurityRequireme
     found.into_iter().max_by_key(|(_, count)| *count).map(|(security, _)| security)
 }
 
-/// Moves headers to `components`. A second meaning of a header name stays in place.
+/// Moves headers to `components`. A header with the same name but a different definition stays inline.
 fn move_headers(response: &mut Response, headers: &mut BTreeMap<String, RefOr<Header>>) {
     for (name, header) in &mut response.headers {
         if matches!(header, RefOr::Ref(_)) {
@@ -233,8 +233,8 @@ fn parameter_name(parameter: &Parameter) -> String {
     if required { format!("Required{name}") } else { name }
 }
 
-/// The component name of a response: that of its schema with `Response` or `Created`, otherwise the reason
-/// phrase of RFC 9110 without spaces, with `WithRevision` if the response has the revision.
+/// The component name of a response: its schema name with `Response` or `Created`, otherwise the RFC 9110 reason phrase
+/// without spaces, with `WithRevision` if the response has the revision.
 fn response_name(status: &str, response: &Response) -> String {
     if let Some(RefOr::T(content)) = response.content.values().next()
         && let Some(RefOr::Ref(schema)) = &content.schema
@@ -270,7 +270,7 @@ impl Component for Response {
     }
 }
 
-/// Counts parts that are equal but for their descriptions. Those that occur more than once become components.
+/// Counts parts that are equal except for their descriptions. Parts that occur more than once become components.
 struct PartCounter<T> {
     parts: Vec<RepeatedPart<T>>,
 }

@@ -206,8 +206,8 @@ fn change_parameters() -> Vec<RefOr<Parameter>> {
     dry_run.chain(message).chain([key]).map(RefOr::T).collect()
 }
 
-/// The members of a dry run are optional in the response of a change: it refers to a component that has both.
-/// Returns the component and its name.
+/// Makes the response of a change refer to a component that also has the dry run members, as optional members. Returns
+/// the component and its name.
 fn or_dry_run(response: &mut RefOr<Response>) -> Option<(String, RefOr<Schema>)> {
     let RefOr::T(response) = response else { return None };
     let RefOr::T(content) = response.content.get_mut("application/json")? else { return None };
@@ -253,7 +253,7 @@ fn retried(status: &str) -> bool {
     Code::ALL.iter().any(|code| code.retry_after().is_some() && code.status().to_string() == status)
 }
 
-/// The word with a capital letter at its beginning.
+/// The word with its first letter in upper case.
 fn capitalised(word: &str) -> String {
     let mut letters = word.chars();
     letters.next().map(|first| first.to_ascii_uppercase().to_string() + letters.as_str()).unwrap_or_default()

@@ -19,7 +19,7 @@ const IMPORT_TIMEOUT: Duration = Duration::from_mins(10);
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Handling {
-    /// Rate limits by principal, and the timeout of the settings.
+    /// Rate limits by principal, and the configured timeout.
     #[default]
     Standard,
     /// A probe: no rate limit, any `Accept`, and served when the node has too many connections.
@@ -28,8 +28,8 @@ pub(crate) enum Handling {
     SignIn,
     /// The password sign-in: as `SignIn`, but users who signed in from the address recently are exempt.
     Login,
-    /// Takes a random token: only failed requests are counted by address, so that invalid tokens from an address do
-    /// not block a valid one from there.
+    /// Takes a random token: only failed requests are counted by address, so that invalid tokens from an address do not
+    /// block a valid token from the same address.
     Token,
     /// As `Token`, for the redirect of an identity provider, which adds query parameters of its own: `iss`,
     /// `session_state`, `scope`, `error_description`.
@@ -37,7 +37,7 @@ pub(crate) enum Handling {
     /// Opens a watch, which has its own rate limit.
     Watch,
     /// An import: many changes, with its own timeout. It ends when its client disconnects, and it can be repeated
-    /// without an idempotency key, because it skips what is already done.
+    /// without an idempotency key, because it skips items that are already imported.
     Import,
 }
 
@@ -47,7 +47,7 @@ impl Handling {
         matches!(self, Self::Token | Self::Callback)
     }
 
-    /// The timeout, if it is not that of the settings.
+    /// The timeout, if it overrides the configured timeout.
     pub(crate) fn timeout(self) -> Option<Duration> {
         (self == Self::Import).then_some(IMPORT_TIMEOUT)
     }
@@ -58,13 +58,13 @@ impl Handling {
 pub(crate) struct OperationInfo {
     /// The operation id.
     pub(crate) id: String,
-    /// Whether it authenticates the caller.
+    /// Whether the operation authenticates the caller.
     pub(crate) identifies: bool,
     /// The media types of its successful responses.
     pub(crate) produces: Vec<String>,
     /// Its query parameters, and whether each may be repeated.
     pub(crate) parameters: Vec<(String, bool)>,
-    /// How the edge handles it.
+    /// How the edge handles the operation.
     pub(crate) handling: Handling,
 }
 
@@ -72,7 +72,7 @@ pub(crate) struct OperationInfo {
 pub(crate) struct Operations(HashMap<String, Vec<(Method, OperationInfo)>>);
 
 impl Operations {
-    /// Reads the properties from the document. An alias has those of its route.
+    /// Reads the properties from the document. An alias has the properties of its route.
     pub(crate) fn of(document: &mut Document, aliases: &[(&str, &str)]) -> Self {
         let mut all: HashMap<_, Vec<_>> = HashMap::new();
         for (path, item) in &mut document.paths.paths {
@@ -133,7 +133,7 @@ fn query_parameters(operation: &Operation) -> Vec<(String, bool)> {
     in_query.map(|parameter| (parameter.name.clone(), repeats(parameter))).collect()
 }
 
-/// The media types of an operation's successful responses; none if one of them is empty.
+/// The media types of an operation's successful responses; none if any of these responses is empty.
 fn produces(operation: &Operation) -> Vec<String> {
     if operation.responses.responses.contains_key("204") {
         return Vec::new();

@@ -7,8 +7,8 @@
 //! - The name of a pattern is replaced by its regular expression.
 //! - A member of a response that is left out when empty is never `null`.
 //! - Descriptions that repeat a member's name, and `required: false`, which is the default, are left out.
-//! - `List_ConfigItem` becomes `ConfigItemList`. The suffix `Body`, which tells the Rust types from those of the
-//!   domain, is removed.
+//! - `List_ConfigItem` becomes `ConfigItemList`. The suffix `Body`, which distinguishes wire types from domain types,
+//!   is removed.
 
 use std::collections::BTreeSet;
 use yaml_serde::{Mapping, Value};
@@ -171,7 +171,7 @@ fn single_members(variants: &[Value]) -> Option<Mapping> {
     Some(all)
 }
 
-/// The member that tells the variants apart, and the variants by its value.
+/// The discriminator member, and the variants by discriminator value.
 fn by_tag(variants: &[Value]) -> Option<(String, Vec<(String, Value)>)> {
     let tag = |variant: &Value| {
         let properties = variant.get("properties")?.as_mapping()?;

@@ -90,7 +90,7 @@ fn flow(value: &Value, room: usize) -> Option<String> {
         }
         _ => {
             line = scalar(value).ok().filter(|text| !text.contains('\n'))?;
-            // Brackets, commas and colons end a text without quotes, in some parsers also other characters.
+            // Brackets, commas and colons end an unquoted string. In some parsers, other characters do too.
             let is_safe = |one: char| one.is_ascii_alphanumeric() || " $+-./_".contains(one);
             if !line.starts_with(['\'', '"']) && !line.chars().all(is_safe) {
                 line = format!("'{}'", line.replace('\'', "''"));
@@ -104,7 +104,7 @@ fn flow(value: &Value, room: usize) -> Option<String> {
 /// two spaces.
 fn scalar(value: &Value) -> Result<String, Error> {
     let text = yaml_serde::to_string(value)?;
-    // The end of the document is marked after a text that ends with empty lines.
+    // The serializer adds a document end marker after a string that ends with empty lines.
     let text = text.strip_suffix("...\n").filter(|text| text.ends_with('\n')).unwrap_or(&text);
     Ok(text.strip_suffix('\n').unwrap_or(text).to_owned())
 }

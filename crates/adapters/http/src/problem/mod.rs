@@ -88,7 +88,7 @@ impl Problem {
         self
     }
 
-    /// The problem as a part of another one: code, detail and the members in `kept`.
+    /// The problem for nesting in another problem: code, detail and the members in `kept`.
     pub(crate) fn within(&self, kept: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();
         members.retain(|name, _| kept.contains(&name.as_str()));

@@ -10,7 +10,7 @@ use domain::ProjectName;
 /// Adds the email addresses of the actors that the caller may see. `project` is the project of the response;
 /// `None` for the platform.
 ///
-/// Stale responses get none: nothing confirms the rights of their callers, and they must not wait.
+/// Stale responses get no addresses: the caller's permissions are unconfirmed, and a stale read must not wait.
 pub(super) async fn add_emails(
     api: &Api,
     ctx: &RequestContext,

@@ -116,7 +116,7 @@ async fn answer(
     let (size, before) = list.plain(page, |text| text.parse::<AuditCursor>().ok())?;
     let first = before.is_none();
     let found = audit.search(&ctx, query, before, size).await?;
-    // Later pages belong to the same recorded read.
+    // Only the first page is audited; later pages belong to the same read.
     if first {
         audit
             .record_bulk_read(&ctx, BulkRead::Audit(uri.query().unwrap_or_default().to_owned()), project)

@@ -41,7 +41,7 @@ async fn diff_config(
     let seen =
         api.app.configs.versions(&ctx, &path.id(), which.from_version, which.to_version, freshness).await?;
     let (revision, stale_for_ms) = (seen.revision, seen.stale_for_ms);
-    // Comparing large documents takes long: off the asynchronous threads.
+    // Comparing large documents is slow, so it runs on a blocking thread.
     let comparing = tokio::task::spawn_blocking(move || {
         let found = difference(&seen.item)?;
         Reply::json(StatusCode::OK, &diff_body(&seen.item, &found))

@@ -77,7 +77,7 @@ async fn export_environment(
     Ok(sent(export, slot, &read, coding))
 }
 
-/// Records the read in the audit, on a node that has one.
+/// Records the read in the audit log, if the node has an audit log.
 async fn noted(api: &Api, ctx: &RequestContext, what: BulkRead, project: &ProjectName) {
     if let Ok(identity) = api.app.identity() {
         identity.audit.record_bulk_read(ctx, what, Some(project)).await;

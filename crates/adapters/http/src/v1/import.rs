@@ -94,8 +94,8 @@ struct ImportTarget {
     message: Message,
 }
 
-/// Starts an import after its first line. Only a caller who may import and has sent the first line occupies a
-/// slot. The slot of the project is taken before that of the node.
+/// Starts an import after its first line. Only a caller who may import and has sent the first line occupies a slot. The
+/// project slot is taken before the node slot.
 async fn begin<'a>(
     api: &'a Api,
     ctx: &RequestContext,

@@ -159,7 +159,7 @@ enum ListOutcome {
     Unchanged(UnchangedPage),
 }
 
-/// Reads the list. Waits until it differs from what the reader has, or until the wait ends.
+/// Reads the list. Waits until the list differs from the client's copy, or until the wait ends.
 async fn read_or_wait(
     api: &Api,
     asked: &ListRequest<'_>,
@@ -169,7 +169,7 @@ async fn read_or_wait(
     let until = Instant::now() + wait.wait;
     let slot = first_read(api, &asked.ctx.actor, asked.freshness, wait).await?;
     let mut signal = api.app.watches.follow(asked.environment);
-    // Taken before the read, so that a change in between makes the fingerprints differ.
+    // Take the fingerprint before the read, so that a change in between makes the fingerprints differ.
     let waits = !wait.wait.is_zero() && if_none_match.is_any();
     // A node that is behind may not have the environment yet, but the read below waits for it.
     let mut before = if waits { fingerprint(api, asked).await.ok() } else { None };
@@ -204,7 +204,7 @@ async fn read(
     if_none_match: &IfNoneMatch,
 ) -> Result<ListOutcome, Problem> {
     let ListRequest { ctx, environment, list, page, .. } = asked;
-    // Reserved before the documents are read, for their maximum size.
+    // Reserve the maximum size of the documents before reading them.
     let reserved = if list.with_content {
         Some(api.response_budget.reserve(&ctx.actor, PAGE_BYTES_MAX).await?)
     } else {

@@ -62,7 +62,7 @@ async fn compare_environments(
     let (revision, stale_for_ms) = (found.page.revision, found.page.stale_for_ms);
     let next = found.page.next.as_ref().map(ConfigKey::as_str);
     let next_page_token = list.token(next, revision)?;
-    // Comparing large documents is slow, so it runs outside the asynchronous threads.
+    // Comparing large documents is slow, so it runs on a blocking thread.
     let comparing = tokio::task::spawn_blocking(move || {
         let items = found.page.items.iter().map(|config| difference_body(config, [&from, &to]));
         let items = items.collect::<Result<_, Problem>>()?;

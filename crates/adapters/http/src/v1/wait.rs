@@ -10,7 +10,7 @@ use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, Resource
 use domain::{Actor, ConfigId};
 use tokio::time::{Instant, sleep_until};
 
-/// Reads a config. Waits until it differs from what the reader has, or until the wait ends.
+/// Reads a config. Waits until the config differs from the client's copy, or until the wait ends.
 pub(super) async fn read(
     api: &Api,
     ctx: &RequestContext,
@@ -47,8 +47,8 @@ pub(super) async fn read(
     Ok(document)
 }
 
-/// Takes a slot for the first read of a request with `wait`; other requests have one. While the request waits, the limit
-/// of watchers applies instead.
+/// Takes a slot for the first read of a request with `wait`; other requests already have a slot. While the request
+/// waits, the watcher limit applies instead.
 pub(super) async fn first_read(
     api: &Api,
     actor: &Actor,

@@ -71,7 +71,7 @@ async fn watch_configs(
     let project = environment.project.clone();
     let request = OpenWatch { environment, filter: keys.filter()?, after, consistency };
     let watch = api.app.watches.open(&ctx, request).await?;
-    // After the authorisation: other callers must not learn anything about the project.
+    // Take the slot after authorisation: unauthorised callers must not learn anything about the project.
     let watching = enter(&api, &ctx.actor, &project).await?;
     let (revision, stale_for_ms) = watch.opened_at();
     let created_at = watch.environment_revision();
@@ -104,7 +104,7 @@ struct Events {
     snapshot: Snapshot,
     /// The number of items already sent in the reset.
     items: usize,
-    /// Whether the last event was not the last of its revision.
+    /// Whether more events of the current revision follow.
     inside: bool,
     /// Whether the node is stopping and the last event was sent.
     stopped: bool,
@@ -119,7 +119,7 @@ impl Events {
         loop {
             let waited = tokio::select! {
                 biased;
-                // Not within a revision: a resumed watch would receive its events again.
+                // Never stop mid-revision: a resumed watch would receive that revision's events again.
                 () = self.watching.stopped(), if !self.inside => {
                     self.stopped = true;
                     return self.text(WatchPart::Bookmark(self.watch.resume_point()?)).ok();
@@ -175,7 +175,7 @@ impl Events {
         })
     }
 
-    /// Events of a snapshot. Without ids: an aborted snapshot starts again on resume.
+    /// Events of a snapshot. They have no ids, so an aborted snapshot starts again on resume.
     fn puts(&self, configs: &[ConfigRevision]) -> Result<Bytes, Problem> {
         let mut text = Vec::new();
         for shown in configs {

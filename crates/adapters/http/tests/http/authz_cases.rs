@@ -13,7 +13,7 @@ pub struct Case {
     pub guarded: bool,
     /// Whether the session in the path belongs to the caller.
     pub own_session: bool,
-    /// Whether it may fail because an external service is a fake.
+    /// Whether the request may fail because an external service is a fake.
     pub unavailable: bool,
 }
 

@@ -112,7 +112,7 @@ impl World {
         self.server.login(&email).await
     }
 
-    /// Restores what an earlier request may have removed, and creates a target user.
+    /// Restores the objects that an earlier request may have removed, and creates a target user.
     async fn prepare(&mut self) {
         let victim = self.person(Some(("viewer", "projects/demo"))).await;
         let user = text(&victim["user"]["id"]);

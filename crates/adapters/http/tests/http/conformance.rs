@@ -11,7 +11,7 @@ static CONTRACT: LazyLock<Contract> = LazyLock::new(|| {
 /// Panics if the document does not permit this response to `method` on `route`.
 #[track_caller]
 pub fn check(method: &str, route: &str, answer: &Answer) {
-    // Not documented: an alias, a part of the page at `/docs`, or no operation at all.
+    // Aliases, parts of the page at `/docs`, and unknown operations are not documented.
     if CONTRACT.has(method, route) {
         let answer = testkit::Answer {
             request: format!("{method} {route}"),

@@ -81,7 +81,7 @@ async fn requests_of_a_principal_are_limited() {
     refused.is_problem(429, "rate_limited");
     assert_eq!(refused.header("retry-after"), "5");
     assert_eq!(refused.header("ratelimit"), "\"read\";r=0;t=5");
-    // Changes have their own limit, and each key has its own. Probes are not counted.
+    // Changes have a separate limit, and limits apply per API key. Probes are not counted.
     server.create("a", "1").await;
     server.get("/livez").await.is(200);
     tokio::time::advance(Duration::from_secs(5)).await;

@@ -90,7 +90,7 @@ async fn an_expired_session_deletes_the_cookies() {
     let over = refresh(&server, &browser).await;
     over.is_problem(401, "session_over");
     assert_eq!(taken(&over), [ACCESS, REFRESH]);
-    // A client without cookies gets none.
+    // A client that sends no cookies receives no cookies.
     let json = ("content-type", "application/json");
     let body = r#"{"refresh_token":"nonsense"}"#;
     let plain = server.raw("POST", "/api/v1/auth/refresh", &[json], Body::from(body)).await;

@@ -136,7 +136,7 @@ async fn refusals_are_audited() {
     let me = format!("user:{}", signed["user"]["id"].as_str().expect("an id"));
     assert!(seen.contains(&(Some(path.as_str()), Some(me.as_str()))), "{denied}");
     assert!(seen.contains(&(Some(PROJECT), Some("anonymous"))), "{denied}");
-    // A viewer may not read the audit; a project administrator may read that of the project.
+    // A viewer may not read the audit; a project administrator may read the project's audit.
     server.as_person(&signed, "GET", &format!("{PROJECT}/audit"), "").await.is_problem(403, "forbidden");
     assert_eq!(server.get("/api/v1/audit/verification").await.is(200).json()["intact"], true);
 }

@@ -42,7 +42,7 @@ pub struct Behaviour {
     pub userinfo: Value,
     /// Whether the userinfo response is a signed token.
     pub userinfo_signed: bool,
-    /// The signature of userinfo responses; `None` for that of ID tokens.
+    /// How userinfo responses are signed; `None` to sign them like ID tokens.
     pub userinfo_signature: Option<Signature>,
     /// Replaces the userinfo response by this status.
     pub userinfo_status: Option<StatusCode>,
@@ -204,7 +204,7 @@ async fn token(
     let basic = format!("Basic {}", STANDARD.encode(format!("{CLIENT}:{secret}")));
     let authenticated = match headers.get("authorization") {
         Some(value) => *value == basic && !form.contains_key("client_id"),
-        // In the form, or a public client.
+        // The credentials are in the form, or the client is public.
         None => {
             form.get("client_id").is_some_and(|id| id == CLIENT)
                 && form.get("client_secret").is_none_or(|secret| secret == SECRET)

@@ -1,5 +1,5 @@
-//! Encoding of commands and outcomes: a version byte, then `MessagePack` with field names. In the log, the
-//! leader wraps a command in version 2: its own clock's time, then the version 1 bytes.
+//! Encoding of commands and outcomes: a version byte, then `MessagePack` with field names. In the log, the leader wraps
+//! each command in a version 2 envelope: the leader's timestamp, then the version 1 bytes.
 //!
 //! Logs are read by all later releases. The fixtures beside the tests must always decode.
 
@@ -11,7 +11,7 @@ use std::io;
 /// The newest command version that this release can apply.
 pub const COMMAND_VERSION_MAX: u32 = 2;
 
-/// The version of a command with the time of the leader.
+/// The encoding version of a command that carries the leader's timestamp.
 const TAKEN_VERSION: u8 = 2;
 
 /// Encodes a command for the log.
@@ -19,8 +19,8 @@ pub fn encode_command(command: &Stamped<Command>) -> io::Result<Vec<u8>> {
     row::encode(command)
 }
 
-/// Adds the leader's time `at` to an encoded command. Only this time counts when the command is applied, so
-/// all commands of one leader have times of the same clock.
+/// Adds the leader's timestamp `at` to an encoded command. Only this timestamp is used when the command is applied, so
+/// all commands of one leader are stamped by the same clock.
 pub fn taken(command: &[u8], at: Timestamp) -> Bytes {
     let mut bytes = Vec::with_capacity(1 + size_of::<i64>() + command.len());
     bytes.push(TAKEN_VERSION);

@@ -28,11 +28,11 @@ use crate::type_config::{LogEntry, LogId, NodeId, TypeConfig, Vote};
 pub const APPEND_BATCH_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Maximum size of appended but unflushed records, in bytes; `append` waits above it.
 pub const LOG_UNFLUSHED_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Size at which a log file is closed and the next one created, in bytes. All entries of the newest file are in memory,
-/// and a start reads one file after the other into memory.
+/// Size at which the log file is rotated, in bytes. All entries of the newest file stay in memory, and at startup the
+/// files are read into memory one at a time.
 pub const LOG_FILE_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Size of the payloads of recent entries in memory, in bytes, unless those of the newest file are larger. Entries are
-/// applied and replicated within milliseconds; a follower that is further behind gets them from the files.
+/// Payload size of the entry cache, in bytes; exceeded if the newest file is larger. Entries are applied and replicated
+/// within milliseconds; a follower that lags further is served from the files.
 pub const LOG_CACHE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Number of recent entries in memory, unless the newest file has more.
 pub const LOG_CACHE_ENTRIES_MAX: usize = 65_536;
@@ -191,8 +191,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         flushed.await.unwrap_or_else(|_| Err(io::Error::other("the log closed before the vote was saved")))
     }
 
-    // Not flushed by itself, but with the next append. After a crash the value may be older, which only
-    // delays applying until a leader is heard.
+    // The value is flushed with the next append. After a crash it may be stale, which only delays applying entries
+    // until this node hears from a leader.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed.as_ref().map(WalLogId::from) else {
             return Ok(());

@@ -67,7 +67,7 @@ fn raft_log_config(dir: &Path, file_bytes_max: usize) -> io::Result<raft_log::Co
 }
 
 /// Refuses a log whose oldest entries are missing. raft-log checks the order of all later entries, but accepts any
-/// first one.
+/// entry as the first.
 fn check_first_entry(log: &RaftLog<Wal>, dir: &Path) -> Result<(), LogOpenError> {
     let Some(first) = log.read(0, u64::MAX).next() else { return Ok(()) };
     let (first, _) = first.map_err(|cause| LogOpenError::Io { dir: dir.to_owned(), cause })?;
@@ -79,7 +79,7 @@ fn check_first_entry(log: &RaftLog<Wal>, dir: &Path) -> Result<(), LogOpenError>
     }
 }
 
-/// Writes the identity into a new log; checks that of an existing one.
+/// Writes the identity into a new log, or checks the identity of an existing log.
 fn claim(log: &mut RaftLog<Wal>, config: &LogStoreConfig) -> Result<(), LogOpenError> {
     let ours = WalIdentity { cluster_id: config.cluster_id.clone(), node_id: config.node_id };
     match &log.log_state().user_data {
@@ -103,7 +103,7 @@ fn claim(log: &mut RaftLog<Wal>, config: &LogStoreConfig) -> Result<(), LogOpenE
 fn find_damage(config: &raft_log::chunked_wal::Config) -> Option<(PathBuf, u64)> {
     let lock = ChunkedWal::<RaftWalTypes<Wal>>::acquire_lock(config).ok()?;
     let mut damage = None;
-    // Offsets count over all files; a file is named after its start offset.
+    // Offsets are global across all files; each file is named after its start offset.
     let mut current = None;
     let mut next = 0;
     let walked = ChunkedWal::<RaftWalTypes<Wal>>::dump_records(config, &lock, |chunk, _, record| {

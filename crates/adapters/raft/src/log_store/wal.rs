@@ -17,7 +17,7 @@ use openraft::vote::RaftLeaderId as _;
 const ID_FORMAT: u8 = 0xA1;
 /// The first byte of every payload, before the protobuf message.
 const PAYLOAD_FORMAT: u8 = 1;
-/// Maximum size of a record, in bytes; entries are limited far below it.
+/// Maximum size of a record, in bytes; the size limit of entries is much lower.
 const PAYLOAD_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 /// The types of the log.
@@ -189,9 +189,9 @@ fn payload(message: &impl prost::Message) -> Bytes {
 /// An entry of the log.
 #[derive(Clone)]
 pub(super) struct WalEntry {
-    /// What is on disk: the format byte and the protobuf message.
+    /// The bytes on disk: the format byte and the protobuf message.
     stored: Bytes,
-    /// The trace context, which is only in memory. Recent entries are replicated and applied from there.
+    /// The trace context; not persisted. Recent entries are replicated and applied from memory.
     trace_parent: String,
 }
 

@@ -165,7 +165,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         reply.try_into().map_err(|cause| nonsense(&cause))
     }
 
-    // The default grants every pre-vote.
+    // The default implementation grants every pre-vote.
     async fn pre_vote(
         &mut self,
         rpc: VoteRequest<TypeConfig>,
@@ -197,7 +197,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         }
     }
 
-    // The default always fails.
+    // The default implementation always fails.
     async fn transfer_leader(
         &mut self,
         request: TransferLeaderRequest<TypeConfig>,

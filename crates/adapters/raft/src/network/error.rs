@@ -11,7 +11,7 @@ pub enum ForwardError {
     /// Not proposed; safe to retry here or elsewhere.
     #[error("not proposed: {why}")]
     NotSent {
-        /// What failed.
+        /// A description of the failure.
         why: String,
         #[source]
         cause: Option<BoxedCause>,
@@ -19,7 +19,7 @@ pub enum ForwardError {
     /// Sent, but the response was lost: the proposal may or may not be committed.
     #[error("the outcome is not known: {why}")]
     Unknown {
-        /// What failed.
+        /// A description of the failure.
         why: String,
         #[source]
         cause: Option<BoxedCause>,

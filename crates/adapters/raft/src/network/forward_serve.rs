@@ -13,8 +13,8 @@ use super::{FORWARD_IN_FLIGHT_MAX, PeerHandler, ProposeError};
 use crate::codec::proto;
 use crate::observe::Observer;
 
-/// Proposes all requests concurrently, up to the limit, and sends the outcomes as they arrive. One task for all of
-/// them: the outcomes of a batch wake it once.
+/// Proposes all requests concurrently, up to the limit, and sends the outcomes as they arrive. A single task serves all
+/// requests, so the outcomes of a batch cause only one wakeup.
 pub(super) async fn serve_forwards(
     mut requests: Streaming<proto::ForwardRequest>,
     handler: Arc<dyn PeerHandler>,

@@ -43,9 +43,9 @@ pub struct NodeStatus {
     pub takes_part: bool,
     /// Whether its log has entries or votes, that is, the cluster exists.
     pub initialized: bool,
-    /// Whether the requesting node is a member, as far as it knows.
+    /// Whether the requesting node is a member, as far as the responding node knows.
     pub asker_is_member: bool,
-    /// Whether the requesting node was permanently removed, as far as it knows.
+    /// Whether the requesting node was permanently removed, as far as the responding node knows.
     pub asker_was_removed: bool,
     /// Whether it is new and waits to join.
     pub joining: bool,
@@ -61,7 +61,7 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward it.
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError>;
 
-    /// The status of this node, and what it knows of the requesting node `asker`.
+    /// The status of this node, including its view of the requesting node `asker`.
     async fn status(&self, asker: NodeId) -> NodeStatus;
 
     /// Starts to participate, if this node waits to join; otherwise returns the reason.
@@ -85,7 +85,7 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// Whether this node participates in the cluster. Until then it only answers status requests.
     fn takes_part(&self) -> bool;
 
-    /// Checks that a received snapshot is complete and covers the log up to what its sender declared.
+    /// Checks that a received snapshot is complete and covers the log up to the position that the sender declared.
     async fn check_snapshot(&self, snapshot: &RaftSnapshot) -> io::Result<()>;
 
     /// Called when a message of the leader was accepted.

@@ -1,6 +1,6 @@
-//! Pending TLS handshakes, limited by address and in total. Beyond a limit the oldest is aborted: the
-//! handshake of a member takes milliseconds, while others may never end. Failures are counted and folded into
-//! one log line.
+//! Pending TLS handshakes, limited per address and in total. Above a limit the oldest handshake is aborted: a member
+//! completes its handshake in milliseconds, while other clients may never finish. Failures are counted and aggregated
+//! into one log line.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
@@ -33,7 +33,7 @@ struct Inner {
     said: Option<Instant>,
 }
 
-/// A pending handshake; its place is freed on drop.
+/// A pending handshake; its slot is released on drop.
 #[derive(Debug)]
 pub(super) struct Handshake {
     all: Arc<Handshakes>,

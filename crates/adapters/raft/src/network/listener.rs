@@ -89,7 +89,7 @@ impl PeerListener {
     }
 }
 
-/// A place among the pending handshakes, freed on drop.
+/// A slot for a pending handshake, released on drop.
 async fn handshake(
     acceptor: TlsAcceptor,
     socket: Box<dyn Socket>,

@@ -7,7 +7,7 @@ use bytes::Bytes;
 /// A completed membership change.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct MembershipReceipt {
-    /// The revision at which it was accepted; 0 if nothing had to be accepted.
+    /// The revision at which the change was accepted; 0 if nothing had to be accepted.
     pub revision: u64,
     /// Whether anything changed.
     pub changed: bool,
@@ -26,10 +26,10 @@ pub enum ChangeError {
     /// Possibly made, partly or completely.
     #[error("the outcome is not known: {0}")]
     Unknown(String),
-    /// The replicated state rejected it; contains the encoded outcome.
+    /// The replicated state rejected the change; contains the encoded outcome.
     #[error("the replicated state refused the change")]
     Rejected(Bytes),
-    /// The members do not allow it.
+    /// The current members do not allow the change.
     #[error(transparent)]
     Refused(#[from] MemberRefusal),
 }

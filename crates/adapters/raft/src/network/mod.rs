@@ -41,7 +41,7 @@ use crate::type_config::NodeId;
 
 /// The version of the peer protocol.
 pub const WIRE_VERSION: u32 = 1;
-/// In place of a node id: any node whose certificate proves the member's name.
+/// A wildcard node id: matches any node whose certificate proves the member's name.
 pub const ANY_NODE: NodeId = 0;
 /// Maximum number of unanswered proposals forwarded to one peer; further ones wait.
 pub const FORWARD_IN_FLIGHT_MAX: usize = 1024;

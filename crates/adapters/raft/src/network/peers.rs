@@ -86,7 +86,7 @@ impl Peers {
     }
 
     /// Sets the name and the address of a peer, without connecting. Call it for all members when the membership
-    /// changes. Open connections stay; a new address is used for the next one.
+    /// changes. Existing connections stay open; the next connection uses the new address.
     pub fn learn(&self, node_id: NodeId, info: &PeerInfo) {
         drop(self.channels(node_id, info));
     }
@@ -125,9 +125,9 @@ impl Peers {
         log_id.map(Into::into).map_err(|cause| PeerError::Nonsense { node: leader, cause })
     }
 
-    /// Whether no process listens at any known address of a node: the host refuses the connection, or no longer exists,
-    /// such as a deleted container. False if there is no response within the time limit. A connection that is accepted
-    /// is completed, so that the node does not count a failed handshake.
+    /// Whether no process listens at any known address of a node: the host refuses the connection or no longer exists
+    /// (a deleted container, for example). False on timeout. If the node accepts the connection, the handshake is
+    /// completed, so that the node does not count a handshake failure.
     pub async fn refuses_connections(&self, node: NodeId, limit: Duration) -> bool {
         let Ok(peer) = self.get(node) else { return false };
         let tls = &self.shared.tls;
@@ -200,7 +200,7 @@ impl Peers {
         reply.map_err(|error| ChangeError::Unknown(error.to_string()))?.into_result()
     }
 
-    /// A client of a node that responds. A failure before that means that nothing was changed.
+    /// A client for a node that has responded. A failure at this stage means that nothing was changed.
     async fn connected(&self, node: NodeId, deadline: Instant) -> Result<PeerConnection, ChangeError> {
         let not_done = |error: PeerError| ChangeError::NotDone(error.to_string());
         self.status(node, deadline.min(Instant::now() + CONNECT_TIMEOUT)).await.map_err(not_done)?;
@@ -225,7 +225,7 @@ impl Peers {
         Ok(PeerHello { binary_version: reply.binary_version, command_max: reply.command_max })
     }
 
-    /// The connections to a peer, created as needed; further ones use this address.
+    /// The connections to a peer, created on demand; new connections use this address.
     pub(super) fn channels(&self, node_id: NodeId, info: &PeerInfo) -> PeerChannels {
         let mut known = self.known();
         if let Some(peer) = known.get(&node_id) {

@@ -272,7 +272,7 @@ where
             self.incoming.receive(request.into_inner(), |head| own_vote(sender, head.vote.as_ref()));
         let (head, file) = receiving.await?;
         let (vote, snapshot) = snapshot_of(head, file).map_err(|cause| nonsense(&cause))?;
-        // Checked before the state machine, whose failure to install would be fatal for this node.
+        // Check the snapshot first, because a failed install in the state machine is fatal for this node.
         self.handler.check_snapshot(&snapshot).await.map_err(|cause| unfit(&cause))?;
         let answer = self.raft.install_full_snapshot(vote, snapshot).await;
         let answer = answer.map_err(|cause| stopped(&cause))?;

@@ -19,7 +19,7 @@ pub struct SnapshotFile {
     owned: bool,
     /// Kept open, so that a replaced file under the same name is not sent by mistake.
     open: Option<File>,
-    /// Writes the file, unless there is one.
+    /// Writes the file if it does not exist yet.
     write: Option<WriteFile>,
     /// The transfers of snapshots of this node.
     transfers: TaskTracker,
@@ -47,7 +47,7 @@ impl SnapshotFile {
         Self { path, bytes, owned: false, open: Some(open), write: None, transfers: TaskTracker::new() }
     }
 
-    /// A snapshot without a file: `write` writes it once it is needed, and may fail when the token is cancelled.
+    /// A snapshot without a file yet. `write` creates the file on demand, and may fail if the token is cancelled.
     pub fn deferred(
         write: impl FnOnce(Option<DeltaStart>, &CancellationToken) -> io::Result<Self> + Send + Sync + 'static,
     ) -> Self {
@@ -56,7 +56,7 @@ impl SnapshotFile {
         Self { path, bytes: 0, owned: false, open: None, write, transfers }
     }
 
-    /// The same file, whose transfers are counted here.
+    /// The same file, with its transfers counted by the given tracker.
     #[must_use]
     pub fn counted(mut self, transfers: &TaskTracker) -> Self {
         self.transfers = transfers.clone();
@@ -68,7 +68,7 @@ impl SnapshotFile {
         self.transfers.token()
     }
 
-    /// The complete file; writes it if there is none. Blocks for the disk.
+    /// The complete file; writes it if there is none. Blocks on disk I/O.
     pub fn written(self) -> io::Result<Self> {
         self.written_for(None, &CancellationToken::new())
     }

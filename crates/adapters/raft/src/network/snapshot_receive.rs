@@ -105,7 +105,7 @@ async fn write(
                 total += chunk.data.len() as u64;
                 let space = space.clone();
                 let written = disk::blocking(move || {
-                    // Otherwise, the cluster would refuse changes.
+                    // Free space must stay above the limit, or the cluster would refuse changes.
                     if !space.has_room_above_limit(chunk.data.len() as u64) {
                         return Err(io::ErrorKind::StorageFull.into());
                     }

@@ -82,7 +82,7 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
-    // The member now needs the log entries since then, for which it may take as long again.
+    // The member now needs the log entries after the snapshot. Allow it as much time as the transfer took.
     let took = began.elapsed();
     tokio::spawn(async move {
         tokio::time::sleep(took).await;
@@ -101,9 +101,9 @@ fn delta_start(status: &StatusReply) -> Option<DeltaStart> {
 /// Prepares another attempt after a refusal by the receiver.
 async fn prepare_retry(refusal: &Status, path: PathBuf) {
     match refusal.code() {
-        // Perhaps the file is damaged here. The next attempt writes another one.
+        // The local file may be damaged. The next attempt writes a new file.
         Code::DataLoss => {
-            // It may be gone already.
+            // The file may already be deleted.
             let _ = disk::blocking(move || std::fs::remove_file(path)).await;
         }
         Code::ResourceExhausted => tokio::time::sleep(FULL_PAUSE).await,

@@ -1,6 +1,6 @@
 //! Replaces members that lost their disk, without an operator.
 //!
-//! A node whose data folder is new waits under a new id. Its certificate proves that it has the name of the member.
+//! A node with a new data folder waits under a new id. The node's certificate proves its member name.
 //!
 //! All nodes watch the members, not only the leader. If the leader fails after it has removed a member, the next leader
 //! adds the new node.
@@ -39,7 +39,7 @@ impl RaftNode {
     }
 }
 
-/// The members that do not respond, by node id. Those that were removed meanwhile stay until they are replaced.
+/// The unresponsive members, by node id. A member that was removed meanwhile stays listed until it is replaced.
 #[derive(Default)]
 pub(super) struct SilentMembers(BTreeMap<NodeId, SilentMember>);
 
@@ -50,13 +50,13 @@ struct SilentMember {
 }
 
 impl SilentMembers {
-    /// Whether a member does not respond.
+    /// Whether any member is unresponsive.
     #[cfg(test)]
     pub(super) fn has_any(&self) -> bool {
         !self.0.is_empty()
     }
 
-    /// Asks the other members. Without a leader, nothing is known of them, because this node may be disconnected.
+    /// Polls the other members. Without a leader their state is unknown, because this node may be disconnected.
     pub(super) async fn watch(&mut self, shared: &NodeState) {
         if !shared.knows_leader() {
             return;
@@ -101,8 +101,8 @@ impl SilentMembers {
     }
 }
 
-/// Removes the member, and adds the node that waits under its name. Returns whether this is complete. Does nothing if
-/// no node waits.
+/// Removes the member, and adds the node that waits under the same name. Returns whether the replacement is complete.
+/// Does nothing if no node is waiting.
 async fn replace(
     shared: &Arc<NodeState>,
     lost: NodeId,
@@ -113,7 +113,7 @@ async fn replace(
     let waits = found.is_ok_and(|status| status.joining);
     match owner(shared, &info.name) {
         Some((id, votes)) if id != lost && (votes || !member.votes) => return Ok(true),
-        // An earlier leader added the node, but it lacked the data for a vote.
+        // An earlier leader added the node, but the node lacked the data to become a voter.
         Some((id, _)) if id != lost => {}
         _ if !waits => return Ok(false),
         Some(_) => remove(shared, lost, &info.name).await?,
@@ -127,7 +127,7 @@ async fn replace(
     Ok(added.is_ok())
 }
 
-/// The member with this name: its node id, and whether it has a vote.
+/// The member with this name: its node id, and whether it is a voter.
 fn owner(shared: &NodeState, name: &str) -> Option<(NodeId, bool)> {
     let id = shared.member_id(name)?;
     let metrics = shared.raft.server_metrics();

@@ -1,4 +1,4 @@
-//! Backups of this node's state, produced while they are read.
+//! Backups of this node's state, generated as a stream.
 
 use super::RaftNode;
 use crate::disk;
@@ -9,12 +9,12 @@ use domain::Timestamp;
 use std::io::{self, ErrorKind, Write};
 use tokio::sync::mpsc;
 
-/// Size of a piece of the file, in bytes.
+/// Size of a chunk of the file, in bytes.
 const CHUNK_BYTES: usize = 256 * 1024;
-/// Maximum number of pieces that wait for the reader.
+/// Maximum number of chunks buffered for the reader.
 const CHUNKS_WAITING_MAX: usize = 4;
 
-/// A piece of the file. An empty one is the end.
+/// A chunk of the file. An empty chunk marks the end.
 type Chunk = io::Result<Vec<u8>>;
 
 #[async_trait]

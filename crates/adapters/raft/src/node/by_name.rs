@@ -1,7 +1,7 @@
 //! Forms or joins a cluster whose members know each other by name.
 //!
-//! A node with a new data folder draws a random id. An id therefore never returns with an empty log. A member whose
-//! disk was lost has a new id, and waits to be added under it.
+//! A node with a new data folder generates a random id, so an id is never reused with an empty log. A member that lost
+//! its disk gets a new id, and waits to be added under that id.
 //!
 //! Only the initial member whose name sorts first initialises the cluster. The lowest id cannot decide: if a member
 //! loses its disk meanwhile, the ids change, and two members could initialise the cluster.
@@ -152,7 +152,7 @@ async fn cluster_exists(shared: &NodeState, others: &[PeerInfo]) -> bool {
 /// The other members by their current ids; `None` unless all of them participate.
 async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMap<NodeId, PeerInfo>> {
     let answers = ask(shared, others).await;
-    // A member with a state was restored from a backup, and adds this node.
+    // A member that already has state was restored from a backup, and will add this node.
     let is_new = |status: &NodeStatus| status.takes_part && status.revision == 0;
     let id = |status: Option<NodeStatus>| status.filter(is_new).map(|status| status.node_id);
     answers.into_iter().zip(others).map(|(status, info)| Some((id(status)?, info.clone()))).collect()

@@ -5,8 +5,7 @@
 //! exists. It then gives up the leader's lease and starts an election.
 //!
 //! - It is an ordinary election: pre-vote, a higher term, the check of the log, a majority, and a vote on disk.
-//! - A hint that is wrong at one node changes nothing: the other nodes refuse the pre-vote while their own lease of
-//!   the leader is valid.
+//! - A false hint on one node is harmless: the other nodes refuse the pre-vote while their own leader lease is valid.
 //! - The lease does not protect reads. A read asks the leader, which confirms its leadership with a majority.
 //!
 //! A machine that vanishes closes no connections; this case is left to the election timeout.
@@ -22,7 +21,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// Maximum number of hints that wait. Further ones are dropped: they concern streams of the same few nodes.
+/// Maximum number of queued hints. Further hints are dropped, because they concern streams of the same few nodes.
 pub(super) const CRASH_HINTS_MAX: usize = 8;
 /// Number of times that the leader's address is tried. The kernel may close the port after the connections.
 const PROBES: u32 = 4;
@@ -59,7 +58,7 @@ pub(super) async fn replace_crashed_leader(
     stop.run_until_cancelled(replacing).await;
 }
 
-/// The vote of this node for `leader`, if this node follows it and may elect another one.
+/// This node's vote for `leader`, if this node follows that leader and may elect a successor.
 fn followed_vote(shared: &NodeState, leader: NodeId) -> Option<Vote> {
     let may_elect = !shared.leaving.load(Ordering::Acquire) && !shared.removed.load(Ordering::Acquire);
     let metrics = shared.raft.server_metrics();

@@ -16,7 +16,7 @@ pub struct StoredBytes {
 }
 
 impl StoredBytes {
-    /// Measures the files in a data folder; missing ones count as empty. Blocks for the disk.
+    /// Measures the files in a data folder; missing ones count as empty. Blocks on disk I/O.
     pub fn measure(data_dir: &Path) -> Self {
         let state = std::fs::metadata(data_dir.join(STATE_FILE));
         Self {

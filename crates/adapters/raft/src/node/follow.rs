@@ -121,8 +121,8 @@ async fn settle(shared: &NodeState, stored: &StoredMembership) {
     }
 }
 
-/// The node that reports the removal of this node: itself, or a peer that it asked because there was no
-/// leader. `None` if this node is still a member.
+/// The node that reports this node's removal: either this node, or a peer that was queried because there was no leader.
+/// `None` if this node is still a member.
 async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64> {
     if !shared.ready.load(Ordering::Acquire) {
         return None;

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 const FILE: &str = "identity.json";
 const LOCK: &str = "lock";
-/// Files of a node. A data folder with one of them is not empty. An interrupted restore leaves none of them.
+/// The files that mark a data folder as not empty. An interrupted restore leaves none of these files.
 const DATA: [&str; 4] = [FILE, "log", "snapshots/current.snap", "state.redb"];
 
 /// The phase of a data folder.
@@ -60,10 +60,10 @@ pub struct DataFolder {
 /// The reason why a data folder cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum DataFolderError {
-    /// Another process uses it.
+    /// Another process uses the folder.
     #[error("the data folder {0} is in use by another process")]
     InUse(PathBuf),
-    /// It belongs to another node.
+    /// The folder belongs to another node.
     #[error(
         "the data folder {dir} belongs to node {found_node} of cluster {found_cluster}, \
          not to node {node} of cluster {cluster}"
@@ -80,7 +80,7 @@ pub enum DataFolderError {
         /// The expected node.
         node: NodeId,
     },
-    /// A newer release wrote it.
+    /// A newer release wrote the folder.
     #[error("the data folder {dir} has format {found}, this program reads {FORMAT}")]
     Newer {
         /// The folder.
@@ -91,7 +91,7 @@ pub enum DataFolderError {
     /// A backup can only be restored into a new folder.
     #[error("the data folder {0} is not empty: a restore needs a new one")]
     NotEmpty(PathBuf),
-    /// It cannot be read or written.
+    /// The folder cannot be read or written.
     #[error("the data folder {dir} cannot be used")]
     Io {
         /// The folder.
@@ -157,7 +157,7 @@ impl DataFolder {
         write(&self.dir, &self.record)
     }
 
-    /// The lock file. The folder stays locked while a clone of it exists.
+    /// The lock file. The folder stays locked while any clone of this handle exists.
     pub fn claim_file(&self) -> Arc<File> {
         self.lock.clone()
     }
@@ -208,7 +208,7 @@ pub fn stored_node_id(dir: &Path) -> io::Result<Option<u64>> {
     }
 }
 
-/// Writes the record atomically: after a crash there is the old or the new one.
+/// Writes the record atomically: a crash leaves either the old or the new record.
 fn write(dir: &Path, record: &IdentityRecord) -> io::Result<()> {
     let temporary = dir.join("identity.tmp");
     let mut file = File::create(&temporary)?;

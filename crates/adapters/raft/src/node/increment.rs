@@ -1,4 +1,4 @@
-//! Increments for continuous backups, produced while they are read.
+//! Increments for continuous backups, generated as a stream.
 
 use super::{NodeState, RaftNode};
 use crate::store::increment::IncrementWriter;
@@ -51,7 +51,7 @@ impl RaftNode {
             next: after.index + 1,
             end: end.index + 1,
         };
-        // The log may be purged while the increment is written, but not before its first entries.
+        // The log may be purged while the increment is written, but the first entries must still exist now.
         let is_complete = content.add_entries().await.map_err(failed)?;
         Ok(is_complete.then(|| Increment { end, content: Box::new(content) }))
     }

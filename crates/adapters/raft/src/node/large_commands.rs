@@ -1,5 +1,5 @@
-//! Large commands take turns by project. Otherwise small changes in other projects would wait until the disks
-//! have written the large documents of one.
+//! Schedules large commands fairly between projects. Otherwise one project's large documents would occupy the disks and
+//! delay small changes in other projects.
 
 use domain::{Command, ProjectName};
 use std::collections::HashMap;
@@ -9,9 +9,9 @@ use std::time::Duration;
 use tokio::sync::{Mutex as Turns, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-/// Total size of documents from which a command takes turns, in bytes.
+/// Total document size at which a command counts as large and must wait for its turn, in bytes.
 const LARGE_BYTES: usize = 64 * 1024;
-/// An idle project may write at once what its rate allows in this time.
+/// The burst window: an idle project may immediately write as many bytes as its rate allows in this time.
 const BURST: Duration = Duration::from_secs(1);
 /// Maximum total size of waiting and running large commands of one project on this node, in KiB.
 const PROJECT_KIB_MAX: usize = 16 * 1024;
@@ -60,8 +60,8 @@ impl LargeCommands {
         Self { bytes_per_second, projects: Mutex::default(), room: Arc::new(Semaphore::new(NODE_KIB_MAX)) }
     }
 
-    /// Waits for the project's turn, in order of arrival. `None` if it does not come by `deadline`, or if too
-    /// much of the project or the node is already waiting. A small command does not wait.
+    /// Waits for the project's turn, in order of arrival. `None` if `deadline` passes first, or if too many bytes are
+    /// already queued for the project or the node. A small command does not wait.
     pub(super) async fn turn(&self, command: &Command, deadline: Instant) -> Option<WriteTurn> {
         let bytes = command.content_bytes();
         if bytes < LARGE_BYTES || self.bytes_per_second == 0 {
@@ -152,7 +152,7 @@ mod tests {
         let large = LargeCommands::new(1_000_000);
         tokio::time::advance(BURST).await;
         let (one, other) = (put("one", 500_000), put("other", 500_000));
-        // First what one second allows, and then by the rate.
+        // A burst of one second passes immediately; then the rate limit applies.
         assert_eq!(waits(&large, &one).await, Some(0));
         assert_eq!(waits(&large, &one).await, Some(0));
         assert_eq!(waits(&large, &one).await, Some(0));

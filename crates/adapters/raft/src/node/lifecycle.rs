@@ -30,9 +30,9 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// The interval between checkpoints. After a crash, a node applies the log entries of this time again.
+/// The interval between checkpoints. After a crash, a node replays the log entries since the last checkpoint.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(5);
-/// A leader counts as heard if a majority responded to it within this time.
+/// A leader counts as recently heard from if a majority responded to it within this time.
 const HEARD_WITHIN: Duration = Duration::from_millis(500);
 /// The interval between checks of the other members while the cluster forms.
 const FORMING_INTERVAL: Duration = Duration::from_millis(50);
@@ -251,7 +251,7 @@ async fn wake_followers(shared: Arc<NodeState>, stop: CancellationToken) {
     stop.run_until_cancelled(waking).await;
 }
 
-/// Writes a checkpoint if there is disk space for it. It may be delayed, because the log contains everything.
+/// Writes a checkpoint if there is enough disk space. A delay is safe, because the log contains all changes.
 async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
     let (store, space, observer) = (shared.store.clone(), shared.space.clone(), shared.observer.clone());
     let machine = shared.machine.clone();

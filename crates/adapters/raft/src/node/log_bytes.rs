@@ -46,15 +46,15 @@ pub(super) async fn bound_log(
     stop.run_until_cancelled(bounding).await;
 }
 
-/// Whether the log is purged after `applied` more bytes. `earlier` is the size of the log from before the start, which
-/// would otherwise grow if the node often restarts before it has applied `limit` bytes.
+/// Whether a purge is due after `applied` more bytes. `earlier` is the log size at startup. Without `earlier`, the log
+/// would keep growing if the node often restarts before it has applied `limit` bytes.
 fn is_due(applied: u64, earlier: u64, limit: u64) -> bool {
     applied >= limit || applied.saturating_add(earlier) >= limit.saturating_mul(3)
 }
 
-/// Requests a snapshot as soon as something was applied. openraft counts the entries since the last snapshot, and
-/// after a start since the last checkpoint. So the log would grow with every restart. Returns the index up to which the
-/// log can be purged after the snapshot.
+/// Requests a snapshot as soon as an entry is applied. openraft counts entries since the last snapshot, but after a
+/// restart it counts from the last checkpoint, so the log would grow with every restart. Returns the index up to which
+/// the log can be purged after the snapshot.
 async fn snapshot_after_start(shared: &NodeState) -> Option<u64> {
     loop {
         tokio::time::sleep(INTERVAL).await;

@@ -153,7 +153,7 @@ impl MembershipChange<'_> {
             }
             let state = shared.store.published().state.clone();
             if state.is_retired_member(new.id) {
-                // An interrupted removal: the state records it first.
+                // A removal was interrupted: the state records a removal before the membership changes.
                 self.decide().await?;
             }
             return Ok(MembershipReceipt {
@@ -168,7 +168,7 @@ impl MembershipChange<'_> {
         let takes_part = self.meet(id, &info, known).await?;
         let revision = self.decide().await?;
         if !takes_part {
-            // Before it becomes a member: a member that is unexpectedly new has lost its disk.
+            // The node must join before it becomes a member: a member that is unexpectedly new has lost its disk.
             let joined = shared.peers.join(id, self.deadline).await;
             joined.map_err(|error| refused(MemberFault::NotJoining, format!("member {id}: {error}")))?;
         }
@@ -183,7 +183,7 @@ impl MembershipChange<'_> {
         Ok(MembershipReceipt { revision, changed: !known, index, leader: 0 })
     }
 
-    /// Changes the addresses of a member, which must answer there. Members read addresses from the log.
+    /// Changes a member's addresses; the member must respond at the new address. Members read addresses from the log.
     async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
         let (shared, id) = (self.shared, new.id.get());
         let info = PeerInfo {
@@ -278,7 +278,7 @@ impl MembershipChange<'_> {
         Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
-    /// Checks that the remaining voters keep a quorum. Returns those that answer.
+    /// Checks that the remaining voters keep a quorum. Returns the voters that respond.
     async fn check_quorum(&self, id: NodeId, rest: &[NodeId]) -> Result<Vec<NodeId>, ChangeError> {
         if rest.is_empty() {
             return Err(refused(
@@ -324,7 +324,7 @@ impl MembershipChange<'_> {
         }
     }
 
-    /// Changes the membership, in two log entries if voters change. Returns the index of the last.
+    /// Changes the membership, in two log entries if voters change. Returns the index of the last entry.
     async fn alter(&self, change: ChangeMembers<u64, PeerInfo>) -> Result<u64, ChangeError> {
         match timeout_at(self.deadline, self.shared.raft.change_membership(change, false)).await {
             Ok(Ok(written)) => Ok(written.log_id.index),

@@ -1,4 +1,4 @@
-//! The platform of a node: log, state file and network; of this machine or of a simulation.
+//! The platform of a node: log, state file and network, either real or simulated.
 
 use crate::log_store::{LogOpenError, LogStore, LogStoreConfig};
 use crate::network::{Sockets, Tcp};

@@ -1,4 +1,4 @@
-//! Proposes commands in batches: one batch at a time, and what arrives meanwhile in the next one.
+//! Proposes commands in batches, one batch at a time. Commands that arrive meanwhile go into the next batch.
 //!
 //! A batch costs as many messages, flushes and thread switches as a single command. A command that arrives while no
 //! batch is under way does not wait.
@@ -16,18 +16,18 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// Maximum time for which a batch delays the next one. A batch takes longer if the majority is far away, or if there is
-/// none.
+/// Maximum time for which a batch delays the next batch. A batch takes longer if latency to the majority is high, or if
+/// there is no majority.
 const DELAY_MAX: Duration = Duration::from_millis(10);
 
 /// The reason why a local proposal has no outcome.
 #[derive(Debug)]
 pub(super) enum LocalError {
-    /// It is in no log; safe to retry.
+    /// The command is not in any log; safe to retry.
     NotProposed(String),
-    /// It may be in a log.
+    /// The command may be in a log.
     Unknown(String),
-    /// It is in no log, because a member is low on disk space.
+    /// The command is not in any log, because a member is low on disk space.
     DiskFull,
 }
 
@@ -43,8 +43,8 @@ struct PendingProposal {
 /// Proposes a batch and replies to all of its callers.
 type ProposeBatch = dyn Fn(Vec<PendingProposal>) -> BoxFuture<'static, ()> + Send + Sync;
 
-/// The proposals on this node. Each waits for one of the bounded slots of local or forwarded proposals first, so the
-/// queue is bounded too.
+/// The proposal queue of this node. The queue is bounded, because each local or forwarded proposal must first acquire
+/// one of a limited number of slots.
 pub(super) struct ProposalBatches {
     propose: Box<ProposeBatch>,
     queue: Mutex<Queue>,
@@ -52,7 +52,7 @@ pub(super) struct ProposalBatches {
 
 #[derive(Default)]
 struct Queue {
-    /// Whether a task proposes what waits.
+    /// Whether a task is draining the queue.
     is_served: bool,
     waiting: Vec<PendingProposal>,
 }
@@ -87,7 +87,7 @@ impl ProposalBatches {
         }
     }
 
-    /// Proposes what waits, batch by batch, until nothing does.
+    /// Proposes the queued commands in batches until the queue is empty.
     async fn serve(self: Arc<Self>) {
         while let Some(batch) = self.next_batch() {
             let mut proposing = (self.propose)(batch);
@@ -97,7 +97,7 @@ impl ProposalBatches {
         }
     }
 
-    /// Everything that waits; `None` if nothing does, and then the next proposal starts another task.
+    /// Takes all queued commands. `None` if the queue is empty; the next proposal then starts a new task.
     fn next_batch(&self) -> Option<Vec<PendingProposal>> {
         let mut queue = self.queue();
         queue.is_served = !queue.waiting.is_empty();

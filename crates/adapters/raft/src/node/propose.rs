@@ -58,7 +58,7 @@ impl Consensus for RaftNode {
             let proposed = shared.propose_to(leader, &payload, deadline).instrument(span);
             if let Some(reply) = proposed.await? {
                 shared.observer.proposed(began.elapsed().as_secs_f64());
-                // It was applied, but this node cannot decode the outcome.
+                // The command was applied, but this node cannot decode the outcome.
                 return decode_outcome(&reply).map_err(|error| {
                     tracing::error!(%error, "proposal outcome cannot be decoded");
                     ConsensusError::OutcomeUnknown

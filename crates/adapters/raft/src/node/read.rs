@@ -71,7 +71,7 @@ impl RaftNode {
         }
     }
 
-    /// Waits until a majority has confirmed the leader, and this node has applied what was committed before.
+    /// Waits until a majority has confirmed the leader, and this node has applied all previously committed entries.
     async fn confirm(&self) -> Result<(), ConsensusError> {
         self.barrier.pass().instrument(trace_span!(target: "spans", "read barrier")).await
     }

@@ -43,7 +43,7 @@ pub struct SurvivorConfig {
     pub peer_tls: PeerTls,
 }
 
-/// The data of a stopped member, locked. Only [`Self::make_sole_member`] changes what it contains.
+/// The locked data of a stopped member. Only [`Self::make_sole_member`] modifies the data.
 pub struct Survivor {
     config: SurvivorConfig,
     log: LogStore,
@@ -96,7 +96,7 @@ impl Survivor {
         let confirmed = log.read_committed().await?.max(applied);
         let mut next = applied.map_or(0, |log_id| log_id.index + 1);
         while next <= last.index {
-            // Applied in memory only. The node applies them again when it starts.
+            // The entries are applied in memory only. The node applies them again when it starts.
             let entries = log.limited_get_log_entries(next, last.index + 1).await?;
             if entries.first().is_none_or(|first| first.log_id.index != next) {
                 let why = format!("the log no longer has entry {next}, so the state file is lost or too old");
@@ -171,7 +171,7 @@ impl Survivor {
         let members = BTreeMap::from([(own, self.own.clone())]);
         let alone = RaftMembership::new(vec![BTreeSet::from([own])], members);
         let alone = alone.map_err(|error| io::Error::other(error.to_string()))?;
-        // The revisions of lost changes are skipped first, so that nothing gets one of them.
+        // Skip the revisions of lost changes first, so that these revisions are never reused.
         let mut payloads =
             vec![EntryPayload::Membership(alone), EntryPayload::Normal(payload(Command::Recover, now)?)];
         for (id, _) in self.other_members() {
@@ -186,7 +186,7 @@ impl Survivor {
         Ok(())
     }
 
-    /// After a power failure the log may end before the state. As at a normal start, it then continues after the state.
+    /// After a power failure the log may lag the state. As in a normal start, the log then resumes after the state.
     async fn close_gap(&mut self) -> io::Result<()> {
         if self.log.get_log_state().await?.last_log_id >= Some(self.last) {
             return Ok(());

@@ -25,7 +25,7 @@ pub struct RestoredMember {
 }
 
 /// Writes the state of a backup into the data folder of a member of a new cluster. Returns the revision at which the
-/// cluster continues. Blocks for the disk.
+/// cluster continues. Blocks on disk I/O.
 pub fn restore_member(
     backup: &VerifiedBackup,
     restore: &Restore,

@@ -57,7 +57,7 @@ pub enum NodeError {
     /// A file, the disk or the network cannot be used.
     #[error("{what}")]
     Io {
-        /// What failed.
+        /// The operation that failed.
         what: &'static str,
         #[source]
         cause: io::Error,
@@ -65,7 +65,7 @@ pub enum NodeError {
     /// openraft failed.
     #[error("{what}")]
     Raft {
-        /// What failed.
+        /// The operation that failed.
         what: &'static str,
         #[source]
         cause: Box<dyn std::error::Error + Send + Sync>,

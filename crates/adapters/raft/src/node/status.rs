@@ -84,7 +84,7 @@ impl NodeStats {
     }
 }
 
-/// What a node has applied. Equal on all nodes at the same index.
+/// The applied position of a node. Equal on all nodes at the same index.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct AppliedPosition {
     /// The index of the last applied log entry; 0 before the first.
@@ -98,7 +98,7 @@ pub struct AppliedPosition {
 }
 
 impl RaftNode {
-    /// What this node has applied.
+    /// The applied position of this node.
     pub fn applied(&self) -> AppliedPosition {
         let published = self.shared.store.published();
         let leader = |log_id: LogId| (log_id.leader_id.term, log_id.leader_id.node_id);
@@ -110,7 +110,7 @@ impl RaftNode {
         }
     }
 
-    /// The digest of all replicated tables, after everything applied so far. Blocks for the disk.
+    /// The digest of all replicated tables, after everything applied so far. Blocks on disk I/O.
     pub fn state_hash(&self) -> std::io::Result<domain::Digest> {
         self.shared.store.state_hash()
     }
@@ -120,7 +120,7 @@ impl RaftNode {
         self.shared.store.verify_audit()
     }
 
-    /// All records of this node's audit chain, in order, in memory. Blocks for the disk.
+    /// All records of this node's audit chain, in order, in memory. Blocks on disk I/O.
     pub fn audit_records(&self) -> std::io::Result<Vec<String>> {
         self.shared.store.audit_records()
     }
@@ -210,7 +210,7 @@ impl NodeState {
         heard && now.current_leader.is_some()
     }
 
-    /// Whether a node is a member, with or without a vote, by this node's log.
+    /// Whether a node is a voter or a learner, according to this node's log.
     pub(super) fn is_member(&self, node: NodeId) -> bool {
         let metrics = self.raft.server_metrics();
         let now = metrics.borrow_watched();
@@ -224,7 +224,7 @@ impl NodeState {
         now.membership_config.membership().get_node(&node).map(|info| info.name.clone())
     }
 
-    /// A node for the log: the name of the member, or the node id if this node does not know it.
+    /// A node's label in log messages: the member name, or the node id if the name is unknown.
     pub(super) fn shown(&self, node: NodeId) -> String {
         self.member_name(node).unwrap_or_else(|| node.to_string())
     }
@@ -247,8 +247,8 @@ impl NodeState {
         self.heard_ms.store(self.elapsed_ms().saturating_sub(ago_ms).max(1), Ordering::Relaxed);
     }
 
-    /// Time since a leader was heard from, in milliseconds; `None` if never in this process. A leader hears
-    /// itself when a majority responds.
+    /// Time since the last contact with a leader, in milliseconds; `None` if this process has had none. On the leader,
+    /// a response from a majority counts as contact.
     pub(super) fn stale_for_ms(&self) -> Option<u64> {
         match self.heard_ms.load(Ordering::Relaxed) {
             0 => None,
@@ -266,12 +266,12 @@ impl NodeState {
     }
 }
 
-/// Whether no other node has a vote. Such a leader hears from nobody.
+/// Whether there is no other voter. Such a leader receives no messages.
 fn is_alone(node: u64, mut voters: impl Iterator<Item = u64>) -> bool {
     voters.all(|voter| voter == node)
 }
 
-/// What this node would report to another member, as far as the status of the cluster needs it.
+/// The status that this node would report to a peer, limited to the fields that the cluster status needs.
 fn own_status(applied_index: u64) -> NodeStatus {
     let release = RELEASE.to_owned();
     NodeStatus { applied_index, format_version_max: FORMAT_VERSION_MAX, release, ..NodeStatus::default() }

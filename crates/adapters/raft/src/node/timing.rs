@@ -11,9 +11,9 @@ pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause before a retry.
 pub(super) const RETRY_PAUSE: Duration = Duration::from_millis(20);
-/// The heartbeat interval, and the limits of the randomised election time-out, in milliseconds. A follower starts an
-/// election after the maximum and its own time-out, that is, after 700 to 800 ms without a leader. The other followers
-/// refuse if they heard from the leader within the maximum. So a pause of half a second causes no election.
+/// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower starts an
+/// election after the upper bound plus its own timeout: 700 to 800 ms without a leader. Other followers refuse to vote
+/// if they heard from the leader within the upper bound. So a pause of half a second causes no election.
 pub(super) const HEARTBEAT_MS: u64 = 100;
 pub(super) const ELECTION_MS_MIN: u64 = 300;
 pub(super) const ELECTION_MS_MAX: u64 = 400;
@@ -23,5 +23,5 @@ pub(super) const LEADER_SILENCE_MS_MAX: u64 = 3000;
 pub(super) const PROPOSALS_MAX: usize = 4096;
 /// Time for which a restarted node waits for a response of the leader before it serves clients.
 pub(super) const FIRST_CONTACT_TIMEOUT: Duration = Duration::from_millis(3 * HEARTBEAT_MS);
-/// Time for which it then waits for the changes that it missed.
+/// Time for which the restarted node then waits to catch up on missed changes.
 pub(super) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3);

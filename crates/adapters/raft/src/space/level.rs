@@ -9,10 +9,10 @@ const LIMIT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 /// The default limit is at most the size of the disk divided by this, even if that is below the smallest
 /// limit.
 const PART_OF_DISK_MAX: u64 = 4;
-/// The level returns to ample only when this part of the limit is free in addition to the limit: one eighth.
+/// Hysteresis: the level returns to ample only when free space exceeds the limit by this fraction, one eighth.
 const HYSTERESIS_PART: u64 = 8;
 
-/// The level of free disk space of a node. Sent to the leader: the numbers never change.
+/// The level of free disk space of a node. Sent to the leader, so the numeric values must never change.
 #[derive(Clone, Copy, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 #[repr(u8)]
 pub enum Level {

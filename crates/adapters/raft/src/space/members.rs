@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Time for which a report counts. A member that is down does not write, so it does not block others.
+/// Time for which a report stays valid. A member that is down does not write, so it does not block other members.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Default)]
@@ -32,8 +32,8 @@ impl MemberLevels {
         }
     }
 
-    /// The lowest level of the members that reported recently.
-    pub(super) fn lowest(&self) -> Level {
+    /// The worst level among the members that reported recently.
+    pub(super) fn worst(&self) -> Level {
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let lately = known.values().filter(|(_, at)| at.elapsed() < HEARD_WITHIN);
         lately.map(|(level, _)| *level).max().unwrap_or_default()

@@ -64,7 +64,7 @@ pub struct SpaceStats {
     pub limit: u64,
     /// The level of this node.
     pub level: Level,
-    /// The lowest level of this node and the members that respond to it.
+    /// The worst level among this node and the members that respond to it.
     pub cluster: Level,
 }
 
@@ -103,7 +103,7 @@ impl Space {
         Self { watched: Some(watched), members: MemberLevels::default() }
     }
 
-    /// Measures the disk and updates the level and the reserve. Blocks for the disk.
+    /// Measures the disk and updates the level and the reserve. Blocks on disk I/O.
     pub fn refresh(&self) {
         if let Some(watched) = &self.watched {
             watched.refresh();
@@ -128,7 +128,7 @@ impl Space {
     }
 
     fn cluster_level(&self) -> Level {
-        self.level().max(self.members.lowest())
+        self.level().max(self.members.worst())
     }
 
     /// Whether an encoded command is refused for lack of space.
@@ -143,12 +143,12 @@ impl Space {
             })
     }
 
-    /// Whether `bytes` can be written, if necessary by using the reserve. Blocks for the disk.
+    /// Whether `bytes` can be written, if necessary by using the reserve. Blocks on disk I/O.
     pub fn has_room(&self, bytes: u64) -> bool {
         self.watched.as_ref().is_none_or(|watched| watched.has_room(bytes))
     }
 
-    /// Whether `bytes` can be written without a refusal of any command. Blocks for the disk.
+    /// Whether `bytes` can be written without causing any command to be refused. Blocks on disk I/O.
     pub fn has_room_above_limit(&self, bytes: u64) -> bool {
         self.watched.as_ref().is_none_or(|watched| {
             let free = watched.disk.measure(&watched.folder).map(|measured| measured.free);

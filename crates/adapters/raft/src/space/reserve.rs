@@ -1,5 +1,5 @@
-//! Reserved disk space: a file that is deleted when the disk is full, and blocks allocated behind the end of
-//! the log, so that votes and entries can still be written.
+//! Reserved disk space: a file that is deleted when the disk is full, and blocks preallocated past the end of the log,
+//! so that votes and entries can still be written.
 
 use std::fs::File;
 use std::io;
@@ -11,7 +11,7 @@ const FILE: &str = "reserve";
 const RESERVE_BYTES_MAX: u64 = 32 * 1024 * 1024;
 /// The reserve is the limit divided by this.
 const PART_OF_LIMIT: u64 = 4;
-/// Maximum number of bytes allocated behind the end of the log.
+/// Maximum number of bytes preallocated past the end of the log.
 const LOG_BYTES_MAX: u64 = 8 * 1024 * 1024;
 
 /// The size of the reserve for a limit, in bytes.
@@ -79,7 +79,7 @@ impl Reserve {
     }
 }
 
-/// Allocates `bytes` behind the end of the newest log file, without changing its length.
+/// Preallocates `bytes` past the end of the newest log file, without changing the file length.
 fn extend_log(folder: &Path, bytes: u64) -> io::Result<()> {
     let files = std::fs::read_dir(folder)?.filter_map(Result::ok).map(|entry| entry.path());
     let newest = files.filter(|path| path.extension().is_some_and(|extension| extension == "wal")).max();

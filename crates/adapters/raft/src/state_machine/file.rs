@@ -11,11 +11,11 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-/// Time after which a snapshot file is written again, although the last one did not fit on the disk.
+/// Delay before another attempt if the last snapshot file did not fit on the disk.
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {
-    /// Writes a snapshot file, as a delta from `start` if possible. Blocks for the disk. The file must not cause
+    /// Writes a snapshot file, as a delta from `start` if possible. Blocks on disk I/O. The file must not cause
     /// refusals of commands, so a part of the disk stays free.
     pub(super) fn write_file(
         &self,

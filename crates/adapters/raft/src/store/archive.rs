@@ -76,7 +76,7 @@ impl LiveArchive {
             go_on = selection.offer(change_place(key)?, &id, shown)?;
             Ok(go_on)
         })?;
-        // A later checkpoint may have written some of these to disk.
+        // A later checkpoint may have written some of these changes to disk.
         for backlog in self.backlogs().into_iter().rev() {
             if !go_on {
                 break;

@@ -24,9 +24,9 @@ pub(super) struct Rows {
     pub(super) changes: Vec<(ChangePosition, Arc<ConfigRevision>)>,
     pub(super) schemas: BTreeMap<(SchemaId, SchemaVersion), Arc<SchemaRevision>>,
     pub(super) audit: Vec<AuditEntry>,
-    /// Config versions to delete from disk: from the first version to before the second.
+    /// Config versions to delete from disk, as half-open ranges.
     pub(super) pruned: Vec<(ConfigId, Version, Version)>,
-    /// Schemas whose versions to delete from disk, up to this one.
+    /// Schemas whose versions must be deleted from disk, up to the given version.
     pub(super) schemas_gone: Vec<(SchemaId, SchemaVersion)>,
 }
 

@@ -36,7 +36,7 @@ pub struct BackupOrigin {
     pub revision: Revision,
     /// The time at which the backup began.
     pub at: Timestamp,
-    /// Its position in the log, where increments continue it. `None` if an older program wrote it.
+    /// The log position from which increments continue the backup. `None` if an older release wrote the backup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<LogPosition>,
 }

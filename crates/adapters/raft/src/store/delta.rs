@@ -49,7 +49,7 @@ impl DeltaStart {
         view.scan(Table::Changes, after(&change[..]), false, &mut |_, value| {
             let ChangeRow { id, version } = row::decode(value)?;
             let key = config_key(&id, version);
-            // It is missing if it was pruned.
+            // The version is missing if it was pruned.
             if let Some(value) = view.get(Table::Configs, &key)? {
                 visit(Table::Configs, &key, &value)?;
             }
@@ -62,8 +62,8 @@ impl DeltaStart {
     }
 }
 
-/// Adds the removal of the history that the rows of the state in `batch` no longer retain. `before` and `view` are
-/// the state and the tables of the receiver.
+/// Adds deletes to `batch` for the history that its state rows no longer retain. `before` is the receiver's state, and
+/// `view` has the receiver's tables.
 pub(super) fn add_removals(batch: &mut Batch, before: &State, view: &dyn EngineView) -> io::Result<()> {
     let mut removals = Batch::default();
     let rows = batch.changes.iter().filter(|(table, ..)| *table == Table::State);

@@ -16,7 +16,7 @@ pub enum Table {
     Schemas = 3,
     /// The audit entries by revision.
     Audit = 4,
-    /// What this node has applied. Differs between nodes; not hashed.
+    /// The applied position of this node. Differs between nodes; not hashed.
     Marker = 5,
     /// The config and version of each change, by revision and index.
     Changes = 6,
@@ -78,6 +78,6 @@ pub trait Engine: Send + Sync + fmt::Debug {
     /// Allows the formats of this version for all later writes. An engine opens with the oldest version.
     fn activate(&self, format_version: u32);
 
-    /// Frees the disk space of some removed rows. Before each write, asks `has_room` for this number of bytes.
+    /// Frees the disk space of some removed rows. Calls `has_room` with the size of each write before writing.
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()>;
 }

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 /// Approximate size of a frame, in bytes.
 const FRAME_BYTES: usize = 256 * 1024;
-/// Maximum size of a frame, in bytes: one document with its history record, and a frame.
+/// Maximum size of a frame, in bytes: a full frame plus one document with its history record.
 const FRAME_BYTES_MAX: u32 = 16 * 1024 * 1024;
 
 pub(super) const KIND_HEAD: u8 = 0;

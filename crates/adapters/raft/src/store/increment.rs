@@ -36,7 +36,7 @@ impl IncrementOrigin {
     }
 }
 
-/// Writes an increment to memory, from where the caller takes it piece by piece.
+/// Writes an increment to a buffer, which the caller drains in chunks.
 pub(crate) struct IncrementWriter {
     out: Vec<u8>,
     hasher: Sha256,

@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering;
 
 impl Store {
     /// If the file is a delta, makes sure that the history before it is on disk. Fails if this store lacks that
-    /// history. Blocks for the disk.
+    /// history. Blocks on disk I/O.
     pub fn prepare_install(&self, path: &Path) -> io::Result<()> {
         if snapshot::head(path)?.0.start.is_some() {
             self.checkpoint()?;

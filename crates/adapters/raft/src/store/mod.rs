@@ -57,16 +57,15 @@ use tokio::time::Instant;
 /// Maximum size of applied changes that wait for a checkpoint, in bytes; applying pauses above it.
 pub const PENDING_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// Bytes that a checkpoint writes for each changed row in addition to its content: a page of the table, and
-/// its share of the pages above.
+/// Checkpoint overhead for each changed row, in bytes: a table page plus a share of its parent pages.
 const CHECKPOINT_ROW_BYTES: usize = 4096 + 1024;
 /// Bytes that every checkpoint writes.
 const CHECKPOINT_BYTES: usize = 256 * 1024;
-/// The size from which a checkpoint does not wait for its time, in bytes. Half of the smallest default limit of free
-/// disk space, so that a checkpoint still fits when the disk is nearly full.
+/// The backlog size that triggers an early checkpoint, in bytes. Half of the smallest default limit of free disk space,
+/// so that a checkpoint still fits when the disk is nearly full.
 const CHECKPOINT_DUE_BYTES: usize = 128 * 1024 * 1024;
 
-/// What this node has applied, for waiting readers.
+/// The applied position of this node, for waiting readers.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct ApplyProgress {
     /// The index of the last applied log entry; 0 before the first.
@@ -83,7 +82,7 @@ pub struct Store {
     inner: Mutex<Inner>,
     /// Held during a checkpoint, a compaction or an install, so that only one runs at a time.
     writing: Mutex<()>,
-    /// Wakes the task that writes checkpoints before its time.
+    /// Wakes the checkpoint task early.
     checkpoint_due: Notify,
     /// Whether a snapshot is being installed.
     installing: AtomicBool,
@@ -100,7 +99,7 @@ struct Inner {
 }
 
 impl Inner {
-    /// Bytes that a checkpoint may need on disk: twice what was applied, and the copied pages of changed rows.
+    /// Bytes that a checkpoint may need on disk: twice the applied bytes, plus the copied pages of changed rows.
     fn checkpoint_bytes(&self) -> usize {
         self.pending_bytes * 2 + self.dirty.len() * CHECKPOINT_ROW_BYTES + CHECKPOINT_BYTES
     }
@@ -130,7 +129,7 @@ impl Store {
         })
     }
 
-    /// Plants a wrong position in the log. Also on disk, where snapshots read it.
+    /// Injects a wrong log position, both in memory and on disk, where snapshots read it.
     #[cfg(feature = "simulation")]
     fn misremembered(engine: &dyn Engine, marker: &marker::Marker) -> io::Result<marker::Marker> {
         let planted = crate::planted_faults::misremembered(marker.clone());
@@ -228,7 +227,7 @@ impl Store {
             // A recovery skipped the revisions of lost changes. A watch that saw them must begin again.
             next.change_ring = ChangeRing::new(resumed);
         }
-        // Before the state that refers to them.
+        // Add the changes before publishing the state that refers to them.
         next.change_ring.add(added.changes().filter(|(place, _)| place.revision > resumed));
         next.active.add(added);
         let revision = next.state.revision();
@@ -252,12 +251,12 @@ impl Store {
         self.inner().checkpoint_bytes() as u64
     }
 
-    /// Waits until so much waits for a checkpoint that it should be written before its time.
+    /// Waits until the backlog is large enough for an early checkpoint.
     pub async fn checkpoint_due(&self) {
         self.checkpoint_due.notified().await;
     }
 
-    /// Writes everything applied so far to disk, durably. Blocks for the disk.
+    /// Writes everything applied so far to disk, durably. Blocks on disk I/O.
     pub fn checkpoint(&self) -> io::Result<()> {
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let (sealed, dirty) = {
@@ -296,7 +295,7 @@ impl Store {
         Ok(())
     }
 
-    /// Frees the disk space of pruned history, one segment per call. See [`Engine::compact`]. Blocks for the disk.
+    /// Frees the disk space of pruned history, one segment per call. See [`Engine::compact`]. Blocks on disk I/O.
     pub fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         self.engine.compact(has_room)
@@ -308,33 +307,33 @@ impl Store {
         Ok((tables::marker(&*view)?, view))
     }
 
-    /// Writes a snapshot file of everything applied so far and returns what it covers. Blocks for the disk.
+    /// Writes a snapshot file of everything applied so far and returns what it covers. Blocks on disk I/O.
     pub fn write_snapshot(&self, path: &std::path::Path) -> io::Result<snapshot::SnapshotSummary> {
         self.checkpoint()?;
         snapshot::write(&*self.engine.view()?, path)
     }
 
-    /// A view for a backup of everything applied so far, and its origin. Blocks for the disk.
+    /// A view for a backup of everything applied so far, and its origin. Blocks on disk I/O.
     pub fn backup_view(&self, at: Timestamp) -> io::Result<(backup::BackupOrigin, Arc<dyn EngineView>)> {
         self.checkpoint()?;
         let view = self.engine.view()?;
         Ok((backup::BackupOrigin::of(&*view, at)?, view))
     }
 
-    /// The digest of all replicated tables after everything applied so far. Blocks for the disk.
+    /// The digest of all replicated tables after everything applied so far. Blocks on disk I/O.
     pub fn state_hash(&self) -> io::Result<domain::Digest> {
         self.checkpoint()?;
         snapshot::hash(&*self.engine.view()?)
     }
 
     /// Verifies the audit chain, one entry for each revision, up to the head in the state. Returns the number
-    /// of entries; an error names the place where the chain breaks. Blocks for the disk.
+    /// of entries; an error names the place where the chain breaks. Blocks on disk I/O.
     pub fn verify_audit(&self) -> io::Result<u64> {
         self.checkpoint()?;
         tables::verify_audit(&*self.engine.view()?)
     }
 
-    /// The records of the audit chain, in order. Blocks for the disk.
+    /// The records of the audit chain, in order. Blocks on disk I/O.
     pub fn audit_records(&self) -> io::Result<Vec<String>> {
         self.checkpoint()?;
         tables::audit_records(&*self.engine.view()?)

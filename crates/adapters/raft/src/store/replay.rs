@@ -18,11 +18,11 @@ const BATCH_MAX: u64 = 512;
 /// The state to restore.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum RestoreTarget {
-    /// The newest one.
+    /// The newest state.
     Newest,
-    /// That of a revision.
+    /// The state at a revision.
     Revision(Revision),
-    /// That after the last change at or before a time.
+    /// The state after the last change at or before a time.
     Time(Timestamp),
 }
 
@@ -56,13 +56,13 @@ impl Replay {
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
-        // Log entries between two increments were refused if both name the same audit head.
+        // If two increments have the same audit head, all log entries between them were refused commands.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));
         }
         let mut batch = Vec::new();
-        // The state after the target. It only shows that the increment leads to the state that its head names.
+        // The state past the target, used only to verify that the increment reaches the state declared in its head.
         let mut later = Some(self.state()).filter(|state| self.is_reached(state));
         while let Some(entry) = reader.next_entry()? {
             // Increments may overlap after a change of the leader.

@@ -31,7 +31,7 @@ struct WatchedEnvironments {
     closed: bool,
 }
 
-/// The environments affected by changes to configs or of read permissions.
+/// The environments affected by changes to configs or to read permissions.
 #[derive(Debug, Default)]
 pub(super) struct AffectedEnvironments {
     environments: BTreeSet<EnvironmentId>,

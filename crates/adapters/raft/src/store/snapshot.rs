@@ -20,10 +20,10 @@ static FORMAT: Format = Format { magic: b"GDNSNAP1", name: "snapshot" };
 /// The format of a delta. The head is its start, then the marker.
 static DELTA_FORMAT: Format = Format { magic: b"GDNDELT1", name: "snapshot" };
 
-/// Bytes between two calls that ask whether to proceed.
+/// Bytes written between two calls of `proceed`.
 const PROCEED_BYTES: u64 = 4 * 1024 * 1024;
 
-/// What a snapshot file covers.
+/// The metadata of a snapshot file.
 #[derive(Clone, Debug)]
 pub struct SnapshotSummary {
     pub(crate) marker: Marker,
@@ -48,8 +48,8 @@ pub fn write(view: &dyn EngineView, path: &Path) -> io::Result<SnapshotSummary> 
     write_while(view, None, path, &mut |_, _| Ok(()))
 }
 
-/// As [`write()`], but calls `proceed` regularly with the number of bytes so far and of those that come next, and fails
-/// if it does. With `start`, writes a delta.
+/// As [`write()`], but regularly calls `proceed` with the bytes written so far and the bytes to write next. Fails if
+/// `proceed` fails. With `start`, writes a delta.
 pub fn write_while(
     view: &dyn EngineView,
     start: Option<DeltaStart>,

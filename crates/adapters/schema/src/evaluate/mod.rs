@@ -151,7 +151,7 @@ impl<'a> Evaluation<'a> {
         self.found.push(Violation { pointer, schema_pointer, keyword, message });
     }
 
-    /// Applies a sub-schema to a value. If the value is valid, marks what was evaluated in `seen`.
+    /// Applies a sub-schema to a value. If the value is valid, marks the evaluated members and elements in `seen`.
     fn apply(&mut self, node: usize, value: &Json, seen: Option<&mut EvaluatedItems>) -> Result<bool, Stop> {
         let program = self.program;
         let SubSchema { content, resource, .. } = &program.nodes[node];

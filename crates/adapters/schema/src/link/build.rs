@@ -28,7 +28,7 @@ impl<'v> At<'v, '_> {
         member(self.members, keyword)
     }
 
-    /// Whether the dialect is this one or later.
+    /// Whether the sub-schema uses the given dialect or a later one.
     fn since(&self, dialect: Dialect) -> bool {
         age(self.dialect) >= age(dialect)
     }

@@ -11,9 +11,9 @@ const GROUPS_NESTED_MAX: usize = 100;
 /// Why a pattern is refused.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum PatternFault {
-    /// It is not a valid pattern.
+    /// The pattern is invalid.
     Syntax { at: usize, why: &'static str },
-    /// It is valid, but uses a feature that is unknown here or not matchable in linear time.
+    /// The pattern is valid, but uses a feature that is unsupported or cannot be matched in linear time.
     Unsupported(&'static str),
 }
 

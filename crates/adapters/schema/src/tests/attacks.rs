@@ -48,7 +48,7 @@ async fn ids_beside_references_do_not_hide_the_cost() {
     let schema = levels(draft, "definitions", "\"$id\":\"http://x.test/L@\",", &level, 40);
     let found = refusals(&schema).await;
     assert!(found[0].message.contains("more than 2000 times"), "{found:?}");
-    // Also where `$id` beside `$ref` is effective.
+    // The check is also bounded in dialects where `$id` takes effect next to `$ref`.
     let schema = levels("", "$defs", "\"$id\":\"http://x.test/L@\",", &level, 40);
     check_bounded(&schema, "{}").await;
 }

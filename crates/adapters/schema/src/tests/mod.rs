@@ -1,4 +1,4 @@
-//! What the engine accepts, refuses and reports. Hostile input is tested in files of its own.
+//! Tests of acceptance, refusal and error reporting in the engine. Hostile input is tested in separate files.
 
 mod attacks;
 mod exact;

@@ -17,7 +17,7 @@ const ID_BYTES_MAX: usize = 128;
 
 #[derive(Deserialize, Serialize)]
 pub(super) struct Claims {
-    /// The library compares `iss` and `aud` and would accept a list that contains ours; the type refuses
+    /// The library checks `iss` and `aud`, but would accept a list that contains the expected value. This type refuses
     /// lists.
     iss: String,
     aud: String,

@@ -83,7 +83,7 @@ impl Jwt {
         validation.set_required_spec_claims(&["exp", "nbf", "iss", "aud", "sub"]);
         validation.set_issuer(&[&rules.issuer]);
         validation.set_audience(&[&rules.audience]);
-        // The library would use the system clock; our times are arguments.
+        // The library would use the system clock, but here the caller passes the time.
         (validation.validate_exp, validation.validate_nbf) = (false, false);
         let checked = Cache::builder()
             .max_capacity(REMEMBERED_BYTES_MAX)
@@ -99,7 +99,7 @@ impl Jwt {
         (self.hits.load(Ordering::Relaxed), self.misses.load(Ordering::Relaxed))
     }
 
-    /// Verifies the token except its times.
+    /// Verifies the token, except for its time claims.
     fn read(&self, token: &str) -> Result<AccessClaims, TokenFault> {
         let header = token.split('.').next().unwrap_or_default();
         let header = URL_SAFE_NO_PAD.decode(header).map_err(|_| TokenFault::Invalid("header"))?;

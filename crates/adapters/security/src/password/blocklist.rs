@@ -2,7 +2,7 @@
 //!
 //! - The list is generated from about 450 words and 60 phrases (`words.txt`, `phrases.txt`), written for this
 //!   project, with usual prefixes and suffixes: digits, years, an exclamation mark, a repetition.
-//! - Digits and signs in place of letters are read as letters.
+//! - Digits and symbols that replace letters are read as letters.
 //! - Keyboard walks and repetitions of any length are detected by rule.
 //! - Entries of fewer than 8 characters are omitted: no password policy accepts them.
 
@@ -117,9 +117,9 @@ pub(super) fn is_common(password: &str) -> bool {
     }) || has_short_unit(password)
 }
 
-/// Replaces digits and signs that stand for letters.
+/// Replaces digits and symbols that stand for letters.
 fn as_letters(text: &str) -> String {
-    // Trailing digits and signs are a suffix.
+    // Trailing digits and symbols are a suffix.
     let core = text.trim_end_matches(|c: char| !c.is_alphabetic());
     let letter = |c| match c {
         '0' => 'o',
@@ -155,10 +155,10 @@ fn has_short_unit(text: &str) -> bool {
     unit.len() < text.len() && unit.chars().count() <= UNIT_CHARS_MAX
 }
 
-/// Whether the text consists of pieces of walks only.
+/// Whether the text consists only of fragments of keyboard walks.
 fn is_walk(text: &str) -> bool {
     let starts: Vec<usize> = text.char_indices().map(|(index, _)| index).chain([text.len()]).collect();
-    // Whether the text before each start consists of pieces.
+    // For each offset: whether the preceding text consists of such fragments.
     let mut reached = vec![false; starts.len()];
     reached[0] = true;
     for end in WALK_CHARS_MIN..starts.len() {

@@ -66,13 +66,13 @@ fn own_chars(password: &str, context: &[&str]) -> usize {
     let mut words: Vec<String> = vec![SERVICE.to_owned()];
     for text in context {
         let text = normalized(text).to_lowercase();
-        // Of an email address only the local part counts; the domain names a company or a provider.
+        // Only the local part of an email address counts; the domain names a company or a provider.
         let name = text.split('@').next().unwrap_or_default();
         words.push(name.to_owned());
         words.extend(name.split(|c: char| !c.is_alphanumeric()).map(str::to_owned));
     }
     words.retain(|word| word.chars().count() >= CONTEXT_CHARS_MIN);
-    // Longest first, so that no rest of a longer word remains.
+    // Remove the longest words first, so that no fragment of a longer word remains.
     words.sort_by_key(|word| std::cmp::Reverse(word.len()));
     words.dedup();
     words.truncate(CONTEXT_WORDS_MAX);

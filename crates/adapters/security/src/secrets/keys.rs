@@ -95,7 +95,7 @@ pub(crate) struct ClusterKey {
     pub(crate) refreshing: hmac::Key,
 }
 
-/// All cluster keys. The newest seals, all of them open.
+/// All cluster keys. The newest key encrypts; any key can decrypt.
 #[derive(Clone)]
 pub struct ClusterKeys(Arc<Vec<ClusterKey>>);
 

@@ -2,7 +2,7 @@
 //!
 //! - Every node has the same secrets, from files or environment values.
 //! - Each kind may have several; the last one is the newest.
-//! - A weak secret is refused with its setting and the broken rule; values are never shown.
+//! - The error for a weak secret names the setting and the violated rule, never the value.
 
 mod create;
 mod keys;
@@ -45,7 +45,7 @@ pub enum SecretRule {
     /// The bytes do not look random.
     #[error("does not look random; create it with `openssl rand -base64 32`")]
     Weak,
-    /// The file is readable or writable by others than its owner and group.
+    /// The file is world-readable or world-writable.
     #[error("must not be accessible to other users: run `chmod o= FILE`")]
     Exposed,
     /// Not a PKCS#8 Ed25519 key in PEM.
@@ -68,7 +68,7 @@ pub enum SecretFault {
     /// The secret breaks a rule.
     #[error("{setting} {rule}")]
     Refused {
-        /// The source: a setting, with the file if it is one.
+        /// The source: the setting, and the path if the secret is in a file.
         setting: String,
         /// The broken rule.
         rule: SecretRule,

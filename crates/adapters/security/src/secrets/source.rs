@@ -8,13 +8,13 @@ use std::io::{self, Read as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-/// The permission bits of others than the owner and the group.
+/// The permission bits for "other" users.
 const OTHERS: u32 = 0o007;
 
 /// The source of a secret.
 #[derive(Clone, Debug)]
 pub enum SecretFrom {
-    /// A file; surrounding blanks are ignored.
+    /// A file; surrounding whitespace is ignored.
     File(PathBuf),
     /// An environment value.
     Value(SecretString),
@@ -47,7 +47,7 @@ impl SecretSource {
         Self { setting: setting.to_owned(), id: id.to_owned(), from: SecretFrom::Value(value) }
     }
 
-    /// Reads the secret, without surrounding blanks.
+    /// Reads the secret and trims surrounding whitespace.
     pub fn read(&self) -> Result<SecretString, SecretFault> {
         use secrecy::ExposeSecret as _;
         match &self.from {
@@ -117,7 +117,7 @@ impl SecretSources {
         })
     }
 
-    /// The same sources, with those of `in_use` last.
+    /// The same sources, with the secrets listed in `in_use` moved to the end.
     pub(crate) fn ordered(&self) -> Result<Self, SecretFault> {
         let mut ordered = self.clone();
         for id in &self.in_use {

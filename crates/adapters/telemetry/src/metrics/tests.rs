@@ -149,7 +149,7 @@ fn metric_names_follow_the_prometheus_convention() {
     let declared = metrics.declared();
     assert_eq!(names, declared.len(), "every metric is used above, and shown");
     for metric in declared {
-        // They would need escapes in OpenMetrics, or in the table of the reference page.
+        // These characters would need escaping in OpenMetrics, or in the table of the reference page.
         assert!(!metric.help.contains(['"', '\\', '|']), "{}: {}", metric.name, metric.help);
     }
     assert!(text.contains("# TYPE process_resident_memory_bytes gauge"));

@@ -19,7 +19,7 @@ impl SignIn {
         Ok(self.guard.throttling.recent_network(user, &caller.origin.address).await?.is_some())
     }
 
-    /// The first step: the password. Neither the response nor its time reveals whether the user is unknown or
+    /// The first step: the password. Neither the response nor its timing reveals whether the user is unknown or
     /// deactivated, or the password is wrong.
     pub async fn login(&self, caller: &AnonymousCaller, request: Login) -> Result<SignInResult, Error> {
         let throttling = &self.guard.throttling;

@@ -55,7 +55,7 @@ impl SignIn {
 
     /// Authenticates an access token.
     ///
-    /// - Rights that are too old are looked up again; only then is the database needed, and may
+    /// - Rights that are too old are looked up again; only then is the database needed, so only then can
     ///   [`Error::IdentityUnavailable`] occur.
     /// - Does not check the epoch: every use case does so against the replicated state.
     pub async fn authenticate(&self, token: &str) -> Result<AuthenticatedUser, Error> {

@@ -15,7 +15,7 @@ pub enum AuditOutcome {
     Success,
     /// The action was refused for lack of permission.
     Denied,
-    /// The action failed, such as by a wrong password or a used token.
+    /// The action failed, for example because of a wrong password or a used token.
     Failure,
 }
 
@@ -117,8 +117,8 @@ pub trait AuditLog: Send + Sync {
     /// The progress of copying the replicated chain.
     async fn projected(&self) -> Result<ProjectionProgress, IdentityError>;
 
-    /// The projects and environments that were created or deleted after a revision: one item per change, the
-    /// oldest first. For the changes that a cluster lost in a restore.
+    /// The projects and environments that were created or deleted after a revision: one item per change, the oldest
+    /// first. Used to find the changes that a cluster lost in a restore.
     async fn created_or_deleted(&self, after: Revision) -> Result<Vec<DeletedResource>, IdentityError>;
 
     /// The records that match the query and have numbers below `before`, the newest first, at most `limit`.

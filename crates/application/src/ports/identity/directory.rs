@@ -13,11 +13,11 @@ pub struct Invitation {
     pub email: Email,
     /// The role that the user gets, and where.
     pub role: Option<(RoleName, RoleScope)>,
-    /// The actor that sent it.
+    /// The actor that sent the invitation.
     pub invited_by: Actor,
     /// The time of its creation.
     pub created_at: Timestamp,
-    /// The time from which it is refused.
+    /// The expiry time.
     pub expires_at: Timestamp,
 }
 

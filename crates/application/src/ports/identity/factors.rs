@@ -24,13 +24,12 @@ pub trait SecondFactorStore: Send + Sync {
     /// The second factor of a user.
     async fn get(&self, user: &UserId) -> Result<Option<SecondFactor>, IdentityError>;
 
-    /// Whether the user must have a second factor: because the account requires it, or an organisation in
-    /// which the user has a role, directly, through a group, or in a project that it owns. False for unknown
-    /// users.
+    /// Whether the user must have a second factor. The account can require it, and so can an organisation in which the
+    /// user has a role (directly, through a group, or in one of its projects). False for unknown users.
     async fn is_required(&self, user: &UserId) -> Result<bool, IdentityError>;
 
-    /// Stores a new, unconfirmed secret and replaces an earlier unconfirmed one. Fails with
-    /// `Taken(SecondFactor)` if the user has a confirmed one.
+    /// Stores a new, unconfirmed secret and replaces an earlier unconfirmed secret. Fails with `Taken(SecondFactor)` if
+    /// the user has a confirmed second factor.
     async fn begin(&self, user: &UserId, sealed: &[u8], at: Timestamp) -> Result<(), IdentityError>;
 
     /// Confirms the second factor, in one transaction: marks the code of `step` as used, stores the digests
@@ -44,8 +43,8 @@ pub trait SecondFactorStore: Send + Sync {
         keep: Option<&SessionId>,
     ) -> Result<bool, IdentityError>;
 
-    /// Marks the code of `step` as used. False if it or a later one was used before; of concurrent calls
-    /// exactly one succeeds.
+    /// Marks the code of `step` as used. False if the code of this or a later step was already used; of concurrent
+    /// calls exactly one succeeds.
     async fn use_step(&self, user: &UserId, step: i64) -> Result<bool, IdentityError>;
 
     /// Consumes a recovery code. False if it does not exist; of concurrent calls exactly one succeeds.

@@ -61,7 +61,7 @@ pub enum IdentityError {
     /// The credentials that were checked have changed since.
     #[error("the credentials have changed")]
     StaleCredentials,
-    /// The change would leave the platform, or a project, without an active administrator.
+    /// The change would leave the platform without an active administrator.
     #[error("this is the last active administrator")]
     LastAdministrator,
     /// The change would make a group contain itself, or nest groups too deeply; the argument is the limit.

@@ -11,7 +11,7 @@ pub struct Organisation {
     pub name: OrganisationName,
     /// The display name.
     pub label: KeyLabel,
-    /// Whether every user with a role in it must use a second factor.
+    /// Whether every user with a role in the organisation must use a second factor.
     pub second_factor_required: bool,
     /// The time of its creation.
     pub created_at: Timestamp,
@@ -48,15 +48,15 @@ impl DeletedResource {
 pub enum OwnerChange {
     /// The owner was changed.
     Moved,
-    /// Nothing was changed: the owner is this one, not the expected one.
+    /// Nothing was changed, because the current owner is not the expected owner. Contains the current owner.
     By(Option<OrganisationName>),
 }
 
 /// Stores organisations.
 ///
 /// - A change of rights adds every affected user to the epoch outbox in the same transaction.
-/// - The same applies to a change after which users must first set up a second factor: requiring one, and moving a
-///   project to an organisation that requires one.
+/// - The same applies to a change after which users must first set up a second factor: requiring a second factor, and
+///   moving a project to an organisation that requires it.
 #[async_trait]
 pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
@@ -85,11 +85,11 @@ pub trait OrganisationStore: Send + Sync {
     /// The projects of an organisation, sorted by name.
     async fn projects(&self, name: &OrganisationName) -> Result<Vec<ProjectName>, IdentityError>;
 
-    /// The projects that have an owner, roles or invitations, with their owners, sorted by name. They may not exist.
+    /// The projects (possibly nonexistent) that have an owner, roles or invitations, with their owners, sorted by name.
     async fn named_projects(&self) -> Result<Vec<(ProjectName, Option<OrganisationName>)>, IdentityError>;
 
-    /// Removes all records of a deleted project or environment, so that they do not apply to a later one of
-    /// the same name.
+    /// Removes all records of a deleted project or environment, so that they do not apply to a later resource of the
+    /// same name.
     ///
     /// - Project: its owner, and all roles and invitations in it.
     /// - Environment: it is removed from the roles in its project. A role that had no other environment is

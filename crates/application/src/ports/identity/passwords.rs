@@ -51,22 +51,22 @@ pub trait PasswordHasher: Send + Sync {
 /// The reason why a new password is not acceptable.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum PasswordFault {
-    /// It has too few code points.
+    /// The password has too few code points.
     #[error("the password must have at least {min} characters")]
     TooShort {
         /// The smallest allowed number.
         min: usize,
     },
-    /// It has too many code points.
+    /// The password has too many code points.
     #[error("the password must have at most {max} characters")]
     TooLong {
         /// The largest allowed number.
         max: usize,
     },
-    /// It is in a list of common passwords.
+    /// The password is in a list of common passwords.
     #[error("the password is common or easily guessed; combine several unrelated words")]
     Common,
-    /// It consists mostly of the name of the user, the service or a project.
+    /// The password consists mostly of the name of the user, the service or a project.
     #[error(
         "the password is mostly the name or address of the user, or the name of the service or a project"
     )]

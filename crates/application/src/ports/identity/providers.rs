@@ -35,7 +35,7 @@ pub struct PendingSignIn {
     pub nonce: SecretString,
     /// The code verifier (RFC 7636).
     pub verifier: SecretString,
-    /// The time from which the return is refused.
+    /// The expiry time, from which the provider's callback is refused.
     pub expires_at: Timestamp,
 }
 

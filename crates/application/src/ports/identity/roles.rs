@@ -40,7 +40,7 @@ pub struct RoleBinding {
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
-    /// The actor that granted it.
+    /// The actor that granted the role.
     pub granted_by: Actor,
     /// The time at which it was granted.
     pub granted_at: Timestamp,

@@ -20,7 +20,7 @@ pub struct ClientInfo {
 pub struct Session {
     pub id: SessionId,
     pub user: UserId,
-    /// The client that opened it.
+    /// The client that opened the session.
     pub client: ClientInfo,
     /// The method of authentication: `password`, `password+totp` or `oidc:<provider>`.
     pub method: String,
@@ -28,13 +28,13 @@ pub struct Session {
     pub created_at: Timestamp,
     /// The time of the last refresh.
     pub last_used_at: Timestamp,
-    /// The time at which it ends unless it is refreshed.
+    /// The time at which the session ends unless it is refreshed.
     pub idle_at: Timestamp,
-    /// The time at which it ends in any case.
+    /// The time at which the session ends even if it is refreshed.
     pub ends_at: Timestamp,
 }
 
-/// The credentials that the user presented to open a session. They must still be current when it is opened.
+/// The credentials that the user presented to open a session. They must still be current at that moment.
 #[derive(Clone, Debug, Default)]
 pub struct PresentedCredentials {
     /// The stored hash of the checked password; `None` if no password was checked.
@@ -65,7 +65,7 @@ pub struct NewSession {
 pub struct Rotate {
     /// The digest of the presented token.
     pub presented: Digest,
-    /// The digest of the next token. It depends only on the presented one, so a retry has the same.
+    /// The digest of the next token. It depends only on the presented token, so a retry gets the same digest.
     pub successor: Digest,
     /// The client that presents the token.
     pub client: ClientInfo,
@@ -93,7 +93,7 @@ pub enum Rotation {
     Unknown,
 }
 
-/// Stores sessions. Ending one adds its user to the epoch outbox in the same transaction.
+/// Stores sessions. Ending a session adds its user to the epoch outbox in the same transaction.
 #[async_trait]
 pub trait SessionStore: Send + Sync {
     /// Opens a session. Returns the sessions that ended to make room.

@@ -4,7 +4,7 @@ use super::IdentityError;
 use async_trait::async_trait;
 use domain::Timestamp;
 
-/// A limit on failures. After `free` failures each further one doubles the delay, from `delay_ms` up to
+/// A limit on failures. After `free` failures, each further failure doubles the delay, from `delay_ms` up to
 /// `delay_max_ms`. Failures older than `window_ms` do not count.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct ThrottleRule {
@@ -48,7 +48,7 @@ pub trait ThrottleStore: Send + Sync {
     ///   because concurrent correct sign-ins are not failures.
     async fn begin(&self, attempt: &ThrottledAttempt) -> Result<Option<i64>, IdentityError>;
 
-    /// Reports success: resets the key `reset_on_success`, and withdraws this attempt from the others.
+    /// Reports success: resets the key `reset_on_success`, and withdraws this attempt from the other keys.
     async fn succeed(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError>;
 
     /// Reports failure: the attempt is no longer pending.

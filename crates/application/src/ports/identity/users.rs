@@ -65,14 +65,14 @@ pub struct UserChange {
     pub second_factor_required: Option<bool>,
 }
 
-/// What happens to the sessions of a user when a password is stored.
+/// The effect of storing a password on the user's sessions.
 #[derive(Clone, Copy, Debug)]
 pub enum SessionsOnPassword<'a> {
-    /// They stay: only the hash of the same password changes.
+    /// All sessions stay open: only the hash of the same password changes.
     Stay,
-    /// They end.
+    /// All sessions end.
     End,
-    /// They end, except this one.
+    /// All sessions end except the given session.
     EndExcept(&'a SessionId),
 }
 

@@ -173,7 +173,7 @@ impl Tables {
         active.filter(|(user, _)| is_one(user)).count()
     }
 
-    /// The groups of a user, with those that contain them.
+    /// The groups of a user, including their ancestor groups.
     pub(super) fn groups_of(&self, user: &UserId) -> BTreeSet<GroupName> {
         let mut open: Vec<GroupName> =
             self.grouped.iter().filter(|(_, one)| one == user).map(|(group, _)| group.clone()).collect();
@@ -209,7 +209,7 @@ impl Tables {
         }
     }
 
-    /// The users with a role by a matching binding.
+    /// The users with a role through a matching binding.
     pub(super) fn people_by(&self, meant: impl Fn(&RoleBinding) -> bool) -> BTreeSet<UserId> {
         let bindings = self.bindings.values().filter(|binding| meant(binding));
         bindings.flat_map(|binding| self.people_of(&binding.subject)).collect()

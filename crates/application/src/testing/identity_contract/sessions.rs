@@ -5,7 +5,7 @@ use crate::ports::identity::SessionsOnPassword;
 use crate::ports::identity::{ClientInfo, NETWORKS_MAX, NewSession, PresentedCredentials, Session};
 use domain::SessionId;
 
-/// The idle end and the final end of sessions in these checks, in milliseconds after they were opened.
+/// The idle and absolute expiry of sessions in these checks, in milliseconds after they were opened.
 pub(super) const IDLE_MS: i64 = 30_000;
 pub(super) const LIFE_MS: i64 = 100_000;
 

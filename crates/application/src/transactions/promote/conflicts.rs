@@ -4,7 +4,7 @@ use crate::{Error, PromotionConflict, PromotionConflicts};
 use domain::ConfigId;
 use exact_json::MergeConflict;
 
-/// Maximum number of conflicts that a refusal lists. It counts all of them.
+/// Maximum number of conflicts that a refusal lists. The total counts all conflicts.
 const CONFLICTS_LISTED_MAX: usize = 100;
 /// Maximum size of a value that a refusal quotes, in bytes.
 const VALUE_BYTES_MAX: usize = 1024;

@@ -107,7 +107,7 @@ impl Refusal {
         Self::new(StatusCode::NOT_IMPLEMENTED, "not_served_by_agent", "Not served by the agent", detail)
     }
 
-    /// A failure of the agent itself.
+    /// An internal error of the agent.
     pub fn internal(detail: String) -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
     }

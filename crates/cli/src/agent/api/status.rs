@@ -66,7 +66,7 @@ pub fn targets(source: &Source) -> Vec<TargetStatus> {
         source.board.subscribe().borrow().iter().map(|entry| entry.status.clone()).collect();
     for followed in source.followed.values() {
         let trouble = followed.replica.borrow().trouble.clone();
-        // The status of an exceeded quota is the same, but the credential is valid.
+        // An exceeded quota has the same exit status as a refused credential, but the credential is valid.
         let is_refused = |trouble: &Arc<Failure>| {
             trouble.status == exit::FORBIDDEN && trouble.code != Some(Code::QuotaExceeded)
         };

@@ -1,4 +1,4 @@
-//! A file that replaces another one.
+//! Atomic replacement of a file.
 
 use super::{Attributes, absent, beside};
 use std::fs::{self, File};
@@ -46,7 +46,7 @@ impl NewFile {
 impl Drop for NewFile {
     fn drop(&mut self) {
         if !self.moved {
-            // It may not have been created.
+            // The file may not have been created.
             let _ = fs::remove_file(&self.path);
         }
     }
@@ -57,7 +57,7 @@ impl Drop for NewFile {
 pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<()> {
     let create = || File::options().write(true).create_new(true).mode(0o600).open(path);
     let mut file = match create() {
-        // The file is from a killed agent, or a link from another user.
+        // The file was left behind by a killed agent, or is a link created by another user.
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             absent(fs::remove_file(path))?;
             create()?

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum PathContent {
-    /// Nothing: no file.
+    /// No file.
     Nothing,
     File(Vec<u8>),
     /// A folder with files, by relative path.

@@ -1,4 +1,4 @@
-//! A folder that replaces another one. The path is a symbolic link, which can be replaced atomically.
+//! Atomic replacement of a folder. The path is a symbolic link, which can be replaced atomically.
 
 use super::file::{is_written as is_file_written, write};
 use super::{Attributes, absent, beside};
@@ -60,7 +60,7 @@ impl NewTree {
         }
         fs::rename(&link, &self.link)?;
         self.replaced = true;
-        // After an error, the next change removes the rest.
+        // If this fails, the next change removes the leftovers.
         let _ = self.remove_older();
         Ok(())
     }
@@ -84,7 +84,7 @@ impl NewTree {
 impl Drop for NewTree {
     fn drop(&mut self) {
         if !self.replaced {
-            // After an error, the next change removes the rest.
+            // If this fails, the next change removes the leftovers.
             let _ = fs::remove_dir_all(&self.folder);
         }
     }
@@ -105,7 +105,7 @@ fn present(path: &Path) -> io::Result<Option<PathBuf>> {
     }
 }
 
-/// The number in the name of a folder from the agent.
+/// The number in the name of a folder that the agent created.
 fn number(folder: &Path, path: &Path) -> Option<u64> {
     let name = folder.file_name()?.to_str()?.strip_prefix(".guardian.")?;
     let (number, rest) = name.split_once('.')?;

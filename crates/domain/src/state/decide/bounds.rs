@@ -53,8 +53,8 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    /// Rejects events that would exceed a quota of their project. Events that do not increase a usage pass
-    /// even above its quota. The history quotas reject every write above them, even one that adds no history.
+    /// Rejects events that would exceed a quota of their project. Events that do not increase a usage pass even above
+    /// its quota. An exceeded history quota rejects every write, even if it adds no history.
     pub(super) fn within_quotas(&self, events: &[Event]) -> Result<(), Rejection> {
         for (name, growth) in self.growth(events) {
             let Some(project) = self.state.project(name) else { continue };

@@ -11,7 +11,7 @@ use crate::{
 };
 use std::ops::Bound;
 
-/// Maximum number of environments that the rejected deletion of their base names.
+/// Maximum number of dependent environments that are listed when the deletion of their base is rejected.
 const ABOVE_LISTED_MAX: usize = 10;
 
 impl Decision<'_> {
@@ -138,7 +138,7 @@ impl Decision<'_> {
         Ok(narrowed.chain([Event::EnvironmentDeleted { id: id.clone() }]).collect())
     }
 
-    /// Every caller that may change a document of the project may hold back others.
+    /// Every caller that may change a document of the project may block layer changes by other requests.
     pub(super) fn hold_layers(&self, project: &ProjectName, hold: bool) -> Result<Vec<Event>, Rejection> {
         let writes = [Permission::DocumentWrite, Permission::EnvironmentWrite];
         let (who, at) = (self.stamped.principal(), self.stamped.at);

@@ -8,7 +8,7 @@ use crate::{
 use std::collections::BTreeSet;
 
 impl Decision<'_> {
-    /// Whether the environment has a base, is one, or is abstract.
+    /// Whether the environment has a base, is a base, or is abstract.
     pub(super) fn is_layered(&self, environment: &Environment) -> bool {
         environment.base().is_some() || environment.is_abstract() || self.state.is_base(&environment.id)
     }
@@ -47,7 +47,7 @@ impl Decision<'_> {
     }
 
     /// Rejects a write that would hide a config that the base does not have. Not used for a transaction, which may
-    /// create that config, and for a copy of a layer, because the base may have lost the config since.
+    /// create that config, or for a copy of a layer, because the base may have lost the config since.
     pub(super) fn has_something_to_hide(&self, id: &ConfigId) -> Result<(), Rejection> {
         let environment = self.state.environment(&id.environment_id());
         let Some(base) = environment.and_then(Environment::base) else { return Ok(()) };
@@ -55,7 +55,7 @@ impl Decision<'_> {
         if self.state.stack(&below).exists() { Ok(()) } else { Err(Rejection::ConfigNotFound(below)) }
     }
 
-    /// Rejects the change while another request holds changes to configs in the project.
+    /// Rejects the change while another request blocks changes to configs in the project.
     pub(super) fn not_held(&self, project: &ProjectName) -> Result<(), Rejection> {
         let hold = self.state.project(project).and_then(|project| project.layers_hold.as_ref());
         match hold.filter(|hold| hold.holds(&self.stamped.request_id, self.stamped.at)) {

@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 /// have been revoked since the request was admitted.
 pub fn decide(state: &State, stamped: &Stamped<Command>) -> Result<Vec<Event>, Rejection> {
     let events = Decision { state, stamped, checked: None }.events(&stamped.command)?;
-    // Last, so that callers without a permission learn nothing.
+    // This check comes last, so that callers without a permission learn nothing.
     if state.header.read_only && !stamped.command.is_upkeep() { Err(Rejection::ReadOnly) } else { Ok(events) }
 }
 
@@ -80,7 +80,7 @@ impl Decision<'_> {
             .map_err(Rejection::Denied)
     }
 
-    /// Raises each user once, in order, so that duplicates in the command have no effect.
+    /// Raises each user's epoch once, in order, so that duplicates in the command have no effect.
     fn raise_epochs(&self, users: &[UserId]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let users: BTreeSet<&UserId> = users.iter().collect();

@@ -44,7 +44,7 @@ impl Decision<'_> {
         ])
     }
 
-    /// Deletes all that belongs to the project. Above all its API keys: they must not become valid again in a
+    /// Deletes everything that belongs to the project. In particular, its API keys must not become valid again in a
     /// later project of the same name.
     pub(super) fn delete_project(&self, name: &ProjectName) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ProjectDelete, Resource::Project(name))?;

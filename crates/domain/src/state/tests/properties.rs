@@ -106,7 +106,7 @@ proptest! {
         assert_same(&state, &restored)?;
     }
 
-    /// The rows stored after a command are exactly the touched ones; a missing one would be lost.
+    /// Exactly the touched rows are stored after a command, so a changed row that is not listed would be lost.
     #[test]
     fn touched_rows_cover_every_change(steps in steps()) {
         let mut stored = BTreeMap::new();
@@ -255,8 +255,7 @@ proptest! {
         })?;
     }
 
-    /// A list of the followers of a schema has its bound configs without the pinned ones, whatever config it starts
-    /// after.
+    /// The followers of a schema are its bound configs that are not pinned, wherever the listing starts.
     #[test]
     fn followers_are_found_from_anywhere(steps in steps()) {
         let state = run(&steps, |_, _, _| Ok(()))?;

@@ -95,7 +95,7 @@ impl CommandRecipe {
         }
     }
 
-    /// Advances the time by little, or occasionally by a day.
+    /// Advances the time slightly, or occasionally by a day.
     fn stride(&self) -> i64 {
         if self.detail == 7 && self.binding == 2 { ANSWER_KEPT_MS } else { 10 }
     }
@@ -225,7 +225,7 @@ impl CommandRecipe {
         }
     }
 
-    /// Occasionally a reference, to the next schema or to the schema itself.
+    /// Occasionally returns a reference to the next schema or to the schema itself.
     fn uses(&self, state: &State) -> Vec<SchemaUse> {
         if self.secret != 5 || self.binding < 3 {
             return Vec::new();
@@ -237,7 +237,7 @@ impl CommandRecipe {
         vec![SchemaUse { name: id.name, version, newest: self.detail.is_multiple_of(2) }]
     }
 
-    /// Mostly a mode that the environment may have.
+    /// Usually returns a mode that is allowed in the environment.
     fn mode(&self, state: &State, id: &crate::ConfigId) -> LayerMode {
         match self.detail {
             5 if self.aimed

@@ -1,7 +1,7 @@
 //! Turns: clients that take the same turn at the same time change the layers of the same key.
 //!
-//! Random changes rarely meet. In a *race*, two clients make changes that are valid alone and invalid together. A
-//! cluster that does not notice the first one when it commits the second one leaves an invalid document.
+//! Random changes rarely conflict. In a *race*, two clients make changes that are valid alone and invalid together. A
+//! cluster that overlooks the first change when it commits the second leaves an invalid document.
 
 use super::{LayerClient, hidden};
 use crate::client::Step;
@@ -28,7 +28,7 @@ enum LayerChange {
     Move(&'static str),
 }
 
-/// Two changes, and the environments whose layers have the required member before.
+/// Two changes, and the environments whose layers initially have the required member.
 #[derive(Clone, Copy, Debug)]
 struct Race {
     complete: [&'static str; 3],

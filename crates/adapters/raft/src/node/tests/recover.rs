@@ -49,7 +49,7 @@ async fn the_data_of_one_member_becomes_a_cluster() {
         trio.start(n).await;
     }
     trio.ready().await;
-    // An election after the copy of its log would use the same term again.
+    // An election after the log is copied would reuse the same term.
     trio.node(2).hand_over().await;
     until("another leader", || !trio.node(2).shared.raft.is_leader()).await;
     trio.stop(2).await;

@@ -73,7 +73,7 @@ impl Block {
         std::iter::from_fn(move || split_record(&mut rest).map(|(_, key, value)| (key, value)))
     }
 
-    /// The key under which the index has this block.
+    /// The key of this block in the index.
     pub(super) fn last_key(&self) -> &[u8] {
         self.rows().last().map(|(key, _)| key).unwrap_or_default()
     }

@@ -1,4 +1,4 @@
-//! Finds the blocks that are still in use in a sparse segment. When all of them have moved, its file is deleted.
+//! Finds the live blocks in a sparse segment. The segment file is deleted after all live blocks have been moved.
 
 use super::block::Block;
 use super::folder::SegmentFile;
@@ -11,7 +11,7 @@ use std::sync::{Arc, Weak};
 
 /// Maximum disk space for one step, in bytes. It also bounds the memory.
 const STEP_BYTES_MAX: u64 = 16 * 1024 * 1024;
-/// Disk space for the new location of a block, in bytes: a page of the index, and its share of the pages above.
+/// Disk space for the new location of a block, in bytes: an index page plus a share of its parent pages.
 const INDEX_BYTES: u64 = 4096 + 1024;
 /// Disk space for every commit, in bytes.
 const COMMIT_BYTES: u64 = 256 * 1024;

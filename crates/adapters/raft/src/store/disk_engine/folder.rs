@@ -14,7 +14,7 @@ pub trait SegmentFolder: Send + Sync {
     /// Opens an existing file.
     fn open(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>>;
 
-    /// Creates an empty file, or empties an existing one. Its name survives a power cut.
+    /// Creates an empty file, or truncates an existing file. The directory entry survives a power failure.
     fn create(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>>;
 
     /// Deletes a file. It stays readable while it is open.

@@ -13,7 +13,7 @@ use std::sync::Arc;
 const SEGMENTS: TableDefinition<'_, u32, (u8, u64, u64)> = TableDefinition::new("segments");
 /// Blocks are collected up to this size before they are written, in bytes.
 const BUFFER_BYTES: usize = 256 * 1024;
-/// A segment is not compacted for less than this fraction of a full segment.
+/// A segment is compacted only if this frees at least this fraction of a full segment.
 const UNUSED_FRACTION_MIN: u64 = 64;
 
 #[derive(Clone)]
@@ -165,7 +165,7 @@ impl SegmentWriter {
         BlockLocation::new(number, offset, bytes)
     }
 
-    /// The newest segment of a table, or a new one if that is full or waits for its compaction.
+    /// The newest segment of a table, or a new segment if the newest is full or awaits compaction.
     fn segment_for(&mut self, table: Table) -> io::Result<u32> {
         let segments = &mut self.segments;
         if let Some((number, newest)) = segments.all.iter().rev().find(|(_, segment)| segment.table == table)

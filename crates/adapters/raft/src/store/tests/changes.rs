@@ -75,7 +75,7 @@ fn changes_that_left_the_ring_are_read_from_disk() {
         let expected = if n == 1 { Precondition::Absent } else { Precondition::Present };
         store.apply(items(&[put(1, &text, expected)], n + 2)).expect("applies");
     }
-    // Without a checkpoint, changes that left the ring are in a segment.
+    // Without a checkpoint, changes that left the ring are in the backlog.
     assert_eq!(read(&store, 2), Some(expected(2, count)));
     store.checkpoint().expect("writes");
     assert_eq!(read(&store, 2), Some(expected(2, count)));

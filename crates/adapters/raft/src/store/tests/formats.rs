@@ -23,7 +23,7 @@ fn compare(name: &str, written: &[u8]) {
     assert!(golden == written, "{name}: the format changed, so members with an older release cannot read it");
 }
 
-/// The golden files whose names begin like this. There is at least one.
+/// The golden files with this name prefix. There is at least one.
 fn golden(beginning: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder()).expect("a folder").map(|entry| entry.expect("an entry").path());
     let is_one =
@@ -63,7 +63,7 @@ fn deltas_keep_their_format() {
     compare("delta-2.bin", &std::fs::read(&file).expect("readable"));
 }
 
-/// The bytes of a data folder depend on the releases of redb and zstd, so it is only read. Its files are compressed.
+/// The golden data folder is only read, because its bytes depend on the redb and zstd releases. It is compressed.
 #[test]
 fn data_folders_of_every_format_are_read() {
     let dir = tempfile::tempdir().expect("a folder");

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 /// The first and the last log entry after the backup.
 const ENTRIES: (u64, u64) = (3, 20);
 
-/// A history, with what a backup would contain after each log entry.
+/// A history, with the expected backup content after each log entry.
 struct History {
     dir: tempfile::TempDir,
     commands: Vec<Command>,
@@ -50,7 +50,7 @@ impl History {
         self.file("backup", &self.after[0].1)
     }
 
-    /// What a backup after this log entry contains.
+    /// The content of a backup made after this log entry.
     fn at(&self, index: u64) -> &(LogPosition, Vec<u8>) {
         &self.after[usize::try_from(index + 1 - ENTRIES.0).expect("small")]
     }
@@ -156,7 +156,7 @@ fn increments_that_do_not_continue_the_backup_are_refused() {
     let history = History::new();
     let gap = history.restored(RestoreTarget::Newest, &[(3, 9), (11, 20)]).expect_err("a gap");
     assert!(gap.to_string().contains("does not follow"), "{gap}");
-    // The end belongs to another history than the entries.
+    // The end position and the entries belong to different histories.
     let (after, mut end) = (history.at(2).0.clone(), history.at(9).0.clone());
     end.audit_head = Digest([1; 32]);
     let other = history.increment_to(3, &IncrementOrigin { cluster_id: cluster(), after, end });
