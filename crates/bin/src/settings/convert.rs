@@ -17,7 +17,7 @@ impl Settings {
             trusted_proxies: self.http.trusted_proxies,
             cors_origins: self.http.cors_origins.clone(),
             limits: limit_rules(&self.limits),
-            requests_max: requests_max(),
+            requests_max: requests_max(&self.limits),
             response_budget: ResponseBudgetRules {
                 per_principal_bytes: self.limits.answer_mib_per_principal * MIB,
                 total_bytes: self.limits.answer_mib * MIB,
@@ -43,9 +43,12 @@ impl Settings {
     }
 }
 
-/// The number of requests that this machine can have in progress with short queues.
-fn requests_max() -> usize {
-    REQUESTS_PER_CORE_MAX * std::thread::available_parallelism().map_or(1, usize::from)
+/// The configured number of requests in progress, or as many as this machine can serve with short queues.
+fn requests_max(limits: &LimitsSection) -> usize {
+    match limits.requests_max {
+        0 => REQUESTS_PER_CORE_MAX * std::thread::available_parallelism().map_or(1, usize::from),
+        configured => configured,
+    }
 }
 
 fn limit_rules(limits: &LimitsSection) -> LimitRules {

@@ -313,6 +313,10 @@ pub struct LimitsSection {
     #[default = 512]
     #[schemars(range(min = 16, max = 1_048_576))]
     pub answer_mib: usize,
+    /// Maximum number of requests in progress; 0 means 256 for each processor core. A project runs an eighth of this
+    /// number at a time. Lower it if the node shares its cores. Raise it if disks or the network are slow.
+    #[schemars(range(max = 1_048_576))]
+    pub requests_max: usize,
 }
 
 /// Users: their database, sessions and identity providers.
