@@ -259,7 +259,7 @@ impl Schemas {
         })
     }
 
-    /// The failing documents that follow the schema, changed after `since`, and are readable by the caller.
+    /// Counts the failing documents that changed after `since`. Lists only those that the caller may read.
     async fn breaks(
         &self,
         ctx: &RequestContext,

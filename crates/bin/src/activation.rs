@@ -76,6 +76,6 @@ mod tests {
         assert!(!upgraded.lasts(None, 2 * HOUR), "a member does not respond");
         assert!(upgraded.lasts(Some(true), 2 * HOUR));
         assert!(!upgraded.lasts(Some(false), 2 * HOUR));
-        assert!(!upgraded.lasts(Some(true), 2 * HOUR), "a member returned to the former release");
+        assert!(!upgraded.lasts(Some(true), 2 * HOUR), "a member returned to the previous release");
     }
 }

@@ -133,7 +133,7 @@ async fn promoted_steps(view: &View, request: &Promote) -> Result<Vec<Step>, Err
 }
 
 /// The keys that match the filter and exist in the source, now or at the time of the plan. Includes deleted keys if
-/// deletions are promoted. Fails if the source never had a key that the request names.
+/// deletions are promoted. Fails if the request names any other key.
 fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, Error> {
     let (mut keys, from) = (BTreeSet::new(), &request.from);
     for range in request.filter.ranges() {

@@ -299,7 +299,7 @@ pub struct LimitsSection {
     #[schemars(range(max = 1_000_000))]
     pub anonymous_per_second: u32,
     /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
-    /// 64 KiB count, and they are made one after the other. 0 disables the limit. Above the limit, a change waits up to 5
+    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5
     /// seconds, with at most 16 MiB of the project waiting, and is then refused with 503 `overloaded`.
     #[default = 4]
     #[schemars(range(max = 65_536))]

@@ -166,7 +166,7 @@ async fn set_read_only(
 
 /// Activate the newest format version
 ///
-/// Activates the newest version of this node. Every member must be running and support it. Afterwards, no member can
+/// Activates the newest format version of this node. All members must be up and support it. Afterwards, no member can
 /// return to a release without this version. The leader does this automatically some time after an upgrade
 /// (`upgrade.activate_after_minutes`).
 #[utoipa::path(post, path = "/api/v1/cluster/activation", tag = "cluster",

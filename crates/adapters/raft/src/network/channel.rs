@@ -31,7 +31,7 @@ pub(super) type PeerConnection = PeerClient<InterceptedService<Channel, Stamp>>;
 /// The name and the addresses of a peer. The certificate proves the name, so any address may be tried.
 #[derive(Debug)]
 pub(super) struct Addresses {
-    /// The initial address, from the settings.
+    /// The first known address, from the settings or the membership.
     first: Arc<str>,
     /// The latest entry for the peer in the membership.
     last: Mutex<PeerInfo>,

@@ -266,7 +266,7 @@ impl NodeState {
     }
 }
 
-/// Whether there is no other voter. Such a leader receives no messages.
+/// Whether there is no other voter. It is a majority by itself.
 fn is_alone(node: u64, mut voters: impl Iterator<Item = u64>) -> bool {
     voters.all(|voter| voter == node)
 }

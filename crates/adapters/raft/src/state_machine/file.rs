@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-/// Delay before another attempt if the last snapshot file did not fit on the disk.
+/// How long the size of a snapshot file that did not fit is remembered. Meanwhile, a retry needs that much space.
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {

@@ -61,7 +61,7 @@ pub const PENDING_BYTES_MAX: usize = 64 * 1024 * 1024;
 const CHECKPOINT_ROW_BYTES: usize = 4096 + 1024;
 /// Bytes that every checkpoint writes.
 const CHECKPOINT_BYTES: usize = 256 * 1024;
-/// The backlog size that triggers an early checkpoint, in bytes. Half of the smallest default limit of free disk space,
+/// A checkpoint starts early if it would need this many bytes of disk space. Half of the smallest default limit of free disk space,
 /// so that a checkpoint still fits when the disk is nearly full.
 const CHECKPOINT_DUE_BYTES: usize = 128 * 1024 * 1024;
 

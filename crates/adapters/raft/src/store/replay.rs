@@ -56,7 +56,7 @@ impl Replay {
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
-        // If two increments have the same audit head, all log entries between them were refused commands.
+        // If an increment starts at the audit head of its predecessor, the entries between them changed nothing.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));
