@@ -60,22 +60,13 @@ async fn patterns_match_in_linear_time_or_are_refused() {
     check("{\"pattern\":\"^[a-z]+\\\\d$\"}", "\"abc1\"", true).await;
 }
 
-/// Twice the text takes about twice the time; a backtracking engine would take at least four times.
+/// For this text, a backtracking engine would need 2^200,000 steps, and a quadratic one 4 * 10^10.
 #[tokio::test]
-async fn a_classic_backtracking_attack_takes_linear_time() {
+async fn a_classic_backtracking_attack_ends() {
     let offered = offered("{\"pattern\":\"(a+)+$\"}").await.expect("the pattern is accepted");
-    let validator = offered.validator;
-    let mut best = [Duration::MAX; 2];
-    for _ in 0..7 {
-        for (times, best) in [1, 2].into_iter().zip(&mut best) {
-            let document = content(&format!("\"{}b\"", "a".repeat(times * 100 * 1024)));
-            let start = Instant::now();
-            assert_eq!(validator.violations(&document).await.expect("it ends").len(), 1);
-            *best = start.elapsed().min(*best);
-        }
-    }
-    let [one, two] = best;
-    assert!(two < one * 4, "100 KiB took {one:?}, 200 KiB took {two:?}");
+    let document = content(&format!("\"{}b\"", "a".repeat(200_000)));
+    let checked = tokio::time::timeout(DEADLINE, offered.validator.violations(&document)).await;
+    assert_eq!(checked.expect("in time").expect("it ends").len(), 1);
 }
 
 #[tokio::test]
