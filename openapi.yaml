@@ -338,7 +338,7 @@ paths:
       tags: [cluster]
       summary: Activate the newest format version
       description: |-
-        The newest version that this node supports. Every member must run, and support it too. Afterwards, no member can
+        Activates the newest format version of this node. All members must be up and support it. Afterwards, no member can
         return to a release without this version. The leader does this automatically some time after an upgrade
         (`upgrade.activate_after_minutes`).
       operationId: activate_version
@@ -2192,14 +2192,14 @@ components:
       description: A role.
       required: [name, description, permissions, built_in, updated_at]
       properties:
-        built_in: {type: boolean, description: Whether it is built in and cannot be changed.}
+        built_in: {type: boolean, description: Whether the role is built in and cannot be changed.}
         description: {type: string}
         name: {type: string}
         permissions: {type: array, items: {type: string}}
         updated_at:
           type: [string, 'null']
           format: date-time
-          description: When it was last changed; `null` for a built-in role.
+          description: When the role was last changed; `null` for a built-in role.
       example:
         built_in: false
         description: May change documents, and nothing else
@@ -2286,13 +2286,16 @@ components:
       - previous_secret_expires_at
       - revision
       properties:
-        created_at: {type: string, format: date-time, description: When it was created.}
-        created_by: {type: string, description: The actor that created it.}
+        created_at: {type: string, format: date-time, description: When the API key was created.}
+        created_by: {type: string, description: The actor that created the API key.}
         environments:
           type: [array, 'null']
           items: {type: string}
           description: The environments in scope; `null` for all.
-        expires_at: {type: [string, 'null'], format: date-time, description: 'When it expires; `null` for never.'}
+        expires_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the API key expires; `null` for never.
         id: {type: string}
         key_prefixes:
           type: [array, 'null']
@@ -2302,7 +2305,7 @@ components:
           type: string
           format: date-time
           description: |-
-            When it was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
+            When the API key was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
             Missing after 400 days without use, and while the identity database is not available.
         name: {type: string, description: The display name.}
         permissions: {type: array, items: {type: string}}
@@ -2315,7 +2318,7 @@ components:
         revision:
           type: integer
           format: int64
-          description: The revision that created it or last rotated its secret.
+          description: The revision that created the API key or last rotated its secret.
           minimum: 0
       example:
         created_at: 2026-11-20T08:00:00.000Z
@@ -2339,7 +2342,7 @@ components:
         secret_expires_at:
           type: [string, 'null']
           format: date-time
-          description: When the secret that the request used expires, after a rotation or with the key; `null` for never.
+          description: The expiry time of the secret used for this request, set by a rotation or by the key's expiry; `null` for never.
     ApiKeyList:
       type: object
       description: A page of a list.
@@ -2372,7 +2375,7 @@ components:
           type: string
           description: The email address of the actor; only in pages, and if the caller may see it.
         address: {type: string, description: The client address.}
-        created_at: {type: string, format: date-time, description: When it happened.}
+        created_at: {type: string, format: date-time, description: When the action happened.}
         detail: {type: object, description: Further details.}
         head: {type: string, description: The SHA-256 of the previous head and this record.}
         number: {type: integer, format: int64, description: The number of the record., minimum: 0}
@@ -2603,8 +2606,8 @@ components:
           unchanged:
             type: boolean
             description: |-
-              `true` if the document and the binding were the same before, so that the change made no version. Only
-              for callers that may read the config; for others, every change makes a version.
+              `true` if the document and the binding were unchanged, so no version was created. Reported only for callers that
+              may read the config; for others, every change makes a version.
       description: A config with its document.
       example:
         content: {max_items: 20}
@@ -2635,7 +2638,7 @@ components:
             `null`.
         state: {$ref: '#/components/schemas/DifferenceState', description: Which environment has the config.}
         text: {type: string, description: A unified diff of the documents with one value per line.}
-        text_truncated: {type: boolean, description: Whether the text was cut after 1 MiB.}
+        text_truncated: {type: boolean, description: Whether the text was truncated after 1 MiB.}
         to:
           $ref: '#/components/schemas/ComparedConfig'
           description: The config in the second environment; absent if there is none.
@@ -2688,7 +2691,7 @@ components:
         content: {description: 'The document; `null` for a hidden config.'}
         environment:
           type: string
-          description: The environment that holds it.
+          description: The environment of the config.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
         inherit_schema: {type: boolean, description: '`true` if the binding is inherited from the base.'}
@@ -2726,7 +2729,7 @@ components:
         message: {type: string, description: The reason for the last change.}
         mode:
           $ref: '#/components/schemas/LayerMode'
-          description: 'With `layer=own`: how the layer combines with those below, if it does not replace them.'
+          description: 'With `layer=own`: how the layer combines with the layers below, if it does not replace them.'
         project: {type: string}
         revision: {type: integer, format: int64, description: The revision that made the version., minimum: 0}
         schema:
@@ -2758,8 +2761,8 @@ components:
         inherit_schema:
           type: boolean
           description: |-
-            `true`: inherit the binding of the base. The default for a config without a binding of its own. Not with
-            `schema`.
+            `true`: inherit the binding of the base. This is the default for a config without a binding of its own. Cannot
+            be combined with `schema`.
         message:
           type: [string, 'null']
           description: The reason for the change, at most 1000 bytes.
@@ -2773,7 +2776,7 @@ components:
         schema:
           oneOf:
           - $ref: '#/components/schemas/Binding'
-            description: The schema to bind to. The binding stays if this is left out; `null` removes it.
+            description: The schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
           - type: 'null'
       additionalProperties: false
       example: {content: {max_items: 20}, message: raise, schema: {name: limits}}
@@ -2834,7 +2837,7 @@ components:
         text:
           type: string
           description: A unified diff of the documents with one value per line. Empty if no line differs.
-        text_truncated: {type: boolean, description: Whether the text was cut after 1 MiB.}
+        text_truncated: {type: boolean, description: Whether the text was truncated after 1 MiB.}
         to_exists: {type: boolean, description: Whether the second version has a document.}
         to_version: {type: integer, format: int64, description: The second version., minimum: 0}
       example:
@@ -2961,7 +2964,7 @@ components:
       description: A second factor that is not confirmed yet.
       required: [secret, uri]
       properties:
-        secret: {type: string, description: 'The secret in base32, for typing. Only this response contains it.'}
+        secret: {type: string, description: 'The secret in base32, for manual entry. Only this response contains it.'}
         uri: {type: string, description: 'The `otpauth:` URI for the device. Only this response contains it.'}
       example: {secret: JBSWY3DPEHPK3PXP, uri: 'otpauth://totp/Guardian:ann?secret=JBSWY3DPEHPK3PXP'}
     EnrolmentRequest:
@@ -2982,11 +2985,11 @@ components:
       properties:
         abstract: {type: boolean, description: '`true` if the environment is only a base.'}
         base: {type: string, description: The environment whose configs are inherited.}
-        created_at: {type: string, format: date-time, description: When it was created.}
+        created_at: {type: string, format: date-time, description: When the environment was created.}
         description: {type: string}
         name: {type: string}
-        project: {type: string, description: The project it belongs to.}
-        revision: {type: integer, format: int64, description: The revision that created it., minimum: 0}
+        project: {type: string, description: The project that the environment belongs to.}
+        revision: {type: integer, format: int64, description: The revision that created the environment., minimum: 0}
       example: {created_at: '2026-11-20T08:00:00.000Z', name: staging, project: demo, revision: 12}
     EnvironmentChange:
       type: object
@@ -3086,7 +3089,7 @@ components:
       description: A group.
       required: [name, display_name, parent, created_at]
       properties:
-        created_at: {type: string, format: date-time, description: When it was created.}
+        created_at: {type: string, format: date-time, description: When the group was created.}
         display_name: {type: string}
         name: {type: string}
         parent: {type: [string, 'null'], description: The parent group.}
@@ -3119,7 +3122,7 @@ components:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
         parent:
           type: [string, 'null']
-          description: The parent group. The users of this group also have its roles.
+          description: The parent group. The users of this group also have the parent's roles.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
       additionalProperties: false
@@ -3168,7 +3171,7 @@ components:
       properties:
         detail: {type: string, description: The result in words.}
         name: {type: string}
-        ok: {type: boolean, description: Whether it passed.}
+        ok: {type: boolean, description: Whether the check passed.}
     HistoryItem:
       type: object
       description: One version of a config, without its document.
@@ -3186,7 +3189,7 @@ components:
           type: string
           description: |-
             With `layer=effective`: the environment whose layer changed the document or, for the kind `base`, the
-            environment that got another base.
+            environment whose base changed.
         from_environment: {type: string, description: 'For a promotion: the source environment.'}
         from_version:
           type: integer
@@ -3240,19 +3243,19 @@ components:
       description: The counts of one kind of item.
       required: [created, updated, unchanged, deleted]
       properties:
-        created: {type: integer, format: int64, description: Did not exist before., minimum: 0}
-        deleted: {type: integer, format: int64, description: Existed and were not in the file., minimum: 0}
+        created: {type: integer, format: int64, description: Items that did not exist before., minimum: 0}
+        deleted: {type: integer, format: int64, description: Existing items that were not in the file., minimum: 0}
         unchanged:
           type: integer
           format: int64
           description: |-
-            Existed and were the same; also old versions that were not added, because the schema has another
-            history here.
+            Existing items that were identical; also old schema versions that were not added, because the schema has a
+            different history in this project.
           minimum: 0
         updated:
           type: integer
           format: int64
-          description: 'Existed and were changed; for schemas: versions that were added to an existing schema.'
+          description: 'Existing items that were changed; for schemas: versions that were added to an existing schema.'
           minimum: 0
     ImportReport:
       type: object
@@ -3284,10 +3287,10 @@ components:
       description: An invitation, without its token.
       required: [id, email, role, created_by, created_at, expires_at]
       properties:
-        created_at: {type: string, format: date-time, description: When it was created.}
-        created_by: {type: string, description: The actor that created it.}
+        created_at: {type: string, format: date-time, description: When the invitation was created.}
+        created_by: {type: string, description: The actor that created the invitation.}
         email: {type: string, description: The email address.}
-        expires_at: {type: string, format: date-time, description: When it expires.}
+        expires_at: {type: string, format: date-time, description: When the invitation expires.}
         id: {type: string}
         role: {oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]}
       example:
@@ -3386,14 +3389,14 @@ components:
         lag:
           type: [integer, 'null']
           format: int64
-          description: The number of log entries that it is behind; `null` if unknown.
+          description: The number of log entries by which the member lags; `null` if unknown.
           minimum: 0
         name: {type: string}
         peer_addr: {type: string, description: 'The address for other members: host and port.'}
-        reachable: {type: boolean, description: Whether the answering node reaches it.}
-        release: {type: [string, 'null'], description: 'The release that it runs; `null` if unknown.'}
+        reachable: {type: boolean, description: Whether the answering node can reach the member.}
+        release: {type: [string, 'null'], description: 'The release that the member runs; `null` if unknown.'}
         role: {$ref: '#/components/schemas/RaftRole', description: The Raft role.}
-        voter: {type: boolean, description: Whether it has a vote.}
+        voter: {type: boolean, description: Whether the member is a voter.}
       example:
         api_url: http://10.0.0.1:8080
         applied_index: 2093
@@ -3407,7 +3410,7 @@ components:
         voter: true
     MemberChange:
       type: object
-      description: New addresses of a member; those that are left out do not change.
+      description: New addresses of a member; omitted addresses do not change.
       properties:
         api_url:
           type: string
@@ -3461,7 +3464,10 @@ components:
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
-        expires_at: {type: [string, 'null'], format: date-time, description: When it expires. The default is never.}
+        expires_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the API key expires. The default is never.
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
@@ -3558,7 +3564,7 @@ components:
       example: {email: 'ada@example.com', role: {project: demo, role: editor}}
     NewMember:
       type: object
-      description: A node to add. It must run, with `cluster.join` and an empty data folder.
+      description: A node to add. It must be running, with `cluster.join` and an empty data folder.
       required: [id, name, peer_addr, api_url]
       properties:
         api_url:
@@ -3573,7 +3579,7 @@ components:
           pattern: ^[1-9][0-9]{0,18}$
         learner:
           type: boolean
-          description: Whether the member has no vote. To give it one, add it again without this field.
+          description: Whether the member is a learner. To promote it to a voter, add it again without this field.
         name:
           type: string
           description: The `node.name` of the member, which its certificate contains.
@@ -3652,10 +3658,12 @@ components:
       description: An organisation.
       required: [name, display_name, second_factor_required, created_at]
       properties:
-        created_at: {type: string, format: date-time, description: When it was created.}
+        created_at: {type: string, format: date-time, description: When the organisation was created.}
         display_name: {type: string}
         name: {type: string}
-        second_factor_required: {type: boolean, description: Whether users with a role in it need a second factor.}
+        second_factor_required:
+          type: boolean
+          description: Whether users with a role in the organisation need a second factor.
       example: {created_at: '2026-11-20T08:00:00.000Z', display_name: Acme, name: acme, second_factor_required: true}
     OrganisationList:
       type: object
@@ -3670,7 +3678,9 @@ components:
       required: [display_name]
       properties:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
-        second_factor_required: {type: boolean, description: Whether users with a role in it need a second factor.}
+        second_factor_required:
+          type: boolean
+          description: Whether users with a role in the organisation need a second factor.
       additionalProperties: false
       example: {display_name: Acme, second_factor_required: true}
     OwnedProject:
@@ -3716,7 +3726,7 @@ components:
       description: A password reset.
       required: [token, expires_at]
       properties:
-        expires_at: {type: string, format: date-time, description: When it expires.}
+        expires_at: {type: string, format: date-time, description: When the token expires.}
         token:
           type: string
           description: The token for `POST /api/v1/auth/password/reset`; it works once. Only this response contains it.
@@ -3798,7 +3808,7 @@ components:
         bound_documents:
           type: integer
           format: int64
-          description: How many configs have a binding to the schema (`schema_in_use`). Configs that inherit it do not count.
+          description: How many configs have a binding to the schema (`schema_in_use`). Configs that inherit the binding do not count.
           minimum: 0
         code: {type: string, description: 'The stable code, for programs.'}
         column:
@@ -3881,14 +3891,14 @@ components:
         pattern: {type: string, description: 'The allowed form of a name (`invalid_name`).'}
         pointer:
           type: string
-          description: The place in the document, as a JSON Pointer, cut after 512 characters (`patch_failed`).
+          description: The place in the document, as a JSON Pointer, truncated after 512 characters (`patch_failed`).
         refused:
           type: array
           items: {$ref: '#/components/schemas/RefusedLine'}
           description: The first 100 lines that an import refused (`import_refused`).
         report:
           $ref: '#/components/schemas/ImportReport'
-          description: What an import did before it ended (`import_refused` and other errors of imports).
+          description: The changes that an import made before it ended (`import_refused` and other errors of imports).
         status: {type: integer, format: int32, description: The HTTP status., maximum: 599, minimum: 400}
         title: {type: string, description: The meaning of the code.}
         total:
@@ -3922,16 +3932,16 @@ components:
       description: A project.
       required: [name, display_name, status, created_at, updated_at, revision, quotas, retention]
       properties:
-        created_at: {type: string, format: date-time, description: When it was created.}
+        created_at: {type: string, format: date-time, description: When the project was created.}
         display_name: {type: string}
-        name: {type: string, description: Its name in paths.}
+        name: {type: string, description: The name in paths.}
         quotas: {$ref: '#/components/schemas/Quotas'}
         retention:
           $ref: '#/components/schemas/Retention'
           description: The retention of the history of each config; empty for the default of the platform.
-        revision: {type: integer, format: int64, description: The revision that last changed it., minimum: 0}
+        revision: {type: integer, format: int64, description: The revision that last changed the project., minimum: 0}
         status: {type: string, description: '`active`; later releases may add states.'}
-        updated_at: {type: string, format: date-time, description: When it was last changed.}
+        updated_at: {type: string, format: date-time, description: When the project was last changed.}
         usage: {$ref: '#/components/schemas/Usage', description: 'The usage; only when one project is read.'}
       example:
         created_at: 2026-11-20T08:00:00.000Z
@@ -3961,7 +3971,7 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
         quotas:
           $ref: '#/components/schemas/QuotasChange'
-          description: The quotas; those that are left out are reset to the default. Needs the permission `platform:quota:write`.
+          description: The quotas; omitted quotas are reset to the default. Needs the permission `platform:quota:write`.
         retention:
           $ref: '#/components/schemas/Retention'
           description: The retention of the history; a bound that is left out is removed.
@@ -4020,7 +4030,7 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
         prefix:
           type: [string, 'null']
-          description: A prefix of the keys of configs to promote; an empty one selects all.
+          description: A prefix of the keys of configs to promote; an empty prefix selects all.
         strategy:
           $ref: '#/components/schemas/PromotionStrategy'
           description: |-
@@ -4253,8 +4263,8 @@ components:
       description: A granted role.
       required: [subject, email, name, role, environments, key_prefixes, created_by, created_at]
       properties:
-        created_at: {type: string, format: date-time, description: When it was granted.}
-        created_by: {type: string, description: The actor that granted it.}
+        created_at: {type: string, format: date-time, description: When the role was granted.}
+        created_by: {type: string, description: The actor that granted the role.}
         email: {type: [string, 'null'], description: 'The email address of the user; `null` for a group.'}
         environments: {type: [array, 'null'], items: {type: string}, description: 'The environments; `null` for all.'}
         key_prefixes:
@@ -4329,7 +4339,7 @@ components:
           example: https://json-schema.org/draft/2020-12/schema
         mode:
           $ref: '#/components/schemas/SchemaMode'
-          description: How the newest version treats failing documents, and the default of the next one.
+          description: How the newest version treats failing documents. This is also the default for the next version.
         name: {type: string}
         project: {type: string}
         revision: {type: integer, format: int64, description: The revision that made the version., minimum: 0}
@@ -4410,7 +4420,7 @@ components:
           uses:
             type: array
             items: {$ref: '#/components/schemas/SchemaUse'}
-            description: The schema versions that it refers to, fixed when it was created.
+            description: The schema versions that this version refers to, resolved when this version was created.
       description: One version of a schema.
     SchemaVersionResult: {allOf: [{$ref: '#/components/schemas/SchemaVersion'}, {$ref: '#/components/schemas/DryRun'}]}
     SecondFactor:
@@ -4461,10 +4471,10 @@ components:
         created_at: {type: string, format: date-time, description: When the session started.}
         current: {type: boolean, description: Whether it is the session of the request.}
         device: {type: string, description: The name of the device.}
-        expires_at: {type: string, format: date-time, description: 'When it expires, even with refreshes.'}
+        expires_at: {type: string, format: date-time, description: 'When the session expires, even with refreshes.'}
         id: {type: string}
-        idle_expires_at: {type: string, format: date-time, description: When it expires without a refresh.}
-        last_used_at: {type: string, format: date-time, description: When it was last refreshed.}
+        idle_expires_at: {type: string, format: date-time, description: When the session expires without a refresh.}
+        last_used_at: {type: string, format: date-time, description: When the session was last refreshed.}
         method: {type: string, description: 'The sign-in method: `password`, `password+totp`, `oidc:<provider>`.'}
         user_agent: {type: string, description: The user agent of the sign-in.}
       example:
@@ -4581,7 +4591,7 @@ components:
         expected_etag:
           type: string
           description: |-
-            The `ETag` that the config must have. In an environment with a base, it changes with every layer of the
+            The `ETag` that the config must have. In an environment with a base, the `ETag` changes with every layer of the
             document. `expected_version` must be `"any"` or the version in the `ETag`.
           example: '"7.1042"'
           pattern: ^"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?"$
@@ -4600,7 +4610,7 @@ components:
         schema:
           oneOf:
           - $ref: '#/components/schemas/Binding'
-            description: 'For `put` only: the schema to bind to. The binding stays if this is left out; `null` removes it.'
+            description: 'For `put` only: the schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.'
           - type: 'null'
       additionalProperties: false
     TransactionOperationKind: {type: string, description: The kind of an operation., enum: [check, put, delete]}
@@ -4614,11 +4624,11 @@ components:
         op: {$ref: '#/components/schemas/TransactionOperationKind', description: The kind of the operation.}
         unchanged:
           type: boolean
-          description: '`true`: the document and the binding were the same, and the version stays.'
+          description: '`true`: the document and the binding were unchanged, so no version was created.'
         version:
           type: integer
           format: int64
-          description: The version after the operation; for `delete` that of the deletion; 0 if the config does not exist.
+          description: The version after the operation; for `delete` the version of the deletion; 0 if the config does not exist.
           minimum: 0
     TransactionResult:
       allOf: [{$ref: '#/components/schemas/TransactionAnswer'}, {$ref: '#/components/schemas/DryRun'}]
@@ -4646,7 +4656,9 @@ components:
           failures:
             type: array
             items: {$ref: '#/components/schemas/DocumentFailure'}
-            description: 'In a dry run with `ratchet`: the first 10,000 of them that the caller may read, each with at most 3 errors.'
+            description: |-
+              In a dry run with `ratchet`: the first 10,000 failing documents that the caller may read, each with at most 3
+              errors.
       description: A new version of a schema, with the failing documents in a dry run.
     UpdatedSchemaResult: {allOf: [{$ref: '#/components/schemas/UpdatedSchema'}, {$ref: '#/components/schemas/DryRun'}]}
     UpdatedUser:
@@ -4690,7 +4702,7 @@ components:
         name: {type: string, description: The display name.}
         second_factor_required: {type: boolean, description: Whether the user needs a second factor.}
         status: {type: string, description: '`active` or `deactivated`.', example: active}
-        updated_at: {type: string, format: date-time, description: When it was last changed.}
+        updated_at: {type: string, format: date-time, description: When the user was last changed.}
       example:
         created_at: 2026-11-20T08:00:00.000Z
         email: ann@example.org
@@ -4839,7 +4851,7 @@ components:
       allOf:
       - $ref: '#/components/schemas/WatchMeta'
       - {type: object, required: [content], properties: {content: {description: The document.}}}
-      description: 'The data of `put`: a written config, or one of a snapshot.'
+      description: 'The data of `put`: a written config, or a config from a snapshot.'
     WatchReset:
       type: object
       description: |-
