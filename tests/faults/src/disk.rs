@@ -9,6 +9,7 @@ use anyhow::Context as _;
 use std::fs::{self, File};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 const OPTIONS: &str = "loop,commit=300,noatime";
 const MIB: u64 = 1024 * 1024;
@@ -66,6 +67,19 @@ impl Disk {
         // May fail because the disk is full, which is intended.
         let _ = file.sync_all();
         Ok(())
+    }
+
+    /// Fills the disk, and for `time` takes every block that becomes free.
+    pub async fn keep_full(&self, time: Duration) -> anyhow::Result<()> {
+        let (mut file, began) = (File::create(self.mount.join(BALLAST))?, Instant::now());
+        let writer = tokio::task::spawn_blocking(move || {
+            let piece = vec![0xA5; 1 << 16];
+            while began.elapsed() < time {
+                // Fails while the disk is full.
+                let _ = file.write_all(&piece);
+            }
+        });
+        Ok(writer.await?)
     }
 
     /// Frees the space that `fill` used, without waiting for the next journal write.

@@ -119,9 +119,25 @@ pub async fn full(stage: &mut Stage) -> anyhow::Result<()> {
         stage.writes_go_on(10, WRITTEN_WITHIN).await.context("after space was freed")?;
         stage.cluster.ready(SMALL).await.context("after space was freed")?;
     }
+    takes_the_reserve(stage).await?;
     let said = stage.cluster.node(SMALL).log_text().contains("disk_full");
     stage.demand(said, || "the node's log does not say that its disk is full".to_owned());
     stage.note(format!("{rounds} times full; the node kept running"));
+    Ok(())
+}
+
+/// Another program keeps writing, and takes the reserve that the node releases for a checkpoint.
+async fn takes_the_reserve(stage: &mut Stage) -> anyhow::Result<()> {
+    /// Longer than the time between two checkpoints.
+    const FILL_TIME: Duration = Duration::from_secs(7);
+    for _ in 0..3 {
+        stage.cluster.disk(SMALL)?.keep_full(FILL_TIME).await?;
+        stage.injected += 1;
+        let ended = stage.cluster.node(SMALL).ended();
+        anyhow::ensure!(ended.is_none(), "the node exited because its reserve was taken: {ended:?}");
+        stage.cluster.disk(SMALL)?.relieve().await?;
+        stage.writes_go_on(10, WRITTEN_WITHIN).await.context("after the reserve was taken")?;
+    }
     Ok(())
 }
 
@@ -149,6 +165,10 @@ async fn serves_all_the_same(stage: &mut Stage, key: &str) -> anyhow::Result<()>
     stage.demand(status == 200, || format!("reading on a full disk: {status}"));
     let any = Some(("If-Match", "*"));
     let (status, answer) = stage.cluster.ask(SMALL, Method::DELETE, &path, any, None).await?;
-    stage.demand(status == 200 || status == 204, || format!("deleting on a full disk: {status} {answer}"));
+    // Without the reserve, deletions may be refused too. The ballast takes it if a checkpoint releases it meanwhile.
+    let has_reserve = stage.cluster.node(SMALL).data_dir().join("reserve").exists();
+    stage.demand(status == 200 || status == 204 || status == 507 && !has_reserve, || {
+        format!("deleting on a full disk: {status} {answer}")
+    });
     Ok(())
 }

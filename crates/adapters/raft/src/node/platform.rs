@@ -43,7 +43,7 @@ impl Platform for Machine {
     }
 
     fn open_engine(&self, data_dir: &Path, cache_bytes: usize) -> io::Result<Arc<dyn Engine>> {
-        Ok(Arc::new(DiskEngine::open_cached(data_dir, cache_bytes)?))
+        Ok(Arc::new(DiskEngine::open_for_node(data_dir, cache_bytes)?))
     }
 
     fn sockets(&self) -> Arc<dyn Sockets> {

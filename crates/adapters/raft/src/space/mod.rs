@@ -1,6 +1,6 @@
 //! Disk space of this node and the other members, and the commands that are refused when it is low.
 //!
-//! A write that fails for lack of space ends the process, because it is unknown what reached the disk. So
+//! A log write that fails for lack of space ends the process, because it is unknown what reached the disk. So
 //! each node measures its space continuously, and reports it to the leader with every append response. The
 //! leader refuses commands that increase disk use while any responding member is low, because followers write
 //! what it proposes. A reserve file and preallocated log blocks provide space until the refusals take effect, even if

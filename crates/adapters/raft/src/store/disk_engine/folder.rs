@@ -1,10 +1,12 @@
 //! The files of segments: on this machine, or on a simulated disk.
 
+use super::file::DataFile;
+use redb::StorageBackend;
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// A folder of numbered files.
 pub trait SegmentFolder: Send + Sync {
@@ -40,22 +42,25 @@ pub trait SegmentFile: Send + Sync {
 }
 
 /// A folder on this machine.
-pub(super) struct HistoryFolder(PathBuf);
+pub(super) struct HistoryFolder {
+    path: PathBuf,
+    space_timeout: Duration,
+}
 
 impl HistoryFolder {
-    /// Opens or creates the folder `name` in `parent`.
-    pub(super) fn create(parent: &Path, name: &str) -> io::Result<Self> {
+    /// Opens or creates the folder `name` in `parent`. Writes wait up to `space_timeout` for disk space.
+    pub(super) fn create(parent: &Path, name: &str, space_timeout: Duration) -> io::Result<Self> {
         let path = parent.join(name);
         fs::create_dir_all(&path)?;
         File::open(parent)?.sync_all()?;
-        Ok(Self(path))
+        Ok(Self { path, space_timeout })
     }
 }
 
 impl SegmentFolder for HistoryFolder {
     fn list(&self) -> io::Result<Vec<u32>> {
         let mut numbers = Vec::new();
-        for entry in fs::read_dir(&self.0)? {
+        for entry in fs::read_dir(&self.path)? {
             let path = entry?.path();
             let number = path.file_stem().and_then(|stem| stem.to_str()?.parse().ok());
             numbers.extend(number.filter(|number| self.path(*number) == path));
@@ -64,13 +69,13 @@ impl SegmentFolder for HistoryFolder {
     }
 
     fn open(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>> {
-        Ok(Arc::new(File::options().read(true).write(true).open(self.path(number))?))
+        Ok(Arc::new(DataFile::open(&self.path(number), self.space_timeout)?))
     }
 
     fn create(&self, number: u32) -> io::Result<Arc<dyn SegmentFile>> {
-        let file =
-            File::options().read(true).write(true).create(true).truncate(true).open(self.path(number))?;
-        File::open(&self.0)?.sync_all()?;
+        let file = DataFile::open_or_create(&self.path(number), self.space_timeout)?;
+        file.set_len(0)?;
+        File::open(&self.path)?.sync_all()?;
         Ok(Arc::new(file))
     }
 
@@ -79,21 +84,21 @@ impl SegmentFolder for HistoryFolder {
     }
 
     fn path(&self, number: u32) -> PathBuf {
-        self.0.join(format!("{number:08}.seg"))
+        self.path.join(format!("{number:08}.seg"))
     }
 }
 
-impl SegmentFile for File {
+impl SegmentFile for DataFile {
     fn bytes(&self) -> io::Result<u64> {
-        Ok(self.metadata()?.len())
+        self.len()
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.read_exact_at(out, offset)
+        StorageBackend::read(self, offset, out)
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        self.write_all_at(data, offset)
+        StorageBackend::write(self, offset, data)
     }
 
     fn sync(&self) -> io::Result<()> {

@@ -5,6 +5,7 @@
 
 mod block;
 mod compaction;
+mod file;
 mod folder;
 mod index;
 mod segments;
@@ -17,6 +18,7 @@ pub use folder::{SegmentFile, SegmentFolder};
 
 use super::engine::{Batch, Engine, EngineView, Table};
 use arc_swap::ArcSwap;
+use file::DataFile;
 use folder::HistoryFolder;
 use index::other;
 use redb::{Database, ReadableDatabase as _};
@@ -24,6 +26,7 @@ use segments::Segments;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
 use std::{fmt, io};
 use transaction::DiskTransaction;
 use view::DiskView;
@@ -37,6 +40,8 @@ pub const HISTORY_FOLDER: &str = "history";
 const CACHE_BYTES: usize = 32 * 1024 * 1024;
 /// The size at which a segment is full, in bytes.
 const SEGMENT_BYTES: u64 = 64 * 1024 * 1024;
+/// Maximum time that a write of a running node waits for disk space.
+const SPACE_TIMEOUT: Duration = Duration::from_mins(10);
 /// The format version that introduced segments. Older releases expect all rows in redb.
 const SEGMENTS_VERSION: u32 = 2;
 
@@ -61,13 +66,19 @@ impl fmt::Debug for DiskEngine {
 impl DiskEngine {
     /// Opens or creates the files in a data folder. Fails if a segment is missing or too short, and names it.
     pub fn open(data_dir: &Path) -> io::Result<Self> {
-        Self::open_cached(data_dir, CACHE_BYTES)
+        Self::open_files(data_dir, CACHE_BYTES, Duration::ZERO)
     }
 
-    /// As [`Self::open`], with a cache of at most this size, in bytes.
-    pub fn open_cached(data_dir: &Path, cache_bytes: usize) -> io::Result<Self> {
-        let folder = Arc::new(HistoryFolder::create(data_dir, HISTORY_FOLDER)?);
-        let database = Database::builder().set_cache_size(cache_bytes).create(data_dir.join(STATE_FILE));
+    /// As [`Self::open`], with a cache of at most `cache_bytes`. Writes wait up to 10 minutes for disk space.
+    pub fn open_for_node(data_dir: &Path, cache_bytes: usize) -> io::Result<Self> {
+        Self::open_files(data_dir, cache_bytes, SPACE_TIMEOUT)
+    }
+
+    /// The files are not locked: the caller holds the lock of the data folder.
+    fn open_files(data_dir: &Path, cache_bytes: usize, space_timeout: Duration) -> io::Result<Self> {
+        let folder = Arc::new(HistoryFolder::create(data_dir, HISTORY_FOLDER, space_timeout)?);
+        let state_file = DataFile::open_or_create(&data_dir.join(STATE_FILE), space_timeout)?;
+        let database = Database::builder().set_cache_size(cache_bytes).create_with_backend(state_file);
         Self::new(database.map_err(other)?, folder, SEGMENT_BYTES)
     }
 

@@ -14,7 +14,11 @@ type Model = BTreeMap<(Table, Vec<u8>), Vec<u8>>;
 
 fn try_open(dir: &Path) -> io::Result<DiskEngine> {
     let database = Database::create(dir.join(STATE_FILE)).expect("a file");
-    DiskEngine::new(database, Arc::new(HistoryFolder::create(dir, HISTORY_FOLDER)?), SMALL_SEGMENT_BYTES)
+    DiskEngine::new(
+        database,
+        Arc::new(HistoryFolder::create(dir, HISTORY_FOLDER, std::time::Duration::ZERO)?),
+        SMALL_SEGMENT_BYTES,
+    )
 }
 
 fn open(dir: &Path) -> DiskEngine {
