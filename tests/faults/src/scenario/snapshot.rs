@@ -106,7 +106,7 @@ fn installs(node: &Node) -> usize {
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut received) = (Instant::now(), 0);
     for round in 0.. {
-        if round == ROUNDS_MAX || round >= ROUNDS_MIN && began.elapsed() >= stage.time {
+        if round == ROUNDS_MAX || round >= ROUNDS_MIN && received > 0 && began.elapsed() >= stage.time {
             break;
         }
         let away = stage.follower().await?;
@@ -115,9 +115,9 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
         fill(stage, others(away)[0], round).await?;
         let incoming = stage.cluster.node(away).data_dir().join("incoming");
         stage.cluster.node(away).spawn()?;
-        let file = within(BEGUN_WITHIN, async || partial(&incoming)).await;
-        // The transfer may be complete by now.
-        received += usize::from(file.is_some_and(|file| flip(stage, &file).is_ok()));
+        // The file is empty at first, and the transfer may end before a bit is flipped.
+        let damaged = within(BEGUN_WITHIN, async || flip(stage, &partial(&incoming)?).ok()).await;
+        received += usize::from(damaged.is_some());
         let ready = stage.cluster.ready(away).await;
         if stage.cluster.node(away).ended().is_some() {
             // The bit was flipped between the check and the end of the installation.
