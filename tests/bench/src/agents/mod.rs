@@ -29,10 +29,8 @@ const PADDING_BYTES: usize = 232;
 const PACE: Duration = Duration::from_millis(1500);
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 120_000_000;
-/// The limits from the design. The latency limit applies to changes with at most a tenth of the agents as receivers.
-/// With more receivers, the cores of this machine are the bottleneck.
+/// The limits in `docs/benchmarks.md`.
 const LATENCY_MAX_US: u64 = 100_000;
-const LIMITED_SHARE: usize = 10;
 const RESIDENT_MAX_KB: u64 = 20_000;
 
 /// Measures and prints one line for each number of receivers. Fails if a limit is exceeded.
@@ -65,7 +63,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
     for &receivers in receivers {
         let latency_us = row(settings, &guardian, &fleet, receivers, with_agents).await?;
         let p99 = latency_us.value_at_quantile(0.99);
-        if p99 > LATENCY_MAX_US && receivers * LIMITED_SHARE <= *agents {
+        if p99 > LATENCY_MAX_US {
             exceeded.push(format!("p99 of {receivers} receivers: {} ms", ms(p99)));
         }
     }
