@@ -13,6 +13,11 @@ fn main() {
     if env::var("HOST") == env::var("TARGET") && glibc().is_some_and(|version| version >= GLIBC_MIN) {
         println!("cargo::rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
+    // Merges identical functions and strings in the profile `dist`. Only this target uses the linker LLD by default.
+    let is = |name, value| env::var(name).is_ok_and(|actual| actual == value);
+    if is("OPT_LEVEL", "z") && is("TARGET", "x86_64-unknown-linux-gnu") {
+        println!("cargo::rustc-link-arg-bins=-Wl,--icf=all,-O2");
+    }
 }
 
 /// The version of this machine's glibc; `None` for another C library.
