@@ -110,6 +110,13 @@ impl DiskEngine {
         view.segments.delete_other_files()
     }
 
+    /// Deletes the segments of a transaction that failed, such as the installation of a snapshot. Opening the engine
+    /// does not do this, because it would delete the whole history if the state file were missing.
+    fn delete_leftovers(&self) -> io::Result<()> {
+        let _no_transaction = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        self.view.load().segments.delete_other_files()
+    }
+
     fn write(&self, transaction: &mut DiskTransaction, batch: &Batch) -> io::Result<()> {
         transaction.write(batch, self.writes_segments.load(Ordering::Relaxed))
     }
@@ -143,6 +150,7 @@ impl Engine for DiskEngine {
     }
 
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
+        self.delete_leftovers()?;
         let mut compacted = self.compacted.lock().unwrap_or_else(PoisonError::into_inner);
         if compacted.as_ref().is_some_and(|file| file.strong_count() > 0) {
             // A backup or a snapshot still reads the old files, so more copies would only fill the disk.

@@ -173,6 +173,18 @@ fn compaction_frees_the_space_of_removed_rows_if_it_has_room() {
 }
 
 #[test]
+fn compaction_frees_the_space_of_a_failed_installation() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let mut batch = Some(Batch { changes: (0..200).map(|key| put(Table::Configs, key)).collect() });
+    let fill = &mut || batch.take().map(Some).ok_or_else(|| io::Error::other("the disk is full"));
+    open(dir.path()).replace(&TABLES, fill).expect_err("aborted");
+    let engine = open(dir.path());
+    assert!(segment_bytes(dir.path()) > 0);
+    engine.compact(&|_| false).expect("deletes");
+    assert_eq!(segment_bytes(dir.path()), 0);
+}
+
+#[test]
 fn every_damage_is_refused_with_file_and_offset() {
     for table in [Table::Configs, Table::Audit] {
         let dir = tempfile::tempdir().expect("a folder");
