@@ -10,15 +10,15 @@ use crate::codec::command::{encode_command, taken};
 use crate::log_store::{LogStore, LogStoreConfig, OnFatal};
 use crate::network::{PeerTls, Peers, Tcp};
 use crate::observe::NoRaftObserver;
-use crate::state_machine::{StateMachine, item};
-use crate::store::{DiskEngine, Store};
+use crate::state_machine::{CURRENT, item};
+use crate::store::{DiskEngine, Store, snapshot};
 use crate::type_config::{LogEntry, LogId, NodeId, Payload, PeerInfo, RaftMembership};
 use domain::{
     Actor, ClusterId, Command, MemberId, Provenance, RequestId, Revision, Stamped, State, Timestamp,
 };
 use openraft::EntryPayload;
 use openraft::storage::{
-    RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _, RaftStateMachine as _,
+    RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -88,8 +88,8 @@ impl Survivor {
 
     async fn read(config: SurvivorConfig, lock: DataFolder, mut log: LogStore) -> io::Result<Self> {
         let engine = DiskEngine::open(&config.data_dir)?;
-        let store = Arc::new(Store::open(Arc::new(engine))?);
-        install_newer_snapshot(&config, &store).await?;
+        let store = Store::open(Arc::new(engine))?;
+        install_newer_snapshot(&config, &store)?;
         let applied = store.published().marker.applied;
         let last = log.get_log_state().await?.last_log_id.max(applied);
         let last = last.ok_or_else(|| invalid("the log is empty: the cluster was never formed"))?;
@@ -195,16 +195,12 @@ impl Survivor {
     }
 }
 
-/// Installs the current snapshot if it is newer than the state: the process ended while it installed the snapshot. A
-/// normal start does the same.
-async fn install_newer_snapshot(config: &SurvivorConfig, store: &Arc<Store>) -> io::Result<()> {
-    let snapshots = config.data_dir.join(SNAPSHOTS_FOLDER);
-    let mut machine = StateMachine::new(store.clone(), snapshots, Arc::new(NoRaftObserver), on_fatal())?;
-    let Some(found) = machine.get_current_snapshot().await? else { return Ok(()) };
-    if found.meta.last_log_id <= store.published().marker.applied {
-        return Ok(());
-    }
-    machine.install_snapshot(&found.meta, found.snapshot).await
+/// Installs the current snapshot if it is newer than the state: the process ended while it installed the snapshot.
+/// Unlike a normal start, keeps the file after a failure, because no leader can send it again.
+fn install_newer_snapshot(config: &SurvivorConfig, store: &Store) -> io::Result<()> {
+    let file = config.data_dir.join(SNAPSHOTS_FOLDER).join(CURRENT);
+    let is_newer = snapshot::head(&file).is_ok_and(|(found, _)| found.marker.applied > store.persisted());
+    if is_newer { store.install(&file) } else { Ok(()) }
 }
 
 /// Logs fatal errors, which are also returned.

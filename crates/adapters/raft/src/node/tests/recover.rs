@@ -67,7 +67,13 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     std::fs::remove_dir_all(folder.join("log")).expect("removes");
     copy_folder(&aside.join("log"), &folder.join("log"));
     std::fs::copy(aside.join("state.redb"), folder.join("state.redb")).expect("a copy");
-    std::fs::copy(aside.join("current.snap"), folder.join("snapshots/current.snap")).expect("a copy");
+    let (snapshot, bytes) = (folder.join("snapshots/current.snap"), std::fs::read(aside.join("current.snap")));
+    let bytes = bytes.expect("a snapshot");
+    std::fs::write(&snapshot, &bytes[..bytes.len() - 1]).expect("a copy");
+    for attempt in ["the installation fails", "a retry does not fall back to the older state"] {
+        Survivor::open(survivor(&trio, 2)).await.expect_err(attempt);
+    }
+    std::fs::write(&snapshot, bytes).expect("a copy");
     let found = Survivor::open(survivor(&trio, 2)).await.expect("undamaged data");
     assert_eq!(
         (found.revision(), found.others()),
