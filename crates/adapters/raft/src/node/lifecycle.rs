@@ -254,9 +254,7 @@ async fn wake_followers(shared: Arc<NodeState>, stop: CancellationToken) {
 /// Writes a checkpoint if there is enough disk space. A delay is safe, because the log contains all changes.
 async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
     let (store, space, observer) = (shared.store.clone(), shared.space.clone(), shared.observer.clone());
-    let machine = shared.machine.clone();
     disk::blocking(move || {
-        machine.free_disk()?;
         if space.has_room(store.checkpoint_bytes()) {
             return store.checkpoint_observed(&*observer);
         }
@@ -271,18 +269,18 @@ async fn compact(shared: &NodeState) -> io::Result<()> {
     disk::blocking(move || store.compact(&|bytes| space.has_room(bytes))).await
 }
 
-/// Measures the disk at regular intervals.
+/// Measures the disk at regular intervals, and frees space if it is low. A checkpoint may be waiting for this space.
 async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
     let measuring = async {
         loop {
             tokio::time::sleep(MEASURE_INTERVAL).await;
-            let space = shared.space.clone();
-            let measured = disk::blocking(move || {
-                space.refresh();
-                Ok(())
+            let node = shared.clone();
+            let freed = disk::blocking(move || {
+                node.space.refresh();
+                node.machine.free_disk()
             });
-            if let Err(error) = measured.await {
-                tracing::warn!(%error, "free disk space not measured");
+            if let Err(error) = freed.await {
+                tracing::warn!(%error, "disk space not freed");
             }
         }
     };

@@ -4,7 +4,7 @@ use super::timing::LEADER_SILENCE_MS_MAX;
 use super::upgrade::RELEASE;
 use super::{NodeState, RaftNode};
 use crate::network::NodeStatus;
-use crate::space::SpaceStats;
+use crate::space::{Level, SpaceStats};
 use crate::type_config::{LogId, NodeId};
 use application::ports::{ClusterMember, ClusterStatus, ClusterView, MemberRole};
 use async_trait::async_trait;
@@ -29,8 +29,8 @@ pub const READY_LAG_ENTRIES_MAX: u64 = 1000;
 pub struct NodeHealth {
     /// The replicated core runs; if false, the process must be restarted.
     pub running: bool,
-    /// The disk completed an operation within the last minute, or a snapshot is being installed. Otherwise, the process
-    /// must be restarted.
+    /// The disk completed an operation within the last minute, a snapshot is being installed, or writes wait for disk
+    /// space. Otherwise, the process must be restarted.
     pub disk_works: bool,
     /// A leader is known and was heard from recently.
     pub leader_known: bool,
@@ -258,6 +258,7 @@ impl NodeState {
 
     fn disk_works(&self) -> bool {
         self.store.is_installing()
+            || self.space.level() == Level::Full
             || self.elapsed_ms().saturating_sub(self.disk_ms.load(Ordering::Relaxed)) < DISK_SILENCE_MS_MAX
     }
 
