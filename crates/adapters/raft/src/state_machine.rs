@@ -178,7 +178,9 @@ impl StateMachine {
         if self.space.level() == Level::Ample || !self.transfers.is_empty() {
             return Ok(());
         }
-        let (_covered, path) = (self.covered(), self.dir.join(CURRENT));
+        // An installation holds the lock for minutes.
+        let Ok(_covered) = self.covered.try_lock() else { return Ok(()) };
+        let path = self.dir.join(CURRENT);
         match snapshot::head(&path) {
             Ok((found, _)) if found.marker.applied <= self.store.persisted() => remove(&path),
             // There is no snapshot file, or openraft is about to install it.
@@ -308,8 +310,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             if path.try_exists()? {
                 match snapshot::head(&path) {
                     Ok((found, file)) if found.marker.applied >= *covered => {
-                        let snapshot =
-                            SnapshotFile::kept(path, found.bytes, file).counted(&machine.transfers);
+                        let snapshot = machine.unless_delta(SnapshotFile::kept(path, found.bytes, file));
                         return Ok(Some(RaftSnapshot { meta: described(found.marker), snapshot }));
                     }
                     // This file is the only copy of the restored state.

@@ -1,6 +1,7 @@
 //! openraft's storage test suite on the real log and the real state machine, and tests of its snapshots.
 
 use crate::codec::command::encode_command;
+use crate::delta_start::DeltaStart;
 use crate::log_store::{LogStore, LogStoreConfig};
 use crate::observe::NoRaftObserver;
 use crate::space::{Disk, DiskSpace, Space, SpaceLimits};
@@ -84,7 +85,7 @@ async fn a_snapshot_file_is_written_for_members_that_need_it() {
     second.snapshot.written().expect("written");
     apply(&mut machine, 6..=7).await;
     let third = current(&mut machine).await;
-    assert_eq!((third.meta.last_log_id, third.snapshot.path()), (Some(log_id(5)), &*file), "the same file");
+    assert!(file.exists() && third.meta.last_log_id == Some(log_id(5)), "the same file");
     machine.build_snapshot().await.expect("a checkpoint");
     assert!(!file.exists(), "of no use any more");
 }
@@ -129,6 +130,30 @@ fn new_project() -> Stamped<Command> {
     }
 }
 
+async fn snapshot_with_project(machine: &mut StateMachine) -> RaftSnapshot {
+    let command = Payload::from(Bytes::from(encode_command(&new_project()).expect("encodes")));
+    let entry = LogEntry { log_id: log_id(1), payload: EntryPayload::Normal(command) };
+    machine.apply(futures::stream::iter([Ok((entry, None))])).await.expect("applied");
+    machine.build_snapshot().await.expect("a checkpoint")
+}
+
+#[tokio::test]
+async fn a_member_gets_a_delta_although_a_whole_snapshot_exists() {
+    let (dir, _log, mut machine) = Builder.build().await.expect("stores");
+    let whole = snapshot_with_project(&mut machine).await.snapshot.written().expect("written");
+    let receiver = crate::store::DiskEngine::open(&dir.path().join("receiver")).expect("files");
+    let receiver = Store::open(Arc::new(receiver)).expect("a store");
+    receiver.install(whole.path()).expect("installs");
+    let header = receiver.published().state.header().clone();
+    let start = Some(DeltaStart { revision: header.revision, audit_head: header.audit_head });
+    let running = CancellationToken::new();
+    current(&mut machine).await.snapshot.written_for(start, &running).expect_err("not the whole history");
+    let retry = current(&mut machine).await.snapshot.written_for(start, &running).expect("written");
+    let mut magic = [0; 8];
+    io::Read::read_exact(&mut retry.reader().expect("a file"), &mut magic).expect("readable");
+    assert_eq!(&magic, b"GDNDELT1");
+}
+
 #[tokio::test]
 async fn a_snapshot_file_never_causes_refusals_of_commands() {
     const MIB: u64 = 1024 * 1024;
@@ -138,10 +163,7 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     let space = Arc::new(Space::watch(dir.path(), &dir.path().join("log"), limits, disk.clone()));
     space.refresh();
     let mut machine = machine.with_space(space.clone());
-    let command = Payload::from(Bytes::from(encode_command(&new_project()).expect("encodes")));
-    let entry = LogEntry { log_id: log_id(1), payload: EntryPayload::Normal(command) };
-    machine.apply(futures::stream::iter([Ok((entry, None))])).await.expect("applied");
-    machine.build_snapshot().await.expect("a checkpoint");
+    snapshot_with_project(&mut machine).await;
     // The file fits, but free space would drop below the limit.
     let refused = current(&mut machine).await.snapshot.written().expect_err("too little space");
     assert_eq!(refused.kind(), io::ErrorKind::StorageFull);

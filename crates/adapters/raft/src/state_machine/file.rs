@@ -15,6 +15,20 @@ use tokio_util::sync::CancellationToken;
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {
+    /// The file with the whole history, unless a delta is enough for the receiver. Then the file is deleted and the
+    /// transfer fails, so that the retry writes a delta.
+    pub(super) fn unless_delta(&self, whole: SnapshotFile) -> SnapshotFile {
+        let store = self.store.clone();
+        let choose = move |start: Option<DeltaStart>, _: &CancellationToken| match start {
+            Some(start) if start.is_possible(&*store.view_on_disk()?.1)? => {
+                remove(whole.path())?;
+                Err(io::Error::new(io::ErrorKind::Interrupted, "the member needs only a delta"))
+            }
+            _ => Ok(whole),
+        };
+        SnapshotFile::deferred(choose).counted(&self.transfers)
+    }
+
     /// Writes a snapshot file, as a delta from `start` if possible. Blocks on disk I/O. The file must not cause
     /// refusals of commands, so a part of the disk stays free.
     pub(super) fn write_file(
