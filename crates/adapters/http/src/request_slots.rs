@@ -6,10 +6,11 @@
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
 //! tenant. Refusals are paced, because clients that retry immediately would otherwise saturate the CPUs.
 //!
-//! Stale reads have a separate pool of the same size. Without a leader, all other requests wait for an election and
-//! would otherwise occupy the slots that stale reads need.
+//! There are three [pools](Pool) of the same size, so that requests that wait for an election or for a revision do not
+//! occupy the slots of requests that the node can answer at once.
 
 use crate::problem::{Code, Problem};
+use application::ports::{Consistency, Freshness};
 use domain::{Actor, ProjectName};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -21,12 +22,44 @@ use tokio::time::{Instant, sleep_until, timeout};
 const SHARE: usize = 4;
 /// A tenant may run one concurrent request per this many slots of the node.
 const SLOTS_PER_TURN: usize = 8;
-/// Maximum time that a request waits for its turn, or for its refusal.
+/// Maximum time that a request waits for its turn, or for its refusal. At most half of the request timeout.
 const DELAY_MAX: Duration = Duration::from_secs(4);
 /// The time between two refusals of a tenant.
 const REFUSAL_INTERVAL: Duration = Duration::from_millis(5);
 /// Maximum number of delayed refusals on the node. Further refusals are immediate.
 const DELAYED_REFUSALS_MAX: usize = 4096;
+
+/// A kind of request with its own slots.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Pool {
+    /// Changes and linearizable reads, which need a leader.
+    Leader,
+    /// Stale reads that never wait.
+    Stale,
+    /// Reads that accept a stale state, but first wait for a leader or a revision.
+    StaleAfterWait,
+}
+
+impl Pool {
+    pub(crate) fn of(freshness: Freshness) -> Self {
+        match freshness.consistency {
+            Consistency::Linearizable => Self::Leader,
+            _ if freshness == Freshness::STALE => Self::Stale,
+            _ => Self::StaleAfterWait,
+        }
+    }
+
+    /// The pool of a request with this query. Invalid values are refused later.
+    pub(crate) fn of_query(query: &str) -> Self {
+        let has = |start| query.split('&').any(|pair| pair.starts_with(start));
+        match (has("consistency=stale"), has("min_revision=")) {
+            (true, false) => Self::Stale,
+            (true, true) => Self::StaleAfterWait,
+            _ if has("consistency=linearizable-or-stale") => Self::StaleAfterWait,
+            _ => Self::Leader,
+        }
+    }
+}
 
 /// The unit for counting requests: a project with all its API keys, a user, or a platform API key.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -66,9 +99,8 @@ struct Counts {
 pub(crate) struct RequestSlots {
     /// The number of slots; 0 means unlimited.
     max: usize,
-    counts: Arc<Mutex<Counts>>,
-    /// The slot counts of stale reads.
-    stale: Arc<Mutex<Counts>>,
+    delay_max: Duration,
+    pools: [Arc<Mutex<Counts>>; 3],
     delayed_refusals: Semaphore,
 }
 
@@ -81,28 +113,29 @@ pub(crate) struct RequestSlot {
 }
 
 impl RequestSlots {
-    pub(crate) fn new(max: usize) -> Self {
+    pub(crate) fn new(max: usize, request_timeout: Duration) -> Self {
         Self {
             max,
-            counts: Arc::default(),
-            stale: Arc::default(),
+            // After the request timeout, a change that never began would be reported as an unknown outcome.
+            delay_max: DELAY_MAX.min(request_timeout / 2),
+            pools: Default::default(),
             delayed_refusals: Semaphore::new(DELAYED_REFUSALS_MAX),
         }
     }
 
     /// Takes a slot and waits for the request's turn; `None` if there is no limit. Refuses the request if its tenant
-    /// has used up its share, or if the wait times out. `accepts_stale`: whether a stale read is allowed.
+    /// has used up its share, or if the wait times out.
     pub(crate) async fn take(
         &self,
         actor: &Actor,
-        accepts_stale: bool,
+        pool: Pool,
     ) -> Result<Option<RequestSlot>, Problem> {
         if self.max == 0 {
             return Ok(None);
         }
-        match self.reserve(Tenant::of(actor), if accepts_stale { &self.stale } else { &self.counts }) {
+        match self.reserve(Tenant::of(actor), pool) {
             Ok((mut slot, turns)) => {
-                if let Ok(Ok(turn)) = timeout(DELAY_MAX, turns.acquire_owned()).await {
+                if let Ok(Ok(turn)) = timeout(self.delay_max, turns.acquire_owned()).await {
                     slot.turn = Some(turn);
                     return Ok(Some(slot));
                 }
@@ -121,9 +154,9 @@ impl RequestSlots {
     fn reserve(
         &self,
         tenant: Tenant,
-        all: &Arc<Mutex<Counts>>,
+        pool: Pool,
     ) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
-        let now = Instant::now();
+        let (now, all) = (Instant::now(), &self.pools[pool as usize]);
         let Counts { tenants, total } = &mut *lock(all);
         let share = SHARE * self.max.saturating_sub(*total);
         if share == 0 && !tenants.contains_key(&tenant) {
@@ -135,7 +168,7 @@ impl RequestSlots {
             next_refusal: now,
         });
         if own.slots >= share {
-            let refuse_at = own.next_refusal.clamp(now, now + DELAY_MAX);
+            let refuse_at = own.next_refusal.clamp(now, now + self.delay_max);
             own.next_refusal = refuse_at + REFUSAL_INTERVAL;
             return Err(refuse_at);
         }
@@ -167,6 +200,8 @@ mod tests {
     use super::*;
     use domain::{ApiKeyId, KeyRef, UserId};
 
+    const TIMEOUT: Duration = Duration::from_secs(10);
+
     fn key(project: &str, id: &str) -> Actor {
         let project = Some(ProjectName::parse(project).expect("a name"));
         Actor::ApiKey(KeyRef { project, id: ApiKeyId::parse(id).expect("an id") })
@@ -174,58 +209,80 @@ mod tests {
 
     /// Takes slots until one is refused.
     fn all(slots: &RequestSlots, actor: &Actor) -> Vec<RequestSlot> {
-        std::iter::from_fn(|| slots.reserve(Tenant::of(actor), &slots.counts).ok())
+        std::iter::from_fn(|| slots.reserve(Tenant::of(actor), Pool::Leader).ok())
             .map(|(slot, _)| slot)
             .collect()
     }
 
     #[tokio::test(start_paused = true)]
     async fn busy_tenants_leave_slots_for_others() {
-        let slots = RequestSlots::new(100);
+        let slots = RequestSlots::new(100, TIMEOUT);
         let first = all(&slots, &key("a", "k1"));
         assert_eq!(first.len(), 80);
         let refused =
-            slots.take(&key("a", "k2"), false).await.expect_err("another API key of the same project");
+            slots.take(&key("a", "k2"), Pool::Leader).await.expect_err("another API key of the same project");
         assert_eq!((refused.code(), refused.limit()), (Code::Overloaded, "requests"));
         let second = all(&slots, &key("b", "k1"));
         assert_eq!(second.len(), 16);
         let user = Actor::User(UserId::parse("u").expect("an id"));
-        assert!(slots.take(&user, false).await.is_ok(), "a few slots are always free");
+        assert!(slots.take(&user, Pool::Leader).await.is_ok(), "a few slots are always free");
         drop((first, second));
         assert_eq!(all(&slots, &user).len(), 80, "released slots are free again");
-        let counts = lock(&slots.counts);
+        let counts = lock(&slots.pools[0]);
         assert!(counts.total == 0 && counts.tenants.is_empty(), "{counts:?}");
     }
 
     #[tokio::test(start_paused = true)]
     async fn the_queue_of_a_tenant_delays_no_other_tenant() {
-        let (slots, busy, began) = (RequestSlots::new(SLOTS_PER_TURN), key("a", "k"), Instant::now());
-        let running = slots.take(&busy, false).await.expect("the only turn");
-        let mut next = Box::pin(slots.take(&busy, false));
+        let (slots, busy, began) = (RequestSlots::new(SLOTS_PER_TURN, TIMEOUT), key("a", "k"), Instant::now());
+        let running = slots.take(&busy, Pool::Leader).await.expect("the only turn");
+        let mut next = Box::pin(slots.take(&busy, Pool::Leader));
         assert!(futures::poll!(&mut next).is_pending());
-        slots.take(&key("b", "k"), false).await.expect("another turn");
+        slots.take(&key("b", "k"), Pool::Leader).await.expect("another turn");
         drop(running);
         let _running = next.await.expect("the free turn");
         assert_eq!(began.elapsed(), Duration::ZERO);
-        slots.take(&busy, false).await.expect_err("no turn in time");
-        assert_eq!((began.elapsed(), lock(&slots.counts).total), (DELAY_MAX, 1));
+        slots.take(&busy, Pool::Leader).await.expect_err("no turn in time");
+        assert_eq!((began.elapsed(), lock(&slots.pools[0]).total), (DELAY_MAX, 1));
     }
 
     #[tokio::test(start_paused = true)]
     async fn only_frequent_refusals_are_delayed() {
-        let (slots, busy) = (RequestSlots::new(10), key("a", "k"));
+        let (slots, busy) = (RequestSlots::new(10, TIMEOUT), key("a", "k"));
         let _used = all(&slots, &busy);
         tokio::time::sleep(REFUSAL_INTERVAL).await;
         for (requests, delay) in [(1, Duration::ZERO), (10, REFUSAL_INTERVAL * 10), (2000, DELAY_MAX)] {
             let began = Instant::now();
-            let results = futures::future::join_all((0..requests).map(|_| slots.take(&busy, false))).await;
+            let results = futures::future::join_all((0..requests).map(|_| slots.take(&busy, Pool::Leader))).await;
             assert!(results.iter().all(Result::is_err));
             assert_eq!(began.elapsed(), delay, "{requests} requests");
         }
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_request_is_refused_before_its_timeout() {
+        let (timeout, busy, began) = (Duration::from_secs(1), key("a", "k"), Instant::now());
+        let slots = RequestSlots::new(SLOTS_PER_TURN, timeout);
+        let _running = slots.take(&busy, Pool::Leader).await.expect("the only turn");
+        let results = futures::future::join_all((0..1000).map(|_| slots.take(&busy, Pool::Leader))).await;
+        assert!(results.iter().all(Result::is_err) && began.elapsed() < timeout);
+    }
+
+    #[test]
+    fn reads_that_may_wait_are_not_in_the_pool_of_stale_reads() {
+        for (query, pool) in [
+            ("", Pool::Leader),
+            ("consistency=linearizable&min_revision=9", Pool::Leader),
+            ("limit=1&consistency=stale", Pool::Stale),
+            ("min_revision=9&consistency=stale", Pool::StaleAfterWait),
+            ("consistency=linearizable-or-stale", Pool::StaleAfterWait),
+        ] {
+            assert_eq!(Pool::of_query(query), pool, "{query}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn without_a_limit_nothing_is_counted() {
-        assert!(RequestSlots::new(0).take(&Actor::System, false).await.expect("admitted").is_none());
+        assert!(RequestSlots::new(0, TIMEOUT).take(&Actor::System, Pool::Leader).await.expect("admitted").is_none());
     }
 }

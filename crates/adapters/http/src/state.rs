@@ -55,7 +55,7 @@ impl ApiState {
             import_slots: ImportSlots::new(),
             response_budget: ResponseBudget::new(ports.edge.response_budget),
             limits: RateLimits::new(&ports.edge.limits),
-            request_slots: RequestSlots::new(ports.edge.requests_max),
+            request_slots: RequestSlots::new(ports.edge.requests_max, ports.request_timeout),
             operations,
             description,
             cluster_id: OnceLock::new(),

@@ -1,13 +1,14 @@
 //! Authentication: identifies the caller by API key, access token or browser session, once per request.
 //! Secrets are never logged or shown.
 
-use super::{accepts_stale, asked_wait, check_parameters};
+use super::{asked_wait, check_parameters};
 use crate::client_address::TlsConnection;
 use crate::cookie;
 use crate::limit::Class;
 use crate::openapi::Handling;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
+use crate::request_slots::Pool;
 use crate::state::Api;
 use application::identity;
 use application::{Error, RequestContext};
@@ -140,7 +141,7 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
 async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
-        && let Some(slot) = api.request_slots.take(actor, accepts_stale(uri)).await?
+        && let Some(slot) = api.request_slots.take(actor, Pool::of_query(uri.query().unwrap_or_default())).await?
     {
         info.keep_slot(slot);
     }

@@ -42,7 +42,7 @@ pub(crate) use precondition::{
 };
 pub(crate) use query::{
     ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OverwriteQuery,
-    OwnLayerQuery, PageQuery, Query, ReadQuery, accepts_stale, check_parameters,
+    OwnLayerQuery, PageQuery, Query, ReadQuery, check_parameters,
 };
 pub(crate) use ready::ReadyQuery;
 pub(crate) use watch::{LastEventId, Snapshot, WaitQuery, WatchQuery, asked_wait};

@@ -300,12 +300,6 @@ pub(super) fn whole_number<'de, D: Deserializer<'de>>(
     })
 }
 
-/// Whether the request accepts a stale read. An invalid value is refused later.
-pub(crate) fn accepts_stale(uri: &Uri) -> bool {
-    let mut pairs = uri.query().unwrap_or_default().split('&');
-    pairs.any(|pair| matches!(pair, "consistency=stale" | "consistency=linearizable-or-stale"))
-}
-
 pub(super) fn consistency<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Consistency, D::Error> {
     let values = [
         ("linearizable", Consistency::Linearizable),
