@@ -61,8 +61,8 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
         written += 1;
         let node = &nodes[usize::try_from(written).expect("few") % nodes.len()];
         project.through(node.clone()).write("a", &json!(written)).await;
-        let person = project.through(node.with_key(root.key().expect("a token")));
-        assert_eq!(person.read("a").await["content"], written);
+        let user = project.through(node.with_key(root.key().expect("a token")));
+        assert_eq!(user.read("a").await["content"], written);
         tokio::time::sleep(PACE).await;
     }
     assert_eq!(sign_in(&nodes[2]).await.err(), Some((503, "identity_unavailable".to_owned())));

@@ -76,7 +76,7 @@ pub struct ApiKeyCallerBody {
 #[serde(untagged)]
 pub enum CallerBody {
     /// A user.
-    Person(Box<UserCallerBody>),
+    User(Box<UserCallerBody>),
     /// An API key.
     Key(Box<ApiKeyCallerBody>),
 }

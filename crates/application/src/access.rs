@@ -179,7 +179,7 @@ impl Access {
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = self.core.state.view(freshness).await?;
             if let (Ok(()), Some(own)) =
-                (ctx.known(&view, self.core.env.clock.now()), view.state.api_key(key))
+                (ctx.check_credential(&view, self.core.env.clock.now()), view.state.api_key(key))
             {
                 return Ok(AtRevision::new(own.clone(), &view));
             }

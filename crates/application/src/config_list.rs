@@ -42,7 +42,7 @@ impl Moment {
             }
             Self::Revision(wanted) if wanted > newest => Err(Error::FutureRevision { wanted, newest }),
             Self::Revision(revision) => {
-                require_kept(view, revision)?;
+                require_retained(view, revision)?;
                 Ok(Instant { revision, time: None })
             }
             Self::Time(time) if time > now => Err(Error::FutureTime { now }),
@@ -61,7 +61,7 @@ impl Moment {
 }
 
 /// Refuses a revision that was lost when the cluster was restored from a backup.
-pub(crate) fn require_kept(view: &View, wanted: Revision) -> Result<(), Error> {
+pub(crate) fn require_retained(view: &View, wanted: Revision) -> Result<(), Error> {
     let gaps = &view.state.header().gaps;
     let kept = Revision(gaps.member(gaps.rank(wanted.0)));
     if kept == wanted { Ok(()) } else { Err(Error::RevisionLost { wanted, kept }) }

@@ -20,7 +20,7 @@ use crate::history::{self, Instant};
 use crate::layers::{LayerChecks, base_at, is_based, past};
 use crate::ports::{Freshness, SchemaEngine, View};
 use crate::{
-    AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ShownConfig,
+    AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig,
 };
 use domain::{
     Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, LayerMode, Message,
@@ -88,7 +88,7 @@ pub struct WrittenConfig {
     /// Whether document and binding were unchanged, so that the version is the same.
     pub unchanged: bool,
     /// The config with its document.
-    pub document: AtRevision<ShownConfig>,
+    pub document: AtRevision<ResolvedConfig>,
 }
 
 impl Configs {
@@ -226,7 +226,7 @@ impl Configs {
             Receipt::ConfigUnchanged(config) => (config, true),
             _ => return Err(Error::unexpected_receipt()),
         };
-        let (id, version, oldest) = (&config.id, config.version, view.state.oldest_kept(&config.id));
+        let (id, version, oldest) = (&config.id, config.version, view.state.oldest_retained(&config.id));
         // Versions of an earlier project or environment of the same name do not count.
         let found = view.archive.config_revision(id, version)?;
         let found = found.filter(|found| history::visible(&view, found));
@@ -250,7 +250,7 @@ impl Configs {
             if may_read { past(&view, id, instant, Some(&self.core.merged), &mut 0).await? } else { None };
         let item = match effective {
             Some(effective) => effective,
-            None if base => ShownConfig::layer_alone(own),
+            None if base => ResolvedConfig::layer_alone(own),
             None => own.into(),
         };
         let document = AtRevision { item, revision, stale_for_ms: None };

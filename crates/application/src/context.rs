@@ -41,7 +41,7 @@ pub struct RequestContext {
     /// Whether a change is a dry run: all checks run, and nothing is committed.
     pub dry_run: bool,
     /// The resolved rights of a user; `None` for other actors.
-    pub person: Option<Arc<UserRights>>,
+    pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
     pub session: Option<SessionId>,
     /// The origin of the request.
@@ -61,7 +61,7 @@ impl RequestContext {
             actor,
             request_id,
             dry_run: false,
-            person: None,
+            user_rights: None,
             session: None,
             origin: Origin::default(),
             expires_at: None,
@@ -72,11 +72,11 @@ impl RequestContext {
 
     /// The principal: the actor with its rights.
     pub fn principal(&self) -> Principal<'_> {
-        Principal { actor: &self.actor, person: self.person.as_deref() }
+        Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }
     }
 
     /// Checks in this view that the presented credential is valid.
-    pub fn known(&self, view: &View, now: Timestamp) -> Result<(), Error> {
+    pub fn check_credential(&self, view: &View, now: Timestamp) -> Result<(), Error> {
         if self.credential.is_some_and(|hash| view.state.api_key_by_secret(&hash, now).is_none()) {
             return Err(Denial::UnknownKey.into());
         }
@@ -94,7 +94,7 @@ impl RequestContext {
         resource: Resource<'_>,
         now: Timestamp,
     ) -> Result<(), Error> {
-        self.known(view, now)?;
+        self.check_credential(view, now)?;
         authorize(&view.state, self.principal(), permission, resource, now).map_err(Error::from)
     }
 

@@ -234,7 +234,7 @@ impl Core {
         let Some(own) = ctx.idempotency.filter(|_| !ctx.dry_run) else { return Ok(None) };
         let view = self.state.view(Freshness::LINEARIZABLE).await?;
         let now = self.env.clock.now();
-        ctx.known(&view, now)?;
+        ctx.check_credential(&view, now)?;
         match view.state.answer(&own.key, now) {
             None => Ok(None),
             Some(answer) if answer.request != own.request => {

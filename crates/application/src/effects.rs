@@ -205,9 +205,9 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
         | Event::HistoryPruned { .. }
         | Event::SchemaHeld { .. }
         | Event::LayersHeld { .. }
-        | Event::AnswerKept { .. }
-        | Event::AnswerForgotten { .. }
-        | Event::ConfigKept { .. } => return Ok(None),
+        | Event::ReceiptStored { .. }
+        | Event::ReceiptExpired { .. }
+        | Event::ConfigUnchanged { .. } => return Ok(None),
     }))
 }
 

@@ -20,14 +20,14 @@ debug_by_name!(Env);
 impl Env {
     /// Adds the actor, the time, and the id and origin of the request to a command.
     pub fn stamp(&self, ctx: &RequestContext, command: Command) -> Stamped<Command> {
-        let person = ctx.person.as_ref().map(|person| Arc::new(person.about(&command)));
+        let user_rights = ctx.user_rights.as_ref().map(|user_rights| Arc::new(user_rights.about(&command)));
         Stamped {
             command,
             actor: ctx.actor.clone(),
             request_id: ctx.request_id.clone(),
             at: self.clock.now(),
             idempotency: ctx.idempotency.filter(|_| !ctx.dry_run),
-            person,
+            user_rights,
             provenance: ctx.origin.provenance(),
         }
     }

@@ -54,7 +54,7 @@ impl Instant {
 /// not belong to an earlier project or environment of the same name. The archive may contain such versions.
 pub(crate) fn visible(view: &View, found: &ConfigRevision) -> bool {
     found.revision <= view.state.revision()
-        && found.version >= view.state.oldest_kept(&found.id)
+        && found.version >= view.state.oldest_retained(&found.id)
         && belongs(view, &found.id.environment_id(), found.revision)
 }
 
@@ -116,7 +116,7 @@ pub(crate) async fn versions(
         yield_now().await;
         let Some(oldest) = batch.last().map(|version| version.version) else { break };
         before = oldest;
-        if oldest < view.state.oldest_kept(id) {
+        if oldest < view.state.oldest_retained(id) {
             before = Version(0);
         }
         let visible = batch.into_iter().filter(|version| visible(view, version));
@@ -275,7 +275,7 @@ async fn version_at(
         }
     }
     // `low` is at or before the instant (0 is before the first version), `high` is after it.
-    let oldest = view.state.oldest_kept(id).max(Version(1));
+    let oldest = view.state.oldest_retained(id).max(Version(1));
     let (mut low, mut high, mut current) = (gaps.rank(oldest.0 - 1), newest, None);
     while high - low > 1 {
         let middle = low + (high - low) / 2;

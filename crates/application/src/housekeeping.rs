@@ -50,13 +50,13 @@ impl Housekeeping {
                 continue;
             }
             let held = view.state.all_configs(&project.name);
-            let prunable = held.filter(|(id, newest)| view.state.oldest_kept(id) < *newest);
+            let prunable = held.filter(|(id, newest)| view.state.oldest_retained(id) < *newest);
             for (number, (id, newest)) in prunable.enumerate() {
                 if number.is_multiple_of(CONFIGS_PER_YIELD) {
                     yield_now().await;
                 }
                 let gaps = view.state.version_gaps(id);
-                let mut from = view.state.oldest_kept(id).max(Version(1));
+                let mut from = view.state.oldest_retained(id).max(Version(1));
                 let oldest = oldest(&view, id, newest, &rule, now).await?;
                 while oldest > from {
                     let part = oldest.min(Version(gaps.after(from.0, plan.room())));
@@ -144,10 +144,10 @@ impl PruneRule {
     }
 
     /// The oldest version to keep under the version count limit.
-    fn by_count(&self, kept_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
+    fn by_count(&self, retained_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
         let after = |kept: u64| Version(gaps.member((gaps.rank(newest.0) + 1).saturating_sub(kept)));
         let by_retention = self.retention.versions().map_or(Version(0), after);
-        let held = gaps.count(kept_from.0.max(1), newest.0 + 1);
+        let held = gaps.count(retained_from.0.max(1), newest.0 + 1);
         let by_part = self.part.map_or(Version(0), |part| after((held.saturating_mul(part) / 1000).max(1)));
         by_retention.max(by_part)
     }
@@ -179,11 +179,11 @@ async fn oldest(
     rule: &PruneRule,
     now: Timestamp,
 ) -> Result<Version, Error> {
-    let by_count = rule.by_count(view.state.oldest_kept(id), newest, &view.state.version_gaps(id));
+    let by_count = rule.by_count(view.state.oldest_retained(id), newest, &view.state.version_gaps(id));
     let Some(age_ms) = rule.retention.age_ms else { return Ok(by_count) };
     let since = Timestamp(now.0.saturating_sub(age_ms));
     // Scan newest first. The first version older than `since` was current at that time, so it is kept.
-    let floor = view.state.oldest_kept(id).max(by_count);
+    let floor = view.state.oldest_retained(id).max(by_count);
     let mut before = newest.next();
     while before > floor {
         let batch = view.archive.config_history(id, Some(before), AGE_BATCH)?;

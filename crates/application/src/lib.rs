@@ -64,7 +64,7 @@ pub use history::LIST_CONTENT_BYTES_MAX;
 pub use housekeeping::Housekeeping;
 pub use key_filter::KeyFilter;
 pub use kinds::{IdentityLimit, ResourceKind, UniqueField};
-pub use layers::{ConfigTag, EffectiveChange, LayerRef, ShownConfig};
+pub use layers::{ConfigTag, EffectiveChange, LayerRef, ResolvedConfig};
 pub use paging::{Page, PageRequest};
 pub use projects::{
     BaseChange, ChangeProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,

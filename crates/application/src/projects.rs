@@ -116,7 +116,7 @@ impl Projects {
             // permission.
             Actor::User(_) => {
                 let view = self.core.state.view(freshness).await?;
-                ctx.known(&view, now)?;
+                ctx.check_credential(&view, now)?;
                 view
             }
             Actor::ApiKey(KeyRef { project: Some(own), .. }) => {

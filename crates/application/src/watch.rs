@@ -5,7 +5,7 @@
 
 use crate::core::require_environment;
 use crate::history::{self, Instant, PageCost};
-use crate::layers::{is_based, is_relinked, layered_changes, list_shown};
+use crate::layers::{is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{
     ChangePosition, ChangeQuery, ChangeSignal, Changes, ConfigChange, Consistency, Freshness, View,
 };
@@ -228,7 +228,7 @@ impl ActiveWatch {
                     };
                     let instant = Instant { revision: *at, time: None };
                     let limits = (RESET_COST, &*self.core.merged);
-                    let page = list_shown(&view, environment, &list, &request, instant, limits).await?;
+                    let page = list_resolved(&view, environment, &list, &request, instant, limits).await?;
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
                         None => Stage::ResetDone(*at),
@@ -271,7 +271,7 @@ impl ActiveWatch {
             view.archive.config_changes(&wanted)?
         };
         match found {
-            Changes::Kept { changes, up_to } => {
+            Changes::Retained { changes, up_to } => {
                 self.pending = changes.into();
                 self.stage = Stage::Following(up_to);
             }

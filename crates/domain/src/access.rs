@@ -157,7 +157,7 @@ pub enum Denial {
 pub struct Principal<'a> {
     pub actor: &'a Actor,
     /// The resolved rights of a user; `None` for other actors.
-    pub person: Option<&'a UserRights>,
+    pub user_rights: Option<&'a UserRights>,
 }
 
 impl Permission {

@@ -39,9 +39,9 @@ fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<Rig
             }
             Ok(Rights::Key(key))
         }
-        Actor::User(user) => match who.person {
-            Some(person) if person.epoch >= state.epoch(user) => {
-                Ok(Rights::Grants(person.holding(state).collect()))
+        Actor::User(user) => match who.user_rights {
+            Some(user_rights) if user_rights.epoch >= state.epoch(user) => {
+                Ok(Rights::Grants(user_rights.holding(state).collect()))
             }
             _ => Err(Denial::Outdated),
         },

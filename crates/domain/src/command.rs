@@ -31,8 +31,8 @@ pub struct Stamped<C> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idempotency: Option<Idempotency>,
     /// The resolved rights of a user; `None` for other actors.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub person: Option<Arc<UserRights>>,
+    #[serde(default, rename = "person", skip_serializing_if = "Option::is_none")]
+    pub user_rights: Option<Arc<UserRights>>,
     /// The origin of the request.
     #[serde(default, skip_serializing_if = "Provenance::is_empty")]
     pub provenance: Provenance,
@@ -173,7 +173,7 @@ impl Command {
 impl<C> Stamped<C> {
     /// The principal: the actor with the rights of the request.
     pub fn principal(&self) -> Principal<'_> {
-        Principal { actor: &self.actor, person: self.person.as_deref() }
+        Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }
     }
 }
 

@@ -48,7 +48,7 @@ pub enum Event {
         near: BTreeSet<SchemaName>,
     },
     /// A put changed neither document nor binding, so the config stays at its version.
-    ConfigKept { id: ConfigId, version: Version },
+    ConfigUnchanged { id: ConfigId, version: Version },
     /// The versions of a config from `from` to before `oldest` were pruned.
     HistoryPruned {
         id: ConfigId,
@@ -79,7 +79,7 @@ pub enum Event {
     /// The audit anchor was set.
     AuditAnchored { anchor: AuditAnchor },
     /// The receipt of this command was stored under its idempotency key. Always the last event.
-    AnswerKept {
+    ReceiptStored {
         key: Digest,
         request: Digest,
         /// The project that the command concerns; `None` for the platform.
@@ -87,7 +87,7 @@ pub enum Event {
         project: Option<ProjectName>,
     },
     /// A stored receipt expired or was evicted.
-    AnswerForgotten { key: Digest },
+    ReceiptExpired { key: Digest },
     /// A node was permitted to join the cluster.
     MemberAdmitted { member: NewMember },
     /// A member was removed; its id is never accepted again.

@@ -110,7 +110,7 @@ pub const PROJECTS_MAX: usize = 100_000;
 /// Maximum number of operations in one transaction.
 pub const TRANSACTION_OPERATIONS_MAX: usize = 128;
 /// How long the receipt of a request with an idempotency key is stored, in milliseconds.
-pub const ANSWER_KEPT_MS: i64 = 24 * 60 * 60 * 1000;
+pub const RECEIPT_LIFETIME_MS: i64 = 24 * 60 * 60 * 1000;
 /// Maximum number of stored receipts of one project, or of the platform; its oldest are evicted.
 pub const ANSWERS_PER_PROJECT_MAX: usize = 10_000;
 /// Maximum number of stored receipts in total. The project with the most receipts loses its oldest first.

@@ -81,7 +81,7 @@ impl CollectedClaims {
         self.email.is_none() || self.name.is_none() || (groups_claim.is_some() && self.groups.is_none())
     }
 
-    pub(crate) fn person(self, identity: ExternalIdentity) -> ExternalProfile {
+    pub(crate) fn profile(self, identity: ExternalIdentity) -> ExternalProfile {
         let groups = self.groups.unwrap_or_default();
         ExternalProfile { identity, email: self.email, name: self.name, groups }
     }

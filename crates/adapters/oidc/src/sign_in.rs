@@ -105,7 +105,7 @@ impl Provider {
             let more = userinfo(&discovered, &self.settings, &tokens.access_token, &subject).await?;
             found.add(&more.unwrap_or_default(), groups_claim);
         }
-        Ok(found.person(ExternalIdentity { issuer: self.settings.issuer.clone(), subject }))
+        Ok(found.profile(ExternalIdentity { issuer: self.settings.issuer.clone(), subject }))
     }
 
     fn verify(

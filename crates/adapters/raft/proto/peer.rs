@@ -360,10 +360,10 @@ pub struct StatusReply {
     pub initialized: bool,
     /// Whether the requesting node is a member, as far as the responding node knows.
     #[prost(bool, tag = "8")]
-    pub asker_is_member: bool,
+    pub requester_is_member: bool,
     /// Whether the requesting node was permanently removed.
     #[prost(bool, tag = "9")]
-    pub asker_was_removed: bool,
+    pub requester_was_removed: bool,
     /// Whether the node is new and waits to join.
     #[prost(bool, tag = "10")]
     pub joining: bool,

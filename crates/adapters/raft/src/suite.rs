@@ -125,7 +125,7 @@ fn new_project() -> Stamped<Command> {
         request_id: RequestId::parse("r").expect("an id"),
         at: Timestamp(1),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: Provenance::default(),
     }
 }

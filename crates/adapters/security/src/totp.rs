@@ -151,7 +151,7 @@ mod tests {
             totp.check(&user(who), sealed, "287082", at(59)).is_some()
         };
         assert!(find(&totp, "ann", &sealed));
-        assert!(!find(&totp, "bob", &sealed), "another person's");
+        assert!(!find(&totp, "bob", &sealed), "another user's");
         assert!(!find(&SealedTotp::new(secrets().cluster, "Guardian"), "ann", &sealed), "another cluster's");
         for position in 0..sealed.len() {
             let mut changed = sealed.clone();

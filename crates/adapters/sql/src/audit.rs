@@ -36,7 +36,7 @@ fn kept(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }
 
-fn kept_record(record: &NewAuditRecord) -> NewAuditRecord {
+fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
     NewAuditRecord {
         at: record.at,
         actor: kept(&record.actor),
@@ -62,7 +62,7 @@ async fn write(
     for records in records.chunks(ROWS_MAX) {
         let mut rows = Vec::with_capacity(records.len());
         for record in records {
-            let record = kept_record(record);
+            let record = storable_record(record);
             chain.number += 1;
             chain.head = next_head(chain.head, chain.number, &record);
             rows.push(values![

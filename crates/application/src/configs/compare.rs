@@ -3,9 +3,9 @@
 use super::Configs;
 use crate::core::require_environment;
 use crate::history::{LIST_CONTENT_BYTES_MAX, PageCost};
-use crate::layers::list_shown;
+use crate::layers::list_resolved;
 use crate::ports::Freshness;
-use crate::{ConfigList, Error, KeyFilter, Moment, Page, PageRequest, RequestContext, ShownConfig};
+use crate::{ConfigList, Error, KeyFilter, Moment, Page, PageRequest, RequestContext, ResolvedConfig};
 use domain::{ConfigKey, EnvironmentId, Permission};
 use std::collections::BTreeMap;
 
@@ -40,9 +40,9 @@ pub struct ComparedConfig {
     /// The config key.
     pub key: ConfigKey,
     /// The config in the first environment.
-    pub from: Option<ShownConfig>,
+    pub from: Option<ResolvedConfig>,
     /// The config in the second environment.
-    pub to: Option<ShownConfig>,
+    pub to: Option<ResolvedConfig>,
 }
 
 /// A page of the configs that differ.
@@ -93,8 +93,8 @@ impl Configs {
         for _ in 0..BATCHES_MAX {
             let wanted = PageRequest { size: BATCH_CONFIGS, after: last.clone(), at: Some(revision) };
             let limits = (BATCH_COST, &*self.core.merged);
-            let from = list_shown(&view, &request.from, &listed, &wanted, instant, limits).await?;
-            let to = list_shown(&view, &request.to, &listed, &wanted, instant, limits).await?;
+            let from = list_resolved(&view, &request.from, &listed, &wanted, instant, limits).await?;
+            let to = list_resolved(&view, &request.to, &listed, &wanted, instant, limits).await?;
             // Beyond the end of the shorter list, the difference is not known yet.
             let end = from.next.iter().chain(&to.next).min().cloned();
             for config in paired(from.items, to.items) {
@@ -126,7 +126,7 @@ impl Configs {
 }
 
 /// The configs of both lists by key.
-fn paired(from: Vec<ShownConfig>, to: Vec<ShownConfig>) -> impl Iterator<Item = ComparedConfig> {
+fn paired(from: Vec<ResolvedConfig>, to: Vec<ResolvedConfig>) -> impl Iterator<Item = ComparedConfig> {
     let mut all: BTreeMap<ConfigKey, ComparedConfig> = BTreeMap::new();
     for (is_from, shown) in
         from.into_iter().map(|shown| (true, shown)).chain(to.into_iter().map(|shown| (false, shown)))

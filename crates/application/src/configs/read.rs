@@ -1,16 +1,16 @@
 //! Reading configs, current and at an earlier moment.
 
 use super::Configs;
-use crate::config_list::require_kept;
+use crate::config_list::require_retained;
 use crate::core::require_environment;
 use crate::history::{self, PageCost};
 use crate::layers::{
-    effective_history, fingerprint_layered, is_based, list_shown, past, present, read_error,
+    effective_history, fingerprint_layered, is_based, list_resolved, past, present, read_error,
 };
 use crate::ports::{Freshness, View};
 use crate::{
     AtRevision, ConfigList, EffectiveChange, Error, Moment, Page, PageRequest, RequestContext, ResourceKind,
-    ShownConfig,
+    ResolvedConfig,
 };
 use domain::{ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, Revision, Version};
 
@@ -25,7 +25,7 @@ impl Configs {
         id: &ConfigId,
         moment: Moment,
         freshness: Freshness,
-    ) -> Result<AtRevision<ShownConfig>, Error> {
+    ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
         let instant = moment.seen(&view, self.core.env.clock.now())?;
         let environment = id.environment_id();
@@ -48,7 +48,7 @@ impl Configs {
         id: &ConfigId,
         moment: Moment,
         freshness: Freshness,
-    ) -> Result<AtRevision<ShownConfig>, Error> {
+    ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
         let instant = moment.seen(&view, self.core.env.clock.now())?;
         if moment == Moment::Now {
@@ -56,7 +56,7 @@ impl Configs {
         }
         let found = history::as_of(&view, id, instant).await?;
         let shown = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
-        let (item, revision) = (ShownConfig::from(shown), instant.revision);
+        let (item, revision) = (ResolvedConfig::from(shown), instant.revision);
         Ok(AtRevision { item, revision, stale_for_ms: view.stale_for_ms })
     }
 
@@ -83,7 +83,7 @@ impl Configs {
         id: &ConfigId,
         version: Version,
         freshness: Freshness,
-    ) -> Result<AtRevision<ShownConfig>, Error> {
+    ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let found = self.version(ctx, id, version, freshness).await?;
         if found.item.kind == ChangeKind::Delete {
             return Err(Error::VersionIsDeletion { id: id.clone(), version });
@@ -100,7 +100,7 @@ impl Configs {
         list: &ConfigList,
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
-    ) -> Result<Page<ShownConfig, ConfigKey>, Error> {
+    ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
         let freshness = list.moment.freshness(freshness);
         let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
         let permission = Permission::DocumentRead;
@@ -109,11 +109,11 @@ impl Configs {
             let view = self.core.state.view(freshness).await?;
             ctx.require_keys(&list.filter, &view, permission, environment, self.core.env.clock.now())?;
             require_environment(&view, environment)?;
-            page.at.map_or(Ok(()), |first| require_kept(&view, first))?;
+            page.at.map_or(Ok(()), |first| require_retained(&view, first))?;
             let mut instant = list.moment.seen(&view, self.core.env.clock.now())?;
             instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
             let limits = (PageCost::LIST, &*self.core.merged);
-            let listed = list_shown(&view, environment, list, &page, instant, limits).await;
+            let listed = list_resolved(&view, environment, list, &page, instant, limits).await;
             attempts -= 1;
             let passed = matches!(listed, Err(Error::HistoryPruned { .. }));
             if !passed || attempts == 0 || page.at.is_some() || list.moment != Moment::Now {
@@ -143,7 +143,7 @@ impl Configs {
 }
 
 /// The environment's own layer; without a base, the config.
-fn own_now(view: &View, id: &ConfigId) -> Result<AtRevision<ShownConfig>, Error> {
+fn own_now(view: &View, id: &ConfigId) -> Result<AtRevision<ResolvedConfig>, Error> {
     let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
     let AtRevision { item, revision, stale_for_ms } = Configs::shown(view, id, config.version)?;
     Ok(AtRevision { item: item.into(), revision, stale_for_ms })

@@ -7,7 +7,7 @@ use crate::core::require_environment;
 use crate::effects::LayerEffects;
 use crate::layers::{CheckedChange, is_based, present};
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, ChangeResult, CommitMode, Error, RequestContext, ShownConfig};
+use crate::{AtRevision, ChangeResult, CommitMode, Error, RequestContext, ResolvedConfig};
 use domain::{
     ChangeKind, Command, Config, ConfigId, ConfigRevision, ConfigWrite, Environment, LayerMode, Permission,
     Precondition, Receipt, Rejection, Resource, SchemaRef,
@@ -22,7 +22,7 @@ pub(super) struct PreparedPut {
     /// Whether the config did not exist in the view.
     is_new: bool,
     /// In an environment with a base: the effective document after the put, if the caller may read it.
-    effective: Option<ShownConfig>,
+    effective: Option<ResolvedConfig>,
     effects: LayerEffects,
 }
 
@@ -115,7 +115,7 @@ impl Configs {
         before: &View,
         after: &View,
         id: &ConfigId,
-    ) -> Result<Option<ShownConfig>, Error> {
+    ) -> Result<Option<ResolvedConfig>, Error> {
         if !is_based(after, &id.environment_id()) {
             return Ok(None);
         }
@@ -126,7 +126,7 @@ impl Configs {
             return Ok(Some(shown));
         }
         let Some(layer) = after.state.config(id) else { return Ok(None) };
-        Ok(after.archive.config_revision(id, layer.version)?.map(ShownConfig::layer_alone))
+        Ok(after.archive.config_revision(id, layer.version)?.map(ResolvedConfig::layer_alone))
     }
 
     /// The response to a committed put.
@@ -156,9 +156,9 @@ impl Configs {
         let own = written(request, config.clone(), &made);
         let item = match put.effective {
             // The layers below have not changed since the check, so only the revision of this change is new.
-            Some(ShownConfig { shown, layers }) => {
+            Some(ResolvedConfig { shown, layers }) => {
                 let (schema, content) = (shown.schema, shown.content);
-                ShownConfig { shown: ConfigRevision { schema, content, ..own }, layers }
+                ResolvedConfig { shown: ConfigRevision { schema, content, ..own }, layers }
             }
             None => own.into(),
         };

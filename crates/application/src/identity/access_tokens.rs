@@ -50,7 +50,7 @@ impl AccessTokenIssuer {
         let mut claims = AccessClaims {
             user: user.clone(),
             session: session.id.clone(),
-            person: Arc::new(rights),
+            user_rights: Arc::new(rights),
             roles_refreshed_at: now,
             trace_id: trace_id.to_owned(),
             issued_at,
@@ -63,8 +63,8 @@ impl AccessTokenIssuer {
         // There are too many grants for a token. The token carries no grants and marks its rights as outdated, which
         // forces a lookup.
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));
-        self.cache.put(user.clone(), claims.person, now, since);
-        claims.person = Arc::new(UserRights { epoch, ..UserRights::default() });
+        self.cache.put(user.clone(), claims.user_rights, now, since);
+        claims.user_rights = Arc::new(UserRights { epoch, ..UserRights::default() });
         claims.roles_refreshed_at = Timestamp(0);
         let token = self.access.sign(&claims).ok_or_else(|| Error::Internal(Box::new(Unsignable)))?;
         Ok(IssuedAccess { token, expires_in_s, must_enrol })
@@ -77,21 +77,21 @@ impl AccessTokenIssuer {
         let claims = self.access.verify(token, now);
         let claims = claims.map_err(|fault| Error::Unauthenticated(fault.to_string()))?;
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));
-        let person = if claims.roles_refreshed_at > since {
-            claims.person.clone()
-        } else if let Some(person) = self.cache.get(&claims.user, claims.person.epoch, since) {
-            person
+        let user_rights = if claims.roles_refreshed_at > since {
+            claims.user_rights.clone()
+        } else if let Some(user_rights) = self.cache.get(&claims.user, claims.user_rights.epoch, since) {
+            user_rights
         } else {
             // The rights are at least as new as the epoch, so checking the epoch later is safe.
-            let resolved = self.rights.resolve(&claims.user, claims.person.epoch).await?;
-            let person = Arc::new(resolved.rights);
-            self.cache.put(claims.user.clone(), person.clone(), now, since);
-            person
+            let resolved = self.rights.resolve(&claims.user, claims.user_rights.epoch).await?;
+            let user_rights = Arc::new(resolved.rights);
+            self.cache.put(claims.user.clone(), user_rights.clone(), now, since);
+            user_rights
         };
         Ok(AuthenticatedUser {
             user: claims.user.clone(),
             session: claims.session.clone(),
-            person,
+            user_rights,
             expires_at: claims.expires_at,
         })
     }

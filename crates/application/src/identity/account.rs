@@ -32,7 +32,7 @@ debug_by_name!(Account);
 pub struct Me {
     pub user: User,
     /// The user's resolved rights.
-    pub person: Arc<UserRights>,
+    pub user_rights: Arc<UserRights>,
     /// The session of the request.
     pub session: Option<SessionId>,
     /// Whether the user has a confirmed second factor.
@@ -70,7 +70,7 @@ impl Account {
         Ok(Me {
             must_enrol: factor.is_none() && self.factors.is_required(&id).await?,
             user,
-            person: caller.ctx.person.unwrap_or_default(),
+            user_rights: caller.ctx.user_rights.unwrap_or_default(),
             session: ctx.session.clone(),
             second_factor: factor.is_some(),
             recovery_left: factor.map_or(0, |factor| factor.recovery_left),

@@ -18,17 +18,17 @@ impl GrantCache {
     /// The rights that were resolved for this epoch after `since`.
     pub(super) fn get(&self, user: &UserId, epoch: Epoch, since: Timestamp) -> Option<Arc<UserRights>> {
         let cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let (found_at, person) = cache.get(&(user.clone(), epoch))?;
-        (*found_at > since).then(|| person.clone())
+        let (found_at, user_rights) = cache.get(&(user.clone(), epoch))?;
+        (*found_at > since).then(|| user_rights.clone())
     }
 
     /// Stores rights that were resolved at the time `at`. If the cache is full, removes entries older than
     /// `since`, and then all if necessary.
-    pub(super) fn put(&self, user: UserId, person: Arc<UserRights>, at: Timestamp, since: Timestamp) {
+    pub(super) fn put(&self, user: UserId, user_rights: Arc<UserRights>, at: Timestamp, since: Timestamp) {
         let mut cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_full = |cache: &HashMap<(UserId, Epoch), CachedRights>| {
-            let grants: usize = cache.values().map(|(_, person)| person.grants.len()).sum();
-            cache.len() >= CACHED_USERS_MAX || grants + person.grants.len() > CACHED_GRANTS_MAX
+            let grants: usize = cache.values().map(|(_, user_rights)| user_rights.grants.len()).sum();
+            cache.len() >= CACHED_USERS_MAX || grants + user_rights.grants.len() > CACHED_GRANTS_MAX
         };
         if is_full(&cache) {
             cache.retain(|_, (found_at, _)| *found_at > since);
@@ -36,7 +36,7 @@ impl GrantCache {
         if is_full(&cache) {
             cache.clear();
         }
-        cache.insert((user, person.epoch), (at, person));
+        cache.insert((user, user_rights.epoch), (at, user_rights));
     }
 }
 
@@ -64,10 +64,10 @@ mod tests {
             environments: None,
             key_prefixes: None,
         };
-        let person = Arc::new(UserRights { epoch: Epoch(0), grants: vec![grant; 2000], as_of: None });
+        let user_rights = Arc::new(UserRights { epoch: Epoch(0), grants: vec![grant; 2000], as_of: None });
         for n in 0..101 {
             let user = UserId::parse(&format!("many{n}")).expect("an id");
-            cache.put(user, person.clone(), Timestamp(1), Timestamp(0));
+            cache.put(user, user_rights.clone(), Timestamp(1), Timestamp(0));
         }
         assert_eq!(
             cache.0.lock().expect("not poisoned").len(),

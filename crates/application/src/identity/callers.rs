@@ -38,7 +38,7 @@ impl Callers {
     pub(super) async fn authenticate(&self, ctx: &RequestContext) -> Result<AuthorizedCaller, Error> {
         let (view, unconfirmed) = newest_view(&self.core).await?;
         let mut ctx = ctx.clone();
-        ctx.known(&view, self.now())?;
+        ctx.check_credential(&view, self.now())?;
         if let (Actor::User(user), true) = (&ctx.actor, unconfirmed) {
             let live = match &ctx.session {
                 Some(session) => self.sessions.is_live(session, self.now()).await?,
@@ -48,7 +48,7 @@ impl Callers {
                 return Err(Denial::Outdated.into());
             }
             let resolved = self.rights.resolve(user, view.state.epoch(user)).await?;
-            ctx.person = Some(Arc::new(resolved.rights));
+            ctx.user_rights = Some(Arc::new(resolved.rights));
         }
         Ok(AuthorizedCaller { ctx, view })
     }

@@ -87,7 +87,7 @@ impl Callers {
         let may =
             |permission, resource: Resource<'_>| ctx.require(view, permission, resource, self.now()).is_ok();
         let own = match &ctx.actor {
-            Actor::User(user) if ctx.known(view, self.now()).is_ok() => Some(user.clone()),
+            Actor::User(user) if ctx.check_credential(view, self.now()).is_ok() => Some(user.clone()),
             _ => None,
         };
         let reads_members = |project: &&ProjectName| may(Permission::MemberRead, Resource::Project(project));

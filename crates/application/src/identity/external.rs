@@ -124,20 +124,20 @@ impl ExternalSignIn {
                 .await;
         }
         let code = request.code.expose_secret();
-        let person = match self.client.providers.finish(&pending, code, self.client.env.clock.now()).await {
+        let profile = match self.client.providers.finish(&pending, code, self.client.env.clock.now()).await {
             Err(ProviderError::Refused(reason)) => {
                 return self.refused(caller, Some(&pending.provider), &reason).await;
             }
             finished => finished?,
         };
-        let user = self.person(caller, &pending.provider, &person).await?;
+        let user = self.user_of(caller, &pending.provider, &profile).await?;
         if user.status != UserStatus::Active {
             return self.refused(caller, Some(&pending.provider), "the user was deactivated").await;
         }
         let mapping = self.client.providers.groups(&pending.provider);
         if !mapping.is_empty() {
             let provider = &pending.provider;
-            let groups = ProviderGroups { provider, mapping, groups: &person.groups };
+            let groups = ProviderGroups { provider, mapping, groups: &profile.groups };
             self.mirror.mirror(caller, &user.id, groups).await?;
         }
         let method = format!("oidc:{}", pending.provider);
@@ -175,17 +175,17 @@ impl ExternalSignIn {
 
     /// The user with an external identity. On the first sign-in the user is registered, if the registration
     /// mode allows it.
-    async fn person(
+    async fn user_of(
         &self,
         caller: &AnonymousCaller,
         provider: &ProviderName,
-        person: &ExternalProfile,
+        profile: &ExternalProfile,
     ) -> Result<User, Error> {
-        if let Some(id) = self.client.external.find(&person.identity).await? {
+        if let Some(id) = self.client.external.find(&profile.identity).await? {
             let user = self.users.get(&id).await?;
             return user.ok_or_else(|| Error::not_found(ResourceKind::User, &id));
         }
-        match self.register(caller, provider, person).await {
+        match self.register(caller, provider, profile).await {
             Err(Error::RegistrationClosed) => {
                 let act =
                     AuditedAction::failed(AuditAction::AuthRegister, "unknown").with("provider", provider);
@@ -200,9 +200,9 @@ impl ExternalSignIn {
         &self,
         caller: &AnonymousCaller,
         provider: &ProviderName,
-        person: &ExternalProfile,
+        profile: &ExternalProfile,
     ) -> Result<User, Error> {
-        let email = person.email.clone().ok_or(Error::RegistrationClosed)?;
+        let email = profile.email.clone().ok_or(Error::RegistrationClosed)?;
         let by = match self.registrations.mode {
             RegistrationMode::Closed => return Err(Error::RegistrationClosed),
             RegistrationMode::Open => RegisterBy::Open,
@@ -214,14 +214,14 @@ impl ExternalSignIn {
                 RegisterBy::Invitation(invited.ok_or(Error::RegistrationClosed)?.token)
             }
         };
-        let name = person.name.as_deref().and_then(|name| KeyLabel::parse(name).ok());
+        let name = profile.name.as_deref().and_then(|name| KeyLabel::parse(name).ok());
         let name = match name {
             Some(name) => name,
             None => KeyLabel::parse(email.as_str().split('@').next().unwrap_or_default())
                 .map_err(|fault| Error::Invalid { field: "name", message: fault.to_string() })?,
         };
         let id = self.client.env.ids.user_id();
-        let identity = Some(person.identity.clone());
+        let identity = Some(profile.identity.clone());
         let new = NewUser {
             id,
             email,

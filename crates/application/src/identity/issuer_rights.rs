@@ -47,9 +47,9 @@ impl IssuerRights {
         let mut ctx = RequestContext::new(actor, self.callers.core.env.ids.request_id());
         if let Actor::User(user) = &ctx.actor {
             let rights = self.callers.rights.without_enrolment(user, view.state.epoch(user)).await?;
-            ctx.person = Some(Arc::new(rights));
+            ctx.user_rights = Some(Arc::new(rights));
         }
-        ctx.known(&view, self.callers.now())?;
+        ctx.check_credential(&view, self.callers.now())?;
         Ok(AuthorizedCaller { ctx, view })
     }
 }

@@ -86,7 +86,7 @@ impl Pruner {
 
     async fn batch(&self, kind: RecordKind) -> Result<u64, Error> {
         let now = self.core.env.clock.now();
-        let before = |kept_ms: i64| Timestamp(now.0 - kept_ms);
+        let before = |retention_ms: i64| Timestamp(now.0 - retention_ms);
         Ok(match kind {
             RecordKind::Sessions => {
                 self.sessions.prune(before(EXPIRED_SESSION_RETENTION_MS), PRUNE_BATCH_MAX).await?

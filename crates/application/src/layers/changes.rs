@@ -1,7 +1,7 @@
 //! Changes to effective documents, derived from the changes to layers when they are read.
 
 use super::derived::{Derivation, DerivedChange, PendingChange};
-use super::{MergeCache, ShownConfig, past};
+use super::{MergeCache, ResolvedConfig, past};
 use crate::history::Instant;
 use crate::ports::{ChangePosition, ChangeQuery, Changes, ConfigChange, View};
 use crate::{Error, yield_now};
@@ -55,7 +55,7 @@ pub(crate) async fn layered_changes(
         let place = ChangePosition { revision, index };
         changes.push(ConfigChange { place, last_of_revision: true, shown });
     }
-    Ok(Changes::Kept { changes, up_to: ChangePosition::end_of(end) })
+    Ok(Changes::Retained { changes, up_to: ChangePosition::end_of(end) })
 }
 
 /// The changes to all layers in the chain, and the last revision that was read; `None` if some changes were pruned.
@@ -65,7 +65,7 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
         let mut after = wanted.after;
         while after < ChangePosition::end_of(end) {
             let layers = ChangeQuery { environment, after, through: end, ..*wanted };
-            let Changes::Kept { changes, up_to } = view.archive.config_changes(&layers)? else {
+            let Changes::Retained { changes, up_to } = view.archive.config_changes(&layers)? else {
                 return Ok(None);
             };
             for change in changes {
@@ -124,14 +124,14 @@ async fn shown(
     id: &ConfigId,
     revision: Revision,
     cache: &MergeCache,
-) -> Result<Option<ShownConfig>, Error> {
+) -> Result<Option<ResolvedConfig>, Error> {
     past(view, id, Instant { revision, time: None }, Some(cache), &mut 0).await
 }
 
 /// Whether a watcher sees no difference: the document, its schema and the version of the environment's own layer are
 /// the same.
-fn is_same(earlier: Option<&ShownConfig>, now: Option<&ShownConfig>) -> bool {
-    let seen = |shown: &ShownConfig| (shown.version, shown.schema.clone(), shown.content.clone());
+fn is_same(earlier: Option<&ResolvedConfig>, now: Option<&ResolvedConfig>) -> bool {
+    let seen = |shown: &ResolvedConfig| (shown.version, shown.schema.clone(), shown.content.clone());
     earlier.map(seen) == now.map(seen)
 }
 

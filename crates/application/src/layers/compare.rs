@@ -4,7 +4,7 @@
 //! documents of several environments are checked once.
 
 use super::archive::EffectiveArchive;
-use super::{LayerRef, MergeCache, MergeFault, ShownConfig, present};
+use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig, present};
 use crate::effects::{LayerEffects, add_differences};
 use crate::followers::FAILURES_LISTED_MAX;
 use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, View, Violation};
@@ -241,7 +241,7 @@ impl<'a> Comparison<'a> {
         for id in &self.changed {
             yield_now().await;
             let version = |view: &View| view.state.config(id).map_or(0, |layer| layer.version.0);
-            let content = |shown: Option<ShownConfig>| shown.and_then(|shown| shown.shown.content);
+            let content = |shown: Option<ResolvedConfig>| shown.and_then(|shown| shown.shown.content);
             let before = content(present(self.before, id, &self.core.merged)?);
             let after = content(present(&self.after, id, &self.cache)?);
             let unbound = self.unbound.contains(id);

@@ -1,6 +1,6 @@
 //! The effective document of some layers, with its metadata.
 
-use super::{LayerRef, MergeCache, MergeFault, ShownConfig};
+use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig};
 use domain::{ConfigId, ConfigRevision, Digest, Revision};
 
 /// The layers of a config at one moment, with their documents.
@@ -20,7 +20,7 @@ pub(super) fn effective(
     id: &ConfigId,
     found: &LayerRevisions,
     cache: Option<&MergeCache>,
-) -> Result<Option<ShownConfig>, MergeFault> {
+) -> Result<Option<ResolvedConfig>, MergeFault> {
     let LayerRevisions { layers, bound, revision } = found;
     let (Some(newest), Some(first)) = (layers.iter().max_by_key(|layer| layer.revision), layers.first())
     else {
@@ -38,5 +38,5 @@ pub(super) fn effective(
         created_at: layers.iter().map(|layer| layer.created_at).min().unwrap_or(newest.created_at),
         ..newest.clone()
     };
-    Ok(Some(ShownConfig { shown, layers: Some(layers.iter().map(LayerRef::from).collect()) }))
+    Ok(Some(ResolvedConfig { shown, layers: Some(layers.iter().map(LayerRef::from).collect()) }))
 }

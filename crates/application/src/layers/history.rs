@@ -4,7 +4,7 @@
 
 use super::effective::effective;
 use super::past::{LayerCause, PastLayers, layers_at};
-use super::{MergeCache, ShownConfig};
+use super::{MergeCache, ResolvedConfig};
 use crate::history::{Instant, PageCost};
 use crate::ports::{ArchiveError, View};
 use crate::{Error, Page, PageRequest};
@@ -84,7 +84,7 @@ async fn state_at(
     revision: Revision,
     cache: &MergeCache,
     reads: &mut usize,
-) -> Result<Option<(PastLayers, Option<ShownConfig>)>, Error> {
+) -> Result<Option<(PastLayers, Option<ResolvedConfig>)>, Error> {
     let past = match layers_at(view, id, Instant { revision, time: None }, reads).await {
         Err(Error::HistoryPruned { .. } | Error::BaseDeleted { .. }) => return Ok(None),
         past => past?,
@@ -94,6 +94,6 @@ async fn state_at(
 }
 
 /// The parts of a document that readers see: its schema and its content.
-fn seen(shown: &ShownConfig) -> (Option<SchemaRef>, Option<Content>) {
+fn seen(shown: &ResolvedConfig) -> (Option<SchemaRef>, Option<Content>) {
     (shown.schema.clone(), shown.content.clone())
 }

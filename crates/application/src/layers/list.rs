@@ -1,6 +1,6 @@
 //! Lists the configs of environments with a base.
 
-use super::{MergeCache, ShownConfig, base_at, past};
+use super::{MergeCache, ResolvedConfig, base_at, past};
 use crate::history::{self, Instant, PageCost};
 use crate::ports::View;
 use crate::{ConfigList, Error, Page, PageRequest};
@@ -15,19 +15,19 @@ struct CandidateKeys {
 }
 
 /// A page of the effective configs of an environment at an instant, or of its own layers, sorted by key.
-pub(crate) async fn list_shown(
+pub(crate) async fn list_resolved(
     view: &View,
     environment: &EnvironmentId,
     list: &ConfigList,
     page: &PageRequest<ConfigKey>,
     instant: Instant,
     limits: (PageCost, &MergeCache),
-) -> Result<Page<ShownConfig, ConfigKey>, Error> {
+) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
     if !list.own && !list.deleted && base_at(view, environment, instant)?.is_some() {
         return list_layered(view, environment, list, page, instant, limits).await;
     }
     let page = history::list_at(view, environment, list, page, instant, limits.0).await?;
-    Ok(page.map(ShownConfig::from))
+    Ok(page.map(ResolvedConfig::from))
 }
 
 /// The page of an environment with a base. It has the same limits as other lists.
@@ -38,7 +38,7 @@ async fn list_layered(
     page: &PageRequest<ConfigKey>,
     instant: Instant,
     limits: (PageCost, &MergeCache),
-) -> Result<Page<ShownConfig, ConfigKey>, Error> {
+) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
     let (cost, cache) = limits;
     let found = candidates(view, environment, list, page.after.as_ref(), instant, cost.reads_max)?;
     let end = found.keys.last().cloned();

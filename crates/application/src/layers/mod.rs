@@ -19,7 +19,7 @@ pub(crate) use changes::{is_relinked, layered_changes};
 pub(crate) use check::{CheckedChange, LayerChecks};
 pub use history::EffectiveChange;
 pub(crate) use history::effective_history;
-pub(crate) use list::{fingerprint_layered, list_shown};
+pub(crate) use list::{fingerprint_layered, list_resolved};
 pub(crate) use merge::MergeFault;
 pub(crate) use past::{base_at, past};
 pub(crate) use present::{is_based, present, read_error};
@@ -34,7 +34,7 @@ use std::ops::Deref;
 /// `revision` is the highest revision of any change that can affect the document. The other metadata are from the
 /// newest layer.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct ShownConfig {
+pub struct ResolvedConfig {
     /// The version with its document. In an environment with a base, the digest is not computed.
     pub shown: ConfigRevision,
     /// The layers of the document, from the environment down; `None` in an environment without a base.
@@ -68,7 +68,7 @@ impl fmt::Display for ConfigTag {
     }
 }
 
-impl ShownConfig {
+impl ResolvedConfig {
     /// The entity tag.
     pub fn tag(&self) -> ConfigTag {
         ConfigTag { version: self.shown.version, revision: self.layers.as_ref().map(|_| self.shown.revision) }
@@ -99,13 +99,13 @@ impl From<&ConfigRevision> for LayerRef {
     }
 }
 
-impl From<ConfigRevision> for ShownConfig {
+impl From<ConfigRevision> for ResolvedConfig {
     fn from(shown: ConfigRevision) -> Self {
         Self { shown, layers: None }
     }
 }
 
-impl Deref for ShownConfig {
+impl Deref for ResolvedConfig {
     type Target = ConfigRevision;
 
     fn deref(&self) -> &ConfigRevision {

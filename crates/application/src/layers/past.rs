@@ -1,7 +1,7 @@
 //! Effective documents at an earlier moment, made with the bases of that moment.
 
 use super::effective::{LayerRevisions, effective};
-use super::{MergeCache, ShownConfig};
+use super::{MergeCache, ResolvedConfig};
 use crate::Error;
 use crate::history::{self, Instant};
 use crate::ports::{ArchiveError, View};
@@ -66,10 +66,10 @@ pub(crate) async fn past(
     instant: Instant,
     cache: Option<&MergeCache>,
     reads: &mut usize,
-) -> Result<Option<ShownConfig>, Error> {
+) -> Result<Option<ResolvedConfig>, Error> {
     if base_at(view, &id.environment_id(), instant)?.is_none() {
         let found = history::layer_at(view, id, instant, reads).await?;
-        return Ok(found.filter(|found| found.kind != ChangeKind::Delete).map(ShownConfig::from));
+        return Ok(found.filter(|found| found.kind != ChangeKind::Delete).map(ResolvedConfig::from));
     }
     let past = layers_at(view, id, instant, reads).await?;
     Ok(effective(id, &past.found, cache).map_err(ArchiveError::from)?)

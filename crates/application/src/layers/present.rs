@@ -1,7 +1,7 @@
 //! The effective documents of a view. The state names the layers, the archive has their documents.
 
 use super::effective::{LayerRevisions, effective};
-use super::{MergeCache, ShownConfig};
+use super::{MergeCache, ResolvedConfig};
 use crate::Error;
 use crate::ports::{ArchiveError, View};
 use domain::{Config, ConfigId, ConfigRevision, EnvironmentId};
@@ -21,10 +21,10 @@ pub(crate) fn present(
     view: &View,
     id: &ConfigId,
     cache: &MergeCache,
-) -> Result<Option<ShownConfig>, ArchiveError> {
+) -> Result<Option<ResolvedConfig>, ArchiveError> {
     if !is_based(view, &id.environment_id()) {
         let config = view.state.config(id);
-        return Ok(config.map(|config| read(view, config)).transpose()?.map(ShownConfig::from));
+        return Ok(config.map(|config| read(view, config)).transpose()?.map(ResolvedConfig::from));
     }
     let stack = view.state.stack(id);
     let layers = stack.layers.iter().map(|layer| read(view, layer)).collect::<Result<Vec<_>, _>>()?;
@@ -37,7 +37,7 @@ pub(crate) fn present(
 pub(crate) fn read_error(view: &View, error: ArchiveError) -> Error {
     match error.0.downcast_ref::<PrunedLayer>() {
         Some(PrunedLayer(id)) => {
-            Error::HistoryPruned { config: id.clone(), oldest: view.state.oldest_kept(id).next() }
+            Error::HistoryPruned { config: id.clone(), oldest: view.state.oldest_retained(id).next() }
         }
         None => error.into(),
     }

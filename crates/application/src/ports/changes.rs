@@ -72,7 +72,7 @@ pub struct ConfigChange {
 pub enum Changes {
     /// The requested changes from `after` to `up_to`, in order; may be empty. There is more to read unless
     /// `up_to` is the end of the revision `through`.
-    Kept {
+    Retained {
         changes: Vec<ConfigChange>,
         /// The position up to which all changes were examined.
         up_to: ChangePosition,
@@ -152,7 +152,7 @@ impl<'a> ChangeSelector<'a> {
             return Changes::Gone;
         }
         let up_to = if self.cut { self.at } else { ChangePosition::end_of(self.wanted.through) };
-        Changes::Kept { changes: self.picked, up_to }
+        Changes::Retained { changes: self.picked, up_to }
     }
 }
 

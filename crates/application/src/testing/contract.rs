@@ -39,7 +39,7 @@ impl Both<'_> {
             request_id: RequestId::parse("req-contract").expect("a constant"),
             at: Timestamp(super::EPOCH_MS),
             idempotency: None,
-            person: None,
+            user_rights: None,
             provenance: domain::Provenance::default(),
         };
         self.consensus.propose(stamped).await.expect("a healthy cluster accepts proposals")
@@ -245,7 +245,7 @@ async fn check_changes(both: &Both<'_>) {
         while after < ChangePosition::end_of(through) {
             let filter = &KeyFilter::prefix("key");
             let wanted = ChangeQuery { environment: &environment, filter, after, through };
-            let Changes::Kept { changes, up_to } = view.archive.config_changes(&wanted).expect("readable")
+            let Changes::Retained { changes, up_to } = view.archive.config_changes(&wanted).expect("readable")
             else {
                 panic!("nothing was pruned");
             };

@@ -54,7 +54,7 @@ async fn the_registration_mode_decides_who_may_register() {
         refused(closed.identity().invitations.create(&closed.test.admin, invite).await),
         "RegistrationClosed"
     );
-    closed.person("ann").await;
+    closed.new_user("ann").await;
 
     let open = World::with(mode(RegistrationMode::Open)).await;
     open.identity().sign_in.register(&visitor(), register("ann", None)).await.expect("permitted");
@@ -80,7 +80,7 @@ async fn an_invitation_is_valid_once_and_for_its_address() {
     let again = sign_in.register(&visitor(), register("ann", Some(token))).await;
     assert_eq!(refused(again), "RegistrationClosed");
     let ctx = world.ctx("ann").await;
-    let grants = &ctx.person.as_ref().expect("a user").grants;
+    let grants = &ctx.user_rights.as_ref().expect("a user").grants;
     assert_eq!((grants.len(), grants[0].role.as_str()), (1, "editor"));
     assert_eq!(grants[0].project, Some(project("a")));
     let back = CreateInvitation { email: email("ann"), role: None };

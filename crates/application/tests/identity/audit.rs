@@ -67,13 +67,13 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
 #[tokio::test]
 async fn a_record_that_cannot_be_written_is_written_later() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let record = &world.audited("user.create").await[0].record;
     assert_eq!(record.actor, "api-key:ak-admin");
     assert_eq!(record.resource, ann.id.to_string());
     assert_eq!(record.request_id, "req-admin");
     world.id.store.set_audit_away(true);
-    world.person("bob").await;
+    world.new_user("bob").await;
     let wrong = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
     assert_eq!(refused(wrong), "SignInFailed");
     let right = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
@@ -146,7 +146,7 @@ async fn records_of_an_earlier_project_of_the_same_name_are_hidden() {
 async fn verification_names_the_first_invalid_record() {
     let world = World::new().await;
     for n in 0..30 {
-        world.person(&format!("p{n}")).await;
+        world.new_user(&format!("p{n}")).await;
     }
     let audit = &world.identity().audit;
     let whole = audit.verify(&world.test.admin).await.expect("permitted");
@@ -166,7 +166,7 @@ async fn verification_names_the_first_invalid_record() {
 #[tokio::test]
 async fn verification_detects_records_removed_at_the_end() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let audit = &world.identity().audit;
     let count = world.id.store.audited().len() as u64;
     world.id.store.tamper(|records| drop(records.pop()));
@@ -180,11 +180,11 @@ async fn verification_detects_records_removed_at_the_end() {
 #[tokio::test]
 async fn the_chain_still_verifies_after_old_records_are_pruned() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.signed("ann").await;
     let _ = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
     world.test.clock.advance(89 * 24 * 60 * 60 * 1000);
-    world.person("bob").await;
+    world.new_user("bob").await;
     let before = world.id.store.audited().len() as u64;
     let tidied = world.identity().pruner.prune().await.expect("prunes");
     assert_eq!((tidied.sessions, tidied.records), (1, 0));
@@ -199,7 +199,7 @@ async fn the_chain_still_verifies_after_old_records_are_pruned() {
 #[tokio::test]
 async fn failed_proofs_of_the_password_are_audited() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let signed = world.signed("ann").await;
     let ctx = world.with_token(&signed).await.expect("valid");
     let (account, factors) = (&world.identity().account, &world.identity().factors);
@@ -231,7 +231,7 @@ async fn failed_proofs_of_the_password_are_audited() {
 #[tokio::test]
 async fn records_of_user_changes_name_the_changed_fields() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let signed = world.signed("ann").await;
     let (users, key) = (&world.identity().users, &world.test.admin);
     users.revoke_sessions(key, &ann.id, Some(&signed.session.id)).await.expect("permitted");
@@ -307,7 +307,7 @@ async fn without_an_identity_database_identity_is_unavailable() {
 async fn verification_detects_records_removed_at_the_start() {
     let world = World::new().await;
     for n in 0..10 {
-        world.person(&format!("p{n}")).await;
+        world.new_user(&format!("p{n}")).await;
     }
     let (audit, log) = (&world.identity().audit, &world.id.ports.audit);
     assert_eq!(audit.anchor().await.expect("known"), None);
@@ -331,10 +331,10 @@ async fn verification_detects_records_removed_at_the_start() {
 async fn an_altered_audit_log_is_not_pruned() {
     const DAY_MS: i64 = 24 * 60 * 60 * 1000;
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.identity().pruner.prune().await.expect("prunes");
     world.test.clock.advance(80 * DAY_MS);
-    world.person("bob").await;
+    world.new_user("bob").await;
     world.identity().pruner.prune().await.expect("prunes");
     world.test.clock.advance(11 * DAY_MS);
     world.id.store.tamper(|records| records[0].record.actor = "user:somebody-else".to_owned());

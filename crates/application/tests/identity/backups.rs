@@ -36,7 +36,7 @@ async fn projects_that_the_backup_lacks_are_named() {
 #[tokio::test]
 async fn a_database_that_is_older_than_the_backup_is_recognised() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     world.identity().epochs.raise(&[ann.id]).await.expect("raised");
     world.identity().pruner.prune().await.expect("anchors the audit");
     let backup = world.test.node.state();

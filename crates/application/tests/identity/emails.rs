@@ -58,7 +58,7 @@ impl Office {
             ("org", "viewer", Some(RoleScope::Organisation(organisation("acme")))),
             ("nil", "", None),
         ] {
-            let user = world.person(name).await;
+            let user = world.new_user(name).await;
             if let Some(scope) = scope {
                 world.give(&world.test.admin, &user.id, role, scope).await.expect("permitted");
             }
@@ -138,7 +138,7 @@ async fn users_see_their_own_address() {
         assert_eq!(office.shown(&nil, project).await, (vec!["nil"], 1));
     }
     // A caller who is not an actor in the response needs no look-up.
-    office.world.person("zoe").await;
+    office.world.new_user("zoe").await;
     let zoe = office.world.ctx("zoe").await;
     assert_eq!(office.shown(&zoe, None).await, (vec![], 0));
 }

@@ -51,7 +51,7 @@ async fn without_a_leader_rights_are_read_from_the_database() {
     let world = World::new().await;
     let (ann, ctx) =
         world.member("ann", "platform-admin", application::ports::identity::RoleScope::Platform).await;
-    let bob = world.person("bob").await;
+    let bob = world.new_user("bob").await;
     world.test.node.set_fault(Some(InjectedFault::NoLeader));
     world.give(&ctx, &bob.id, "viewer", in_project("a")).await.expect("the role is in force");
     // Revoked while the replicated state cannot be reached.

@@ -10,7 +10,7 @@ fn named(text: &str) -> ProviderName {
     ProviderName::parse(text).expect("a name")
 }
 
-fn person(subject: &str, email: Option<Email>, groups: &[&str]) -> ExternalProfile {
+fn profile(subject: &str, email: Option<Email>, groups: &[&str]) -> ExternalProfile {
     ExternalProfile {
         identity: ExternalIdentity { issuer: "https://corp.example".to_owned(), subject: subject.to_owned() },
         email,
@@ -57,8 +57,8 @@ fn open() -> IdentityRules {
 #[tokio::test]
 async fn users_are_identified_by_issuer_and_subject() {
     let world = World::with(open()).await;
-    world.id.provider.say("first", person("7", Some(email("ann")), &[]));
-    world.id.provider.say("moved", person("7", Some(email("other")), &[]));
+    world.id.provider.say("first", profile("7", Some(email("ann")), &[]));
+    world.id.provider.say("moved", profile("7", Some(email("other")), &[]));
     let first = signed(come(&world, "first").await.expect("open registration"));
     assert_eq!(first.session.method, "oidc:corp");
     let again = signed(come(&world, "moved").await.expect("the same user"));
@@ -68,7 +68,7 @@ async fn users_are_identified_by_issuer_and_subject() {
 #[tokio::test]
 async fn without_a_password_enrolment_needs_a_recent_sign_in() {
     let world = World::with(open()).await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     let came = signed(come(&world, "ann").await.expect("open registration"));
     let ctx = world.with_token(&came).await.expect("valid");
     world.test.clock.advance(10 * 60 * 1000);
@@ -84,9 +84,9 @@ async fn without_a_password_enrolment_needs_a_recent_sign_in() {
 #[tokio::test]
 async fn an_email_address_does_not_identify_a_user() {
     let world = World::with(open()).await;
-    let root_address = person("evil", Some(email("root")), &[]);
+    let root_address = profile("evil", Some(email("root")), &[]);
     world.id.provider.say("evil", root_address);
-    world.id.provider.say("none", person("8", None, &[]));
+    world.id.provider.say("none", profile("8", None, &[]));
     assert_eq!(
         refused(come(&world, "evil").await),
         "Taken",
@@ -99,18 +99,18 @@ async fn an_email_address_does_not_identify_a_user() {
 #[tokio::test]
 async fn the_registration_mode_applies_to_external_sign_ins() {
     let world = World::with(IdentityRules { registration: RegistrationMode::Closed, ..rules() }).await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     assert_eq!(refused(come(&world, "ann").await), "RegistrationClosed");
     assert_eq!(world.audited("auth.register").await.len(), 1, "audited");
 
     let world = World::new().await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     assert_eq!(refused(come(&world, "ann").await), "RegistrationClosed");
     let invite = CreateInvitation { email: email("ann"), role: Some((role("editor"), in_project("a"))) };
     world.identity().invitations.create(&world.test.admin, invite).await.expect("permitted");
     let came = signed(come(&world, "ann").await.expect("invited by that address"));
     let ctx = world.with_token(&came).await.expect("valid");
-    assert_eq!(ctx.person.as_ref().expect("a user").grants.len(), 1);
+    assert_eq!(ctx.user_rights.as_ref().expect("a user").grants.len(), 1);
     assert!(
         world.identity().invitations.list(&world.test.admin).await.expect("permitted").is_empty(),
         "used up"
@@ -120,7 +120,7 @@ async fn the_registration_mode_applies_to_external_sign_ins() {
 #[tokio::test]
 async fn the_state_of_a_sign_in_is_valid_once_and_expires() {
     let world = World::with(open()).await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     let external = &world.identity().external;
     assert_eq!(external.providers(), [named("corp")]);
     assert_eq!(refused(external.begin(&visitor(), &named("other")).await), "NotFound");
@@ -152,7 +152,7 @@ async fn the_state_of_a_sign_in_is_valid_once_and_expires() {
 #[tokio::test]
 async fn a_response_of_another_provider_is_refused() {
     let world = World::with(open()).await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     let went = world.identity().external.begin(&visitor(), &named("corp")).await.expect("exists");
     assert_eq!(refused(finish_at(&world, "other", &went.state, "ann").await), "ProviderRefused");
     assert_eq!(refused(finish(&world, &went.state, "ann").await), "ProviderRefused", "the state was used");
@@ -181,8 +181,8 @@ async fn groups_of_the_provider_are_mirrored() {
         world.identity().groups.put(key, request).await.expect("permitted");
     }
     world.id.provider.map("eng", group("engineers"));
-    world.id.provider.say("in", person("7", Some(email("ann")), &["eng", "unmapped"]));
-    world.id.provider.say("out", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("in", profile("7", Some(email("ann")), &["eng", "unmapped"]));
+    world.id.provider.say("out", profile("7", Some(email("ann")), &[]));
     let came = signed(come(&world, "in").await.expect("open"));
     world.identity().groups.add(key, &group("own"), &came.user.id).await.expect("permitted");
     let members = async |name: &str| {
@@ -208,7 +208,7 @@ async fn groups_of_the_provider_are_mirrored() {
 #[tokio::test]
 async fn external_sign_ins_check_the_status_and_the_second_factor() {
     let world = World::with(open()).await;
-    world.id.provider.say("ann", person("7", Some(email("ann")), &[]));
+    world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     let came = signed(come(&world, "ann").await.expect("open"));
     let ctx = world.with_token(&came).await.expect("valid");
     world.enrol(&ctx).await;

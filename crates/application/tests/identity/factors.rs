@@ -28,7 +28,7 @@ fn code(text: &str) -> FactorAnswer {
 }
 
 async fn enrolled(world: &World, name: &str) -> (RecoveryCodes, RequestContext) {
-    world.person(name).await;
+    world.new_user(name).await;
     let signed = world.signed(name).await;
     let ctx = world.with_token(&signed).await.expect("valid");
     let confirmed = world.enrol(&ctx).await;
@@ -141,7 +141,7 @@ async fn removing_a_second_factor_needs_the_password_or_an_administrator() {
 #[tokio::test]
 async fn enrolling_a_second_factor_needs_the_password() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let ctx = world.ctx("ann").await;
     let factors = &world.identity().factors;
     let error = factors.begin(&ctx, None).await.expect_err("a session alone");
@@ -206,7 +206,7 @@ async fn administrators_cannot_reset_their_own_credentials() {
 #[tokio::test]
 async fn confirming_a_second_factor_ends_other_sessions() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let (other, mine) = (world.signed("ann").await, world.signed("ann").await);
     let ctx = world.with_token(&mine).await.expect("valid");
     let factors = &world.identity().factors;
@@ -230,7 +230,7 @@ async fn failures_of_one_user_do_not_throttle_others() {
     let world = World::new().await;
     for n in 0..12 {
         let name = format!("clumsy-{n}");
-        world.person(&name).await;
+        world.new_user(&name).await;
         let ctx = world.ctx(&name).await;
         world.identity().factors.begin(&ctx, Some(&PASSWORD.into())).await.expect("begun");
         let wrong = world.identity().factors.confirm(&ctx, &"1".into()).await;
@@ -258,7 +258,7 @@ async fn must_enrol(world: &World, name: &str) {
     let signed = world.signed(name).await;
     assert!(signed.must_enrol);
     let ctx = world.with_token(&signed).await.expect("valid");
-    assert!(ctx.person.as_ref().expect("a user").grants.is_empty(), "the token carries no rights");
+    assert!(ctx.user_rights.as_ref().expect("a user").grants.is_empty(), "the token carries no rights");
     assert!(world.identity().account.me(&ctx).await.expect("known").must_enrol);
     let account = &world.identity().account;
     assert_eq!(refused(account.sessions(&ctx).await), "SecondFactorRequired");
@@ -268,7 +268,7 @@ async fn must_enrol(world: &World, name: &str) {
     // Rights that are resolved again are still empty.
     world.test.clock.advance(11 * 60 * 1000);
     let ctx = world.with_token(&signed).await.expect("valid");
-    assert!(ctx.person.as_ref().expect("a user").grants.is_empty());
+    assert!(ctx.user_rights.as_ref().expect("a user").grants.is_empty());
     let refreshed = world
         .identity()
         .sign_in
@@ -323,7 +323,7 @@ async fn an_organisation_can_require_a_second_factor() {
     assert_eq!(refused(world.identity().account.me(&before).await), "Unauthenticated", "at once");
     must_enrol(&world, "ann").await;
 
-    let bob = world.person("bob").await;
+    let bob = world.new_user("bob").await;
     let request = PutMember {
         scope: RoleScope::Organisation(strict),
         subject: Subject::User(bob.id),

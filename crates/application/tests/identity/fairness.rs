@@ -13,8 +13,8 @@ fn neighbour(n: usize) -> AnonymousCaller {
 #[tokio::test]
 async fn guesses_at_many_accounts_do_not_delay_known_users_of_the_network() {
     let world = World::new().await;
-    world.person("ann").await;
-    world.person("new").await;
+    world.new_user("ann").await;
+    world.new_user("new").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
     let mut throttled = 0;
@@ -40,7 +40,7 @@ async fn guesses_at_many_accounts_do_not_delay_known_users_of_the_network() {
 #[tokio::test]
 async fn guesses_from_the_network_do_not_delay_a_known_address() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
     for n in 0..5 {
@@ -60,7 +60,7 @@ async fn guesses_from_the_network_do_not_delay_a_known_address() {
 async fn a_network_is_recent_for_thirty_days() {
     const DAY_MS: i64 = 24 * 60 * 60 * 1000;
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
     let known = async || sign_in.signed_in_from(&email("ann"), &visitor()).await.expect("a result");
@@ -76,7 +76,7 @@ async fn a_network_is_recent_for_thirty_days() {
 #[tokio::test]
 async fn twelve_concurrent_sign_ins_with_the_right_password_succeed() {
     let world = World::with(IdentityRules { sessions_max: 100, ..rules() }).await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     for here in ["192.0.2.7", "192.0.2.7", "198.51.100.1"] {
         let visitor = from(here);
         let gate = world.id.passwords.hold().await;
@@ -92,9 +92,9 @@ async fn twelve_concurrent_sign_ins_with_the_right_password_succeed() {
 #[tokio::test]
 async fn sixty_concurrent_first_sign_ins_of_one_network_succeed() {
     let world = World::new().await;
-    let names: Vec<String> = (0..60).map(|n| format!("person-{n}")).collect();
+    let names: Vec<String> = (0..60).map(|n| format!("user-{n}")).collect();
     for name in &names {
-        world.person(name).await;
+        world.new_user(name).await;
     }
     let visitor = visitor();
     let sign_ins = names.iter().map(|name| world.identity().sign_in.login(&visitor, login(name, PASSWORD)));
@@ -106,7 +106,7 @@ async fn sixty_concurrent_first_sign_ins_of_one_network_succeed() {
 #[tokio::test]
 async fn concurrent_guesses_are_throttled_like_sequential_ones() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.signed("ann").await;
     let (visitor, before) = (visitor(), world.id.passwords.checks());
     let guesses = (0..50).map(|_| world.identity().sign_in.login(&visitor, login("ann", "wrong")));
@@ -118,7 +118,7 @@ async fn concurrent_guesses_are_throttled_like_sequential_ones() {
 #[tokio::test]
 async fn invalid_refresh_tokens_do_not_delay_valid_ones() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let mut signed = world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
     let mut throttled = 0;
@@ -140,7 +140,7 @@ async fn invalid_refresh_tokens_do_not_delay_valid_ones() {
 #[tokio::test]
 async fn invalid_tokens_of_any_kind_do_not_delay_valid_ones() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let account = &world.identity().account;
     let sign_in = &world.identity().sign_in;
     let invite = CreateInvitation { email: email("eve"), role: None };
@@ -171,7 +171,7 @@ async fn invalid_tokens_of_any_kind_do_not_delay_valid_ones() {
 #[tokio::test]
 async fn guesses_of_codes_elsewhere_do_not_delay_a_known_network() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let ctx = world.ctx("ann").await;
     world.enrol(&ctx).await;
     let challenged = async |visitor: &AnonymousCaller| match world
@@ -202,7 +202,7 @@ async fn guesses_of_codes_elsewhere_do_not_delay_a_known_network() {
 #[tokio::test]
 async fn failures_in_a_stolen_session_do_not_delay_other_sessions() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let (stolen, own) = (world.ctx("ann").await, world.ctx("ann").await);
     let change = |current: &str| ChangePassword {
         current: current.into(),

@@ -8,8 +8,8 @@ use application::ports::identity::{AuditOutcome, Observation, PasswordHash};
 #[tokio::test]
 async fn failed_sign_ins_do_not_reveal_the_reason() {
     let world = World::new().await;
-    world.person("ann").await;
-    let gone = world.person("gone").await;
+    world.new_user("ann").await;
+    let gone = world.new_user("gone").await;
     world.identity().users.deactivate(&world.test.admin, &gone.id, false).await.expect("permitted");
     let without = CreateUser {
         email: email("external"),
@@ -39,7 +39,7 @@ async fn failed_sign_ins_do_not_reveal_the_reason() {
 #[tokio::test]
 async fn a_sign_in_opens_a_session_and_is_audited() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let signed = world.signed("ann").await;
     assert_eq!((signed.expires_in_s, signed.must_enrol), (900, false));
     let listed = world.sessions(&ann.id).await;
@@ -56,7 +56,7 @@ async fn a_sign_in_opens_a_session_and_is_audited() {
 #[tokio::test]
 async fn long_client_texts_are_truncated() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let mut visitor = visitor();
     visitor.origin.user_agent = "ü".repeat(1000);
     let request = Login { device: "ö".repeat(1000), ..login("ann", PASSWORD) };
@@ -68,7 +68,7 @@ async fn long_client_texts_are_truncated() {
 #[tokio::test]
 async fn failures_delay_attempts_until_a_success_resets_them() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let sign_in = &world.identity().sign_in;
     for _ in 0..4 {
         assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
@@ -97,7 +97,7 @@ async fn failures_delay_attempts_until_a_success_resets_them() {
 #[tokio::test]
 async fn guesses_elsewhere_do_not_delay_users_in_their_recent_networks() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
     // Makes an attempt as soon as each delay ends, from many networks.
@@ -130,7 +130,7 @@ async fn addresses_of_a_network_share_their_failures() {
     for (network, addresses) in
         [("v4", ["203.0.113.1", "203.0.113.2"]), ("v6", ["2001:db8::1", "2001:db8::2:3:4:5"])]
     {
-        world.person(network).await;
+        world.new_user(network).await;
         for n in 0..5 {
             let from = from(addresses[n % 2]);
             let wrong = world.identity().sign_in.login(&from, login(network, "wrong")).await;
@@ -146,7 +146,7 @@ async fn addresses_of_a_network_share_their_failures() {
 #[tokio::test]
 async fn guesses_at_one_account_from_many_networks_are_delayed_briefly() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     for n in 0..21 {
         let from = from(&format!("10.0.{n}.1"));
         let wrong = world.identity().sign_in.login(&from, login("ann", "wrong")).await;
@@ -169,7 +169,7 @@ async fn guesses_at_one_account_from_many_networks_are_delayed_briefly() {
 #[tokio::test]
 async fn an_attempt_that_was_not_checked_does_not_count() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     world.id.passwords.set_busy(true);
     for _ in 0..20 {
         let busy = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
@@ -182,7 +182,7 @@ async fn an_attempt_that_was_not_checked_does_not_count() {
 #[tokio::test]
 async fn a_sign_in_updates_an_outdated_password_hash() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let old = PasswordHash(format!("old:{PASSWORD}"));
     let users = &world.id.ports.users;
     let today = PasswordHash(format!("new:{PASSWORD}"));
@@ -203,7 +203,7 @@ async fn a_sign_in_updates_an_outdated_password_hash() {
 /// The password is changed while a sign-in with the old password, stored as `kept`, is being checked.
 async fn changed_meanwhile(kept: &str) {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let users = &world.id.ports.users;
     let set = async |before: &str, new: &str, sessions| {
         let (before, new) = (PasswordHash(before.to_owned()), PasswordHash(new.to_owned()));
@@ -233,7 +233,7 @@ async fn a_concurrent_sign_in_does_not_undo_a_password_change() {
 #[tokio::test]
 async fn concurrent_sign_ins_that_update_the_hash_both_succeed() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let [old, new] = ["old", "new"].map(|rule| PasswordHash(format!("{rule}:{PASSWORD}")));
     world
         .id
@@ -291,7 +291,7 @@ async fn a_suspicious_address_raises_one_alert_an_hour() {
 #[tokio::test]
 async fn without_the_database_sign_ins_fail_and_sessions_survive() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let signed = world.signed("ann").await;
     world.id.store.set_unavailable(true);
     let answer = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
@@ -312,7 +312,7 @@ async fn without_the_database_sign_ins_fail_and_sessions_survive() {
 async fn pruning_keeps_failures_within_the_longest_window() {
     const MINUTE_MS: i64 = 60 * 1000;
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let ctx = world.ctx("ann").await;
     world.identity().factors.begin(&ctx, Some(&PASSWORD.into())).await.expect("begun");
     let confirm = async || refused(world.identity().factors.confirm(&ctx, &"1".into()).await);

@@ -112,7 +112,7 @@ async fn a_password_reset_is_valid_while_its_issuer_may_reset() {
     };
     world.identity().roles.put(key, user_admin).await.expect("permitted");
     let (helper, ctx) = world.member("helper", "user-admin", RoleScope::Platform).await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let users = &world.identity().users;
     let token = users.reset_password(&ctx, &ann.id).await.expect("no further rights").token;
     world.give(key, &ann.id, "viewer", in_project("a")).await.expect("permitted");
@@ -143,7 +143,7 @@ async fn roles_in_an_organisation_without_projects_limit_who_may_reset() {
     let (_, helper) = world.member("helper", "user-admin", RoleScope::Platform).await;
     let scope = RoleScope::Organisation(organisation("o"));
     let (ann, ctx) = world.member("ann", "admin", scope).await;
-    assert!(ctx.person.expect("a user").grants.is_empty(), "the organisation owns no project yet");
+    assert!(ctx.user_rights.expect("a user").grants.is_empty(), "the organisation owns no project yet");
     let users = &world.identity().users;
     assert_eq!(refused(users.reset_password(&helper, &ann.id).await), "BeyondOwnRights");
     users.reset_password(key, &ann.id).await.expect("permitted");

@@ -10,7 +10,7 @@ async fn a_project_administrator_cannot_manage_another_project() {
     let world = World::new().await;
     let (ann, of_a) = world.member("ann", "admin", in_project("a")).await;
     let (bob, _) = world.member("bob", "admin", in_project("b")).await;
-    let cid = world.person("cid").await;
+    let cid = world.new_user("cid").await;
     let members = &world.identity().members;
     world.give(&of_a, &cid.id, "editor", in_project("a")).await.expect("the administrator's own project");
     world
@@ -41,7 +41,7 @@ async fn a_project_administrator_cannot_manage_another_project() {
 #[tokio::test]
 async fn viewers_and_editors_cannot_manage_members() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     for name in ["viewer", "editor"] {
         let (_, ctx) = world.member(name, name, in_project("a")).await;
         let members = &world.identity().members;
@@ -55,7 +55,7 @@ async fn viewers_and_editors_cannot_manage_members() {
 #[tokio::test]
 async fn an_administrator_with_a_limited_scope_cannot_grant_roles() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let narrow = PutMember {
         scope: in_project("a"),
         subject: Subject::User(ann.id.clone()),
@@ -72,7 +72,7 @@ async fn an_administrator_with_a_limited_scope_cannot_grant_roles() {
 #[tokio::test]
 async fn roles_are_granted_only_in_scopes_that_allow_them() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let key = &world.test.admin;
     let give = async |name: &str, scope: RoleScope| refused(world.give(key, &ann.id, name, scope).await);
     assert_eq!(give("admin", RoleScope::Platform).await, "Invalid");
@@ -89,7 +89,7 @@ async fn roles_are_granted_only_in_scopes_that_allow_them() {
 #[tokio::test]
 async fn the_role_of_platform_administrators_cannot_be_limited() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let whole = PutMember {
         scope: RoleScope::Platform,
         subject: Subject::User(ann.id),
@@ -111,7 +111,7 @@ async fn the_role_of_platform_administrators_cannot_be_limited() {
 async fn members_are_listed_in_pages() {
     let world = World::new().await;
     for name in ["ann", "bob", "cid"] {
-        let user = world.person(name).await;
+        let user = world.new_user(name).await;
         world.give(&world.test.admin, &user.id, "viewer", in_project("a")).await.expect("permitted");
     }
     let members = &world.identity().members;
@@ -168,12 +168,12 @@ async fn groups_give_roles_and_only_platform_administrators_change_them() {
     groups.add(key, &group("inner"), &ann.id).await.expect("permitted");
     assert_eq!(refused(world.identity().account.me(&before).await), "Unauthenticated");
     let ctx = world.ctx("ann").await;
-    assert_eq!(ctx.person.as_ref().expect("a user").grants.len(), 2);
+    assert_eq!(ctx.user_rights.as_ref().expect("a user").grants.len(), 2);
     let inside = groups.members(key, &group("inner"), None, 10).await.expect("permitted").items;
     assert_eq!(inside, std::slice::from_ref(&ann.id));
     groups.remove(key, &group("inner"), &ann.id).await.expect("permitted");
     assert_eq!(refused(groups.remove(key, &group("inner"), &ann.id).await), "NotFound");
-    assert_eq!(world.ctx("ann").await.person.as_ref().expect("a user").grants.len(), 1);
+    assert_eq!(world.ctx("ann").await.user_rights.as_ref().expect("a user").grants.len(), 1);
     assert_eq!(refused(groups.add(key, &group("missing"), &ann.id).await), "NotFound");
 
     let helper = PutRole {
@@ -201,7 +201,7 @@ async fn roles_in_an_organisation_apply_to_its_projects() {
     let scope = RoleScope::Organisation(organisation("o"));
     let (ann, before) = world.member("ann", "admin", scope.clone()).await;
     let projects = |ctx: &application::RequestContext| -> Vec<String> {
-        let grants = &ctx.person.as_ref().expect("a user").grants;
+        let grants = &ctx.user_rights.as_ref().expect("a user").grants;
         grants.iter().map(|grant| grant.project.as_ref().expect("a project").to_string()).collect()
     };
     assert_eq!(projects(&before), ["a"]);
@@ -209,7 +209,7 @@ async fn roles_in_an_organisation_apply_to_its_projects() {
     assert_eq!(refused(world.identity().account.me(&before).await), "Unauthenticated");
     let ctx = world.ctx("ann").await;
     assert_eq!(projects(&ctx), ["a", "b"]);
-    let bob = world.person("bob").await;
+    let bob = world.new_user("bob").await;
     world.give(&ctx, &bob.id, "admin", in_project("b")).await.expect("an administrator of the project");
     assert_eq!(refused(world.give(&ctx, &bob.id, "admin", scope).await), "Forbidden");
     assert_eq!(
@@ -236,7 +236,7 @@ async fn roles_in_an_organisation_apply_to_its_projects() {
     organisations.put(&helper, own).await.expect("unchanged");
     assert_eq!(refused(organisations.delete(&helper, &organisation("o")).await), "BeyondOwnRights");
     organisations.delete(key, &organisation("o")).await.expect("permitted");
-    assert!(world.ctx("ann").await.person.as_ref().expect("a user").grants.is_empty());
+    assert!(world.ctx("ann").await.user_rights.as_ref().expect("a user").grants.is_empty());
     assert_eq!(refused(organisations.own(key, &project("a"), &organisation("o")).await), "NotFound");
     drop(ann);
 }
@@ -294,7 +294,7 @@ async fn a_recreated_project_has_no_members() {
     projects.delete(&world.test.admin, project("a")).await.expect("empty");
     projects.create(&world.test.admin, project("a"), DisplayName::default()).await.expect("created again");
     // The deletion was not reported. The projector finds it, at the latest before the next grant.
-    let bob = world.person("bob").await;
+    let bob = world.new_user("bob").await;
     world.give(&world.test.admin, &bob.id, "viewer", in_project("a")).await.expect("permitted");
     let members = world
         .identity()
@@ -305,7 +305,7 @@ async fn a_recreated_project_has_no_members() {
     let subjects: Vec<_> = members.items.into_iter().map(|member| member.binding.subject).collect();
     assert_eq!(subjects, [Subject::User(bob.id)]);
     assert_eq!(refused(world.identity().account.me(&before).await), "Unauthenticated");
-    assert!(world.ctx("ann").await.person.as_ref().expect("a user").grants.is_empty());
+    assert!(world.ctx("ann").await.user_rights.as_ref().expect("a user").grants.is_empty());
     while world.identity().projector.run().await.expect("runs") {}
     let members = world
         .identity()
@@ -323,10 +323,10 @@ async fn forget_project_removes_the_roles_of_a_deleted_project() {
     world.member("ann", "admin", in_project("a")).await;
     let organisations = &world.identity().organisations;
     organisations.forget_project(&project("a")).await.expect("it exists, so nothing changes");
-    assert_eq!(world.ctx("ann").await.person.as_ref().expect("a user").grants.len(), 1);
+    assert_eq!(world.ctx("ann").await.user_rights.as_ref().expect("a user").grants.len(), 1);
     world.test.application.projects.delete(&world.test.admin, project("a")).await.expect("empty");
     organisations.forget_project(&project("a")).await.expect("forgotten");
-    assert!(world.ctx("ann").await.person.as_ref().expect("a user").grants.is_empty());
+    assert!(world.ctx("ann").await.user_rights.as_ref().expect("a user").grants.is_empty());
 }
 
 #[tokio::test]
@@ -344,7 +344,7 @@ async fn a_user_can_be_created_with_a_required_second_factor() {
 #[tokio::test]
 async fn users_are_listed_and_renamed() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let change = UserChange { name: Some(label("Ann B.")), ..UserChange::default() };
     let changed =
         world.identity().users.change(&world.test.admin, &ann.id, change, false).await.expect("permitted");

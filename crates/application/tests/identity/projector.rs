@@ -25,7 +25,7 @@ fn change(world: &World, count: usize) {
             request_id: request_id(),
             at: world.now(),
             idempotency: None,
-            person: None,
+            user_rights: None,
             provenance: domain::Provenance::default(),
         });
         assert!(matches!(outcome, domain::Outcome::Accepted { .. }), "{outcome:?}");

@@ -64,7 +64,7 @@ async fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     world.is_nobody_in_a(&early, "a sign-in before the deletion was projected").await;
     while world.identity().projector.run().await.expect("runs") {}
     let late = world.ctx("ann").await;
-    assert!(late.person.as_ref().expect("a user").grants.is_empty(), "the grants are deleted");
+    assert!(late.user_rights.as_ref().expect("a user").grants.is_empty(), "the grants are deleted");
     world.give(&world.test.admin, &ann.id, "viewer", in_project("a")).await.expect("permitted");
     let again = world.ctx("ann").await;
     world
@@ -84,7 +84,7 @@ async fn a_role_in_a_deleted_environment_ends() {
     for id in [&dev, &prod] {
         projects.create_environment(&world.test.admin, id.clone()).await.expect("created");
     }
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let request = PutMember {
         scope: in_project("a"),
         subject: Subject::User(ann.id.clone()),
@@ -101,7 +101,7 @@ async fn a_role_in_a_deleted_environment_ends() {
     assert_eq!(refused(refusal), "Forbidden");
     projects.environment(&ctx, &prod, RECENT_SIGN_IN).await.expect("the other environment stays");
     while world.identity().projector.run().await.expect("runs") {}
-    let grants = &world.ctx("ann").await.person.expect("a user").grants;
+    let grants = &world.ctx("ann").await.user_rights.expect("a user").grants;
     assert_eq!(grants[0].environments, Some(BTreeSet::from([prod.name])));
 }
 
@@ -133,6 +133,6 @@ async fn members_of_a_lost_project_have_no_rights_in_a_later_one() {
     let refusal = projects.get(&early, &project("c"), RECENT_SIGN_IN).await;
     assert_eq!(refused(refusal), "Forbidden", "before the restore is in the audit");
     while world.identity().projector.run().await.expect("runs") {}
-    assert!(world.ctx("ann").await.person.expect("a user").grants.is_empty(), "the roles are deleted");
+    assert!(world.ctx("ann").await.user_rights.expect("a user").grants.is_empty(), "the roles are deleted");
     assert_eq!(world.audited("cluster.restore").await.len(), 1);
 }

@@ -64,7 +64,7 @@ async fn outdated_rights_in_a_token_are_looked_up_again() {
     };
     world.id.ports.roles.bind(&binding).await.expect("bound");
     world.test.clock.advance(10 * 60 * 1000 - 1);
-    let grants = |ctx: &application::RequestContext| ctx.person.as_ref().expect("a user").grants.len();
+    let grants = |ctx: &application::RequestContext| ctx.user_rights.as_ref().expect("a user").grants.len();
     assert_eq!(grants(&world.with_token(&signed).await.expect("valid")), 1);
     world.test.clock.advance(1);
     assert_eq!(grants(&world.with_token(&signed).await.expect("valid")), 2);
@@ -93,7 +93,7 @@ async fn a_request_with_an_expired_token_is_refused() {
 #[tokio::test]
 async fn a_token_never_outlives_its_session() {
     let world = World::with(IdentityRules { session_max: Duration::from_mins(20), ..rules() }).await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let signed = world.signed("ann").await;
     assert_eq!(signed.expires_in_s, 900);
     world.test.clock.advance(15 * 60 * 1000);
@@ -114,7 +114,7 @@ async fn a_token_never_outlives_its_session() {
 #[tokio::test]
 async fn grants_beyond_the_limit_of_a_token_are_looked_up() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     for n in 0..TOKEN_GRANTS_MAX + 10 {
         let name = project(&format!("many-{n}"));
         let created =
@@ -123,7 +123,7 @@ async fn grants_beyond_the_limit_of_a_token_are_looked_up() {
         world.give(&world.test.admin, &ann.id, "viewer", RoleScope::Project(name)).await.expect("permitted");
     }
     let ctx = world.ctx("ann").await;
-    assert_eq!(ctx.person.as_ref().expect("a user").grants.len(), TOKEN_GRANTS_MAX + 10);
+    assert_eq!(ctx.user_rights.as_ref().expect("a user").grants.len(), TOKEN_GRANTS_MAX + 10);
     let last = project(&format!("many-{}", TOKEN_GRANTS_MAX + 9));
     world
         .test
@@ -141,7 +141,7 @@ async fn grants_beyond_the_limit_of_a_token_are_looked_up() {
     world.id.store.set_unavailable(false);
     world.give(&world.test.admin, &ann.id, "platform-admin", RoleScope::Platform).await.expect("permitted");
     let ctx = world.ctx("ann").await;
-    assert_eq!(ctx.person.as_ref().expect("a user").grants.len(), 1, "one grant that covers all others");
+    assert_eq!(ctx.user_rights.as_ref().expect("a user").grants.len(), 1, "one grant that covers all others");
 }
 
 #[tokio::test]
@@ -161,7 +161,7 @@ async fn managing_users_is_limited_to_the_rights_of_the_caller() {
     world.identity().roles.put(&world.test.admin, request).await.expect("permitted");
     let (_, helper) = world.member("helper", "user-admin", RoleScope::Platform).await;
     let (boss, _) = world.member("boss", "platform-admin", RoleScope::Platform).await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let users = &world.identity().users;
     // A caller that changes a user's address or password can take over the account.
     let change = UserChange { email: Some(email("mine")), ..UserChange::default() };

@@ -8,7 +8,7 @@ use secrecy::ExposeSecret;
 #[tokio::test]
 async fn a_refresh_token_is_valid_once_and_extends_the_session() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let first = world.signed("ann").await;
     world.test.clock.advance(20 * 60 * 1000);
     let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
@@ -27,7 +27,7 @@ async fn a_refresh_token_is_valid_once_and_extends_the_session() {
 #[tokio::test]
 async fn a_session_ends_after_its_maximum_lifetime() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let mut token = world.signed("ann").await.refresh;
     for _ in 0..71 {
         world.test.clock.advance(20 * 60 * 1000);
@@ -47,7 +47,7 @@ async fn a_session_ends_after_its_maximum_lifetime() {
 #[tokio::test]
 async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let first = world.signed("ann").await;
     let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
     let ctx = world.with_token(&second).await.expect("valid");
@@ -75,7 +75,7 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
 #[tokio::test]
 async fn only_the_same_client_can_repeat_a_refresh_within_the_grace_period() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let first = world.signed("ann").await;
     let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
     world.test.clock.advance(9_999);
@@ -88,7 +88,7 @@ async fn only_the_same_client_can_repeat_a_refresh_within_the_grace_period() {
 #[tokio::test]
 async fn concurrent_refreshes_of_one_client_return_the_same_token() {
     let world = std::sync::Arc::new(World::new().await);
-    world.person("ann").await;
+    world.new_user("ann").await;
     let first = world.signed("ann").await;
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..50 {
@@ -125,7 +125,7 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
 #[tokio::test]
 async fn the_least_recently_used_session_ends_to_make_room() {
     let world = World::with(IdentityRules { sessions_max: 3, ..rules() }).await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let mut signed = Vec::new();
     for _ in 0..3 {
         signed.push(world.signed("ann").await);
@@ -148,7 +148,7 @@ async fn the_least_recently_used_session_ends_to_make_room() {
 #[tokio::test]
 async fn logout_ends_the_session_at_once() {
     let world = World::new().await;
-    world.person("ann").await;
+    world.new_user("ann").await;
     let signed = world.signed("ann").await;
     let ctx = world.with_token(&signed).await.expect("valid");
     world.identity().sign_in.logout(&ctx).await.expect("signed out");
@@ -166,8 +166,8 @@ async fn logout_ends_the_session_at_once() {
 #[tokio::test]
 async fn users_can_end_only_their_own_sessions() {
     let world = World::new().await;
-    world.person("ann").await;
-    world.person("bob").await;
+    world.new_user("ann").await;
+    world.new_user("bob").await;
     let (one, two, bobs) = (world.signed("ann").await, world.signed("ann").await, world.signed("bob").await);
     let ctx = world.with_token(&two).await.expect("valid");
     let account = &world.identity().account;
@@ -200,7 +200,7 @@ async fn users_can_end_only_their_own_sessions() {
 #[tokio::test]
 async fn a_password_change_needs_the_current_one_and_ends_other_sessions() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let (other, mine) = (world.signed("ann").await, world.signed("ann").await);
     let ctx = world.with_token(&mine).await.expect("valid");
     let new = "another password, just as long";
@@ -235,7 +235,7 @@ async fn a_password_change_needs_the_current_one_and_ends_other_sessions() {
 #[tokio::test]
 async fn a_reset_token_sets_a_password_once() {
     let world = World::new().await;
-    let ann = world.person("ann").await;
+    let ann = world.new_user("ann").await;
     let before = world.signed("ann").await;
     let reset = world.identity().users.reset_password(&world.test.admin, &ann.id).await.expect("permitted");
     world.signed("ann").await;

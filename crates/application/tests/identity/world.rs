@@ -126,7 +126,7 @@ impl World {
     }
 
     /// Creates a user with a password.
-    pub async fn person(&self, name: &str) -> User {
+    pub async fn new_user(&self, name: &str) -> User {
         let request = CreateUser {
             email: email(name),
             name: label(name),
@@ -138,7 +138,7 @@ impl World {
 
     /// Creates a user with a role and signs in.
     pub async fn member(&self, name: &str, role: &str, scope: RoleScope) -> (User, RequestContext) {
-        let user = self.person(name).await;
+        let user = self.new_user(name).await;
         self.give(&self.test.admin, &user.id, role, scope).await.expect("permitted");
         let ctx = self.ctx(name).await;
         (user, ctx)

@@ -2,12 +2,12 @@
 
 use crate::world::*;
 use application::ports::Freshness;
-use application::{ConfigList, Error, KeyFilter, Page, ResourceKind, ShownConfig};
+use application::{ConfigList, Error, KeyFilter, Page, ResourceKind, ResolvedConfig};
 use domain::{ChangeKind, Command, ConfigKey, ConfigRevision, DisplayName, Permission, Revision, Version};
 
 const FRESH: Freshness = Freshness::LINEARIZABLE;
 
-type ConfigPage = Page<ShownConfig, ConfigKey>;
+type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 
 impl World {
     async fn list(

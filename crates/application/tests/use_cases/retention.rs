@@ -16,12 +16,12 @@ impl World {
         self.test.application.housekeeping.prune().await.expect("it is pruned")
     }
 
-    fn kept_past(&self) -> HistorySize {
+    fn retained_history(&self) -> HistorySize {
         self.test.node.state().usage(&project("p")).history
     }
 
     fn oldest_of(&self, key: &str) -> Version {
-        self.test.node.state().oldest_kept(&config(key))
+        self.test.node.state().oldest_retained(&config(key))
     }
 }
 
@@ -44,11 +44,11 @@ async fn the_size_of_pruned_versions_is_computed_exactly() {
     world.put("a", "1").await;
     world.put("a", "2").await;
     world.put("a", "3").await;
-    assert_eq!(world.kept_past(), HistorySize { versions: 3, bytes: 1002 + 3 * HISTORY_ROW_BYTES });
+    assert_eq!(world.retained_history(), HistorySize { versions: 3, bytes: 1002 + 3 * HISTORY_ROW_BYTES });
     let retention = Retention { versions: Some(3), age_ms: None };
     world.set_bounds(Quotas::default(), Some(retention)).await;
     assert_eq!(world.prune_now().await, 1);
-    assert_eq!(world.kept_past(), HistorySize { versions: 2, bytes: 2 + 2 * HISTORY_ROW_BYTES });
+    assert_eq!(world.retained_history(), HistorySize { versions: 2, bytes: 2 + 2 * HISTORY_ROW_BYTES });
 }
 
 #[tokio::test]
@@ -60,13 +60,13 @@ async fn a_nearly_full_history_is_pruned_unless_the_project_set_a_retention() {
         world.put("a", &n.to_string()).await;
     }
     assert_eq!(
-        (world.kept_past().versions, world.prune_now().await),
+        (world.retained_history().versions, world.prune_now().await),
         (30, 0),
         "the retention of the project keeps them"
     );
     world.set_bounds(quotas, Some(Retention::default())).await;
     assert!(world.prune_now().await > 0);
-    let kept = world.kept_past().versions;
+    let kept = world.retained_history().versions;
     assert!((15..=21).contains(&kept), "{kept} of 40 are left");
     assert_eq!(world.prune_now().await, 0, "enough space now");
     // Writes never exhaust the quota.

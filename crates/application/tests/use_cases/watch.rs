@@ -294,7 +294,7 @@ fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool
                 break;
             }
         }
-        let Changes::Kept { changes, up_to } = selection.finish() else { panic!("no change was pruned") };
+        let Changes::Retained { changes, up_to } = selection.finish() else { panic!("no change was pruned") };
         assert!(up_to > after, "each piece continues after the previous one");
         pieces
             .push(changes.iter().map(|c| (c.place.revision.0, c.place.index, c.last_of_revision)).collect());

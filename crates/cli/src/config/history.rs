@@ -34,8 +34,8 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     if let Some(version) = version {
         let call = environment.call(Method::GET, &["configs", &key, "history", &version.to_string()]);
         let version: HistoryVersion = call.json().await?;
-        let people = || format!("{}\n\n{}", headline(&version.item), content(&version));
-        return invocation.out.value(&version, &version.item.version.to_string(), people);
+        let text = || format!("{}\n\n{}", headline(&version.item), content(&version));
+        return invocation.out.value(&version, &version.item.version.to_string(), text);
     }
     let call = environment.call(Method::GET, &["configs", &key, "history"]);
     let pages = call.query_if("layer", effective.then_some("effective")).pages::<HistoryItem>();

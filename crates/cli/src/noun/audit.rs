@@ -59,7 +59,7 @@ pub struct VerifyArgs {
     /// Settings file of a node with the identity database
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// With --config: overrides a setting, such as identity.database=sqlite:people.db
+    /// With --config: overrides a setting, such as identity.database=sqlite:identity.db
     #[arg(long = "set", value_name = "SECTION.KEY=VALUE", requires = "config")]
     pub overrides: Vec<String>,
 }

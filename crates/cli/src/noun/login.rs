@@ -139,13 +139,13 @@ pub async fn logout(invocation: &Invocation) -> Result {
 pub async fn whoami(invocation: &Invocation) -> Result {
     let who: CallerBody = invocation.call(Method::GET, &["auth", "me"])?.json().await?;
     let (name, text) = match &who {
-        CallerBody::Person(me) => (&me.user.email, person(me)),
+        CallerBody::User(me) => (&me.user.email, user_summary(me)),
         CallerBody::Key(key) => (&key.api_key.id, api_key(key)),
     };
     invocation.out.value(&who, name, || text)
 }
 
-fn person(me: &UserCallerBody) -> String {
+fn user_summary(me: &UserCallerBody) -> String {
     let mut text = format!("{} ({}), user {}", me.user.name, me.user.email, me.user.id);
     for GrantBody { role, project, environments, key_prefixes, .. } in &me.grants {
         let place =

@@ -97,10 +97,10 @@ impl Output {
         self.text(text)
     }
 
-    /// Prints a value in the format for programs, or `people` for users.
-    pub fn value<T: Serialize>(&self, value: &T, name: &str, people: impl FnOnce() -> String) -> Result {
+    /// Prints a value in the format for programs, or the result of `text` for users.
+    pub fn value<T: Serialize>(&self, value: &T, name: &str, text: impl FnOnce() -> String) -> Result {
         match self.format.unwrap_or(Format::Table) {
-            Format::Table => self.text(&people()),
+            Format::Table => self.text(&text()),
             Format::Name => self.text(name),
             Format::Json => self.text(&pretty_json(value)?),
             Format::Yaml => self.text(&yaml::from_json(&json_text(value)?)?),

@@ -45,7 +45,7 @@ impl State {
             Ok(events)
                 if stamped.idempotency.is_none()
                     && !events.is_empty()
-                    && events.iter().all(|event| matches!(event, Event::ConfigKept { .. })) =>
+                    && events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. })) =>
             {
                 let receipt = self.receipt(&events);
                 let outcome = Outcome::Accepted { revision: self.revision(), receipt };
@@ -53,7 +53,7 @@ impl State {
             }
             Ok(mut events) => {
                 events.extend(self.expired_answers(stamped));
-                events.extend(stamped.idempotency.map(|own| Event::AnswerKept {
+                events.extend(stamped.idempotency.map(|own| Event::ReceiptStored {
                     key: own.key,
                     request: own.request,
                     project: stamped.command.project().cloned(),
@@ -108,7 +108,7 @@ impl State {
             let most = self.answers_by_project.values().max_by_key(|own| own.len());
             gone.extend(most.into_iter().flat_map(|own| own.values().take(many)));
         }
-        gone.into_iter().map(|key| Event::AnswerForgotten { key }).collect()
+        gone.into_iter().map(|key| Event::ReceiptExpired { key }).collect()
     }
 
     /// The receipt of these events, after they were folded in.
@@ -117,7 +117,7 @@ impl State {
             Event::ConfigPut(NewConfigVersion { version, .. }) | Event::ConfigDeleted { version, .. } => {
                 Some(WriteReceipt { version: *version, unchanged: false })
             }
-            Event::ConfigKept { version, .. } => Some(WriteReceipt { version: *version, unchanged: true }),
+            Event::ConfigUnchanged { version, .. } => Some(WriteReceipt { version: *version, unchanged: true }),
             _ => None,
         };
         let writes: Vec<WriteReceipt> = events.iter().filter_map(written).collect();
@@ -145,7 +145,7 @@ impl State {
             Some(Event::ConfigPut(NewConfigVersion { id, .. })) => {
                 self.config(id).cloned().map(Receipt::Config)
             }
-            Some(Event::ConfigKept { id, .. }) => self.config(id).cloned().map(Receipt::ConfigUnchanged),
+            Some(Event::ConfigUnchanged { id, .. }) => self.config(id).cloned().map(Receipt::ConfigUnchanged),
             Some(Event::ConfigDeleted { version, .. }) => Some(Receipt::ConfigDeleted(*version)),
             Some(Event::ApiKeyCreated { key }) => Some(Receipt::ApiKey(key.clone())),
             Some(Event::ApiKeyRotated { key, .. }) => self.api_key(key).cloned().map(Receipt::ApiKey),

@@ -99,7 +99,7 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
                 state.insert_api_key(rotated);
             }
         }
-        Event::AnswerKept { key, request, project } => {
+        Event::ReceiptStored { key, request, project } => {
             let receipt = state.receipt(&committed.events);
             let (revision, at) = (committed.revision, committed.at);
             state.forget_answer(key);
@@ -108,9 +108,9 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
                 StoredReceipt { request: *request, revision, at, receipt, project: project.clone() },
             );
         }
-        Event::AnswerForgotten { key } => state.forget_answer(key),
+        Event::ReceiptExpired { key } => state.forget_answer(key),
         // The membership is not part of the state, and an unchanged put changes nothing.
-        Event::MemberAdmitted { .. } | Event::MemberUpdated { .. } | Event::ConfigKept { .. } => {}
+        Event::MemberAdmitted { .. } | Event::MemberUpdated { .. } | Event::ConfigUnchanged { .. } => {}
     }
 }
 
@@ -214,7 +214,7 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
 }
 
 fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: Version) {
-    let (oldest, gaps) = (state.oldest_kept(id), state.gaps_before(id, version));
+    let (oldest, gaps) = (state.oldest_retained(id), state.gaps_before(id, version));
     let mut past_bytes = 0;
     if let Some(config) = state.configs.remove(id) {
         state.unbind(&config, None);

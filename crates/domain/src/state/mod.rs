@@ -25,7 +25,7 @@ pub use restore::{Restore, RestoreError};
 pub use rows::{Row, RowKey};
 
 use crate::layer::LayerTotals;
-use crate::limits::ANSWER_KEPT_MS;
+use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::{
     Actor, ApiKey, AuditAnchor, ClusterId, Config, ConfigId, DeletedConfig, Digest, Environment,
     EnvironmentId, EnvironmentName, Epoch, FORMAT_VERSION_MIN, KeyRef, MemberId, NumberGaps, Project,
@@ -233,7 +233,7 @@ impl State {
     }
 
     /// The oldest version of a config in the history; 0 and 1 both mean that nothing was pruned.
-    pub fn oldest_kept(&self, id: &ConfigId) -> Version {
+    pub fn oldest_retained(&self, id: &ConfigId) -> Version {
         let live = self.config(id).map(|config| config.oldest);
         live.or_else(|| self.retired_config(id).map(|retired| retired.oldest)).unwrap_or_default()
     }
@@ -364,7 +364,7 @@ impl State {
 
     /// The stored receipt for an idempotency key, unless it has expired at the time `at`.
     pub fn answer(&self, key: &Digest, at: Timestamp) -> Option<&StoredReceipt> {
-        self.answers.get(key).filter(|answer| answer.at.0.saturating_add(ANSWER_KEPT_MS) > at.0)
+        self.answers.get(key).filter(|answer| answer.at.0.saturating_add(RECEIPT_LIFETIME_MS) > at.0)
     }
 
     /// The API keys of a project, or of the platform with `None`, sorted by id.

@@ -197,7 +197,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             | Event::MemberUpdated { .. }
             | Event::ReadOnlySet { .. }
             | Event::VersionActivated { .. }
-            | Event::ConfigKept { .. } => {}
+            | Event::ConfigUnchanged { .. } => {}
             Event::ProjectCreated { name, .. }
             | Event::ProjectUpdated { name, .. }
             | Event::ProjectBounded { name, .. }
@@ -237,7 +237,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             | Event::ApiKeyNarrowed { key, .. } => {
                 keys.push(RowKey::ApiKey(key.clone()));
             }
-            Event::AnswerKept { key, .. } | Event::AnswerForgotten { key } => keys.push(RowKey::Answer(*key)),
+            Event::ReceiptStored { key, .. } | Event::ReceiptExpired { key } => keys.push(RowKey::Answer(*key)),
             Event::MemberRetired { id } => keys.push(RowKey::RetiredMember(*id)),
             Event::EpochRaised { user, .. } => keys.push(RowKey::Epoch(user.clone())),
         }

@@ -52,7 +52,7 @@ fn by(actor: Actor, command: Command, at: i64) -> Stamped<Command> {
         request_id: RequestId::parse("req").expect("an id"),
         at: Timestamp(at),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: crate::Provenance::default(),
     }
 }

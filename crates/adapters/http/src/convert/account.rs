@@ -39,7 +39,7 @@ pub(crate) fn me_body(me: &Me, csrf_token: Option<String>) -> UserCallerBody {
     UserCallerBody {
         user: user_body(&me.user),
         session: me.session.as_ref().map(ToString::to_string),
-        grants: me.person.grants.iter().map(grant_body).collect(),
+        grants: me.user_rights.grants.iter().map(grant_body).collect(),
         second_factor: me.second_factor,
         recovery_codes_left: me.recovery_left,
         second_factor_enrolment_required: me.must_enrol,

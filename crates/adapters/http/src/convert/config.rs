@@ -3,7 +3,7 @@
 use super::{document, invalid};
 use crate::problem::Problem;
 use crate::times::rfc3339;
-use application::{KeyFilter, LayerRef, ShownConfig, WrittenConfig, compact};
+use application::{KeyFilter, LayerRef, ResolvedConfig, WrittenConfig, compact};
 use domain::limits::{DOCUMENT_BYTES_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigKey, Content, LayerMode, SchemaName, SchemaRef,
@@ -101,7 +101,7 @@ pub(crate) fn schema_ref_body(schema: &SchemaRef) -> SchemaRefBody {
     SchemaRefBody { name: schema.name.as_str().to_owned(), version: schema.version.0 }
 }
 
-fn config_meta(shown: &ShownConfig) -> ConfigMeta {
+fn config_meta(shown: &ResolvedConfig) -> ConfigMeta {
     ConfigMeta {
         project: shown.id.project.as_str().to_owned(),
         environment: shown.id.environment.as_str().to_owned(),
@@ -122,7 +122,7 @@ fn config_meta(shown: &ShownConfig) -> ConfigMeta {
 }
 
 /// The body of a config with its document; fails if there is no document.
-pub(crate) fn config_body(shown: &ShownConfig) -> Result<ConfigBody, Problem> {
+pub(crate) fn config_body(shown: &ResolvedConfig) -> Result<ConfigBody, Problem> {
     let content = match &shown.content {
         Some(content) => document(content),
         None if shown.mode == LayerMode::Hide => Document::from_checked("null".into()),
@@ -138,7 +138,7 @@ pub(crate) fn written_body(written: &WrittenConfig) -> Result<ConfigBody, Proble
 }
 
 /// A list item, with or without its document.
-pub(crate) fn config_item(shown: &ShownConfig, with_content: bool) -> ConfigItem {
+pub(crate) fn config_item(shown: &ResolvedConfig, with_content: bool) -> ConfigItem {
     let content = shown.content.as_ref().filter(|_| with_content).map(document);
     let deleted = (shown.kind == ChangeKind::Delete).then_some(true);
     ConfigItem { meta: config_meta(shown), content, deleted }

@@ -5,7 +5,7 @@ use super::invalid;
 use super::patch::diff_operation;
 use crate::problem::Problem;
 use application::{
-    ComparedConfig, ComparedDocument, KeyFilter, Promote, PromotionConflict, PromotionStrategy, ShownConfig,
+    ComparedConfig, ComparedDocument, KeyFilter, Promote, PromotionConflict, PromotionStrategy, ResolvedConfig,
     difference_between,
 };
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
@@ -24,7 +24,7 @@ pub(crate) fn difference_body(
     names: [&EnvironmentName; 2],
 ) -> Result<ConfigDifferenceBody, Problem> {
     let title = |name: &EnvironmentName| format!("{name} {}", config.key);
-    let content = |shown: &Option<ShownConfig>| shown.as_ref().and_then(|shown| shown.content.clone());
+    let content = |shown: &Option<ResolvedConfig>| shown.as_ref().and_then(|shown| shown.content.clone());
     let (from, to) = (content(&config.from), content(&config.to));
     let found = difference_between(
         ComparedDocument { title: title(names[0]), content: from.as_ref() },
@@ -45,7 +45,7 @@ pub(crate) fn difference_body(
     })
 }
 
-fn compared_body(shown: &ShownConfig) -> ComparedConfigBody {
+fn compared_body(shown: &ResolvedConfig) -> ComparedConfigBody {
     let layers = shown.layers.as_ref();
     ComparedConfigBody {
         version: shown.version.0,

@@ -12,7 +12,7 @@ use crate::reply::Reply;
 use crate::resource_path::segment;
 use crate::state::Api;
 use application::{
-    AtRevision, ChangeResult, DeleteConfig, Moment, PutConfig, RequestContext, ShownConfig, WrittenConfig,
+    AtRevision, ChangeResult, DeleteConfig, Moment, PutConfig, RequestContext, ResolvedConfig, WrittenConfig,
 };
 use axum::body::Body;
 use axum::extract::State;
@@ -104,7 +104,7 @@ async fn found(
     read: &ReadQuery,
     wait: &WaitQuery,
     if_none_match: &IfNoneMatch,
-) -> Result<AtRevision<ShownConfig>, Problem> {
+) -> Result<AtRevision<ResolvedConfig>, Problem> {
     Ok(match past.selector()? {
         StateSelector::Moment(Moment::Now) => wait::read(api, ctx, id, read, wait, if_none_match).await?,
         _ if !wait.wait.is_zero() => {
@@ -128,11 +128,11 @@ impl AsRef<[u8]> for Text {
     }
 }
 
-fn unchanged(document: &AtRevision<ShownConfig>, if_none_match: &IfNoneMatch) -> Option<Reply> {
+fn unchanged(document: &AtRevision<ResolvedConfig>, if_none_match: &IfNoneMatch) -> Option<Reply> {
     if_none_match.has_config(document.item.tag()).then(|| Reply::empty(StatusCode::NOT_MODIFIED))
 }
 
-fn tagged(reply: Reply, document: &AtRevision<ShownConfig>, read: &ReadQuery) -> Response {
+fn tagged(reply: Reply, document: &AtRevision<ResolvedConfig>, read: &ReadQuery) -> Response {
     reply
         .etag(document.item.tag())
         .seen(document.revision, read.freshness(), document.stale_for_ms)

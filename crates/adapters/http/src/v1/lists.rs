@@ -15,7 +15,7 @@ use crate::response_budget::ReservedBytes;
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
 use application::{
-    ConfigList, LIST_CONTENT_BYTES_MAX, Moment, Page, PageRequest, RequestContext, ShownConfig,
+    ConfigList, LIST_CONTENT_BYTES_MAX, Moment, Page, PageRequest, RequestContext, ResolvedConfig,
 };
 use axum::body::HttpBody as _;
 use axum::extract::{OriginalUri, State};
@@ -51,7 +51,7 @@ struct ListRequest<'a> {
     freshness: Freshness,
 }
 
-type ConfigPage = Page<ShownConfig, ConfigKey>;
+type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 
 /// List configs
 ///

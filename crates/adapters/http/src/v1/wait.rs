@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::request_slots::{Pool, RequestSlot};
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
-use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResourceKind, ShownConfig};
+use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResourceKind, ResolvedConfig};
 use domain::{Actor, ConfigId};
 use tokio::time::{Instant, sleep_until};
 
@@ -18,7 +18,7 @@ pub(super) async fn read(
     read: &ReadQuery,
     wait: &WaitQuery,
     if_none_match: &IfNoneMatch,
-) -> Result<AtRevision<ShownConfig>, Problem> {
+) -> Result<AtRevision<ResolvedConfig>, Problem> {
     let (asked, until) = (read.freshness(), Instant::now() + wait.wait);
     let slot = first_read(api, &ctx.actor, asked, wait).await?;
     let first = api.app.configs.get(ctx, id, Moment::Now, asked).await;
@@ -61,7 +61,7 @@ pub(super) async fn first_read(
     api.request_slots.take(actor, Pool::of(asked)).await
 }
 
-fn is_known(first: &Result<AtRevision<ShownConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {
+fn is_known(first: &Result<AtRevision<ResolvedConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {
     match first {
         Ok(document) => knows(Some(document.item.tag()), if_none_match),
         Err(Error::NotFound { what: ResourceKind::Config, .. }) => knows(None, if_none_match),

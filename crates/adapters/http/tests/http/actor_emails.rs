@@ -32,10 +32,10 @@ fn actors(answer: &Answer) -> Vec<(String, Value)> {
 /// Writes a config and a schema as the editor `ed@example.com`, and another version with an administrator's
 /// API key. Returns the editor's sign-in.
 async fn written(server: &Server) -> Value {
-    server.person("ed@example.com", Some(("editor", "projects/demo"))).await;
+    server.new_user("ed@example.com", Some(("editor", "projects/demo"))).await;
     let ed = server.login("ed@example.com").await;
     let config = format!("{CONFIGS}/a");
-    server.as_person(&ed, "POST", &format!("{PROJECT}/schemas"), SCHEMA).await.is(201);
+    server.as_user(&ed, "POST", &format!("{PROJECT}/schemas"), SCHEMA).await.is(201);
     let bearer = format!("Bearer {}", ed["access_token"].as_str().expect("a token"));
     let headers =
         [("authorization", bearer.as_str()), ("if-none-match", "*"), ("content-type", "application/json")];
@@ -74,13 +74,13 @@ async fn actors_have_addresses_that_the_caller_may_see() {
     let on_platform = ["/api/v1/audit?action=config.*".to_owned()];
     check(async |path| server.get(path).await, &paths, true).await;
     check(async |path| server.get(path).await, &on_platform, true).await;
-    check(async |path| server.as_person(&ed, "GET", path, "").await, &paths[..3], true).await;
-    server.person("vi@example.com", Some(("viewer", "projects/demo"))).await;
+    check(async |path| server.as_user(&ed, "GET", path, "").await, &paths[..3], true).await;
+    server.new_user("vi@example.com", Some(("viewer", "projects/demo"))).await;
     let vi = server.login("vi@example.com").await;
-    check(async |path| server.as_person(&vi, "GET", path, "").await, &paths[..3], false).await;
-    server.person("ad@example.com", Some(("admin", "projects/demo"))).await;
+    check(async |path| server.as_user(&vi, "GET", path, "").await, &paths[..3], false).await;
+    server.new_user("ad@example.com", Some(("admin", "projects/demo"))).await;
     let ad = server.login("ad@example.com").await;
-    check(async |path| server.as_person(&ad, "GET", path, "").await, &paths, true).await;
+    check(async |path| server.as_user(&ad, "GET", path, "").await, &paths, true).await;
 
     let reads = ["config:document:read", "config:schema:read", "audit:record:read"];
     let with_key = async |secret: &str, path: &str| {

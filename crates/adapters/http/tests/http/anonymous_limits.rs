@@ -102,7 +102,7 @@ async fn invalid_requests_of_an_address_do_not_block_recent_users() {
     };
     let server = Server::with_users_by(IdentityRules::default(), edge).await;
     for name in ["ann", "new"] {
-        server.person(&format!("{name}@example.com"), None).await;
+        server.new_user(&format!("{name}@example.com"), None).await;
     }
     let from = [("x-forwarded-for", "192.0.2.9"), ("content-type", "application/json")];
     let post = async |path: &str, body: String| {

@@ -75,10 +75,10 @@ async fn a_key_can_read_its_own_permissions_and_expiry() {
 #[tokio::test]
 async fn a_deactivation_lists_the_keys_of_the_user_and_can_revoke_them() {
     let server = Server::with_users().await;
-    let id = server.person("ann@example.com", Some(("admin", "projects/demo"))).await;
+    let id = server.new_user("ann@example.com", Some(("admin", "projects/demo"))).await;
     let signed = server.login("ann@example.com").await;
     let body = r#"{"name":"k","permissions":["project:key:write","project:project:read"]}"#;
-    let first = server.as_person(&signed, "POST", KEYS, body).await.is(201).json();
+    let first = server.as_user(&signed, "POST", KEYS, body).await.is(201).json();
     let secret = text(&first["key"]);
     let headers = [("x-api-key", secret.as_str()), ("content-type", "application/json")];
     let second =

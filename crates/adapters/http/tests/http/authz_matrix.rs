@@ -61,14 +61,14 @@ impl World {
             .await
             .is(200);
         server.create("a", r#"{"v":"canary-document"}"#).await;
-        let writer = server.person("writer@example.com", Some(("editor", "projects/demo"))).await;
+        let writer = server.new_user("writer@example.com", Some(("editor", "projects/demo"))).await;
         let address = r#"{"email":"canary@example.com"}"#;
         server.send("PATCH", &format!("/api/v1/users/{writer}"), &[], address).await.is(200);
         let signed = server.login("canary@example.com").await;
         let body = r#"{"content":{"v":"canary-document","w":2},"message":"canary-message"}"#;
-        server.as_person(&signed, "PUT", &format!("{CONFIGS}/a"), body).await.is(200);
+        server.as_user(&signed, "PUT", &format!("{CONFIGS}/a"), body).await.is(200);
         let schema = r#"{"name":"s","schema":{"type":"object","title":"canary-schema"}}"#;
-        server.as_person(&signed, "POST", "/api/v1/projects/demo/schemas", schema).await.is(201);
+        server.as_user(&signed, "POST", "/api/v1/projects/demo/schemas", schema).await.is(201);
         while server.identity().services.projector.run().await.expect("the changes are in the audit") {}
         server.send("PUT", "/api/v1/groups/g", &[], r#"{"display_name":"G"}"#).await.is(200);
         server.send("PUT", "/api/v1/organisations/o", &[], r#"{"display_name":"O"}"#).await.is(200);
@@ -105,16 +105,16 @@ impl World {
     }
 
     /// Creates a user with a role and signs in.
-    async fn person(&mut self, role: Option<(&str, &str)>) -> Value {
+    async fn new_user(&mut self, role: Option<(&str, &str)>) -> Value {
         self.users += 1;
         let email = format!("p{}@example.com", self.users);
-        self.server.person(&email, role).await;
+        self.server.new_user(&email, role).await;
         self.server.login(&email).await
     }
 
     /// Restores the objects that an earlier request may have removed, and creates a target user.
     async fn prepare(&mut self) {
-        let victim = self.person(Some(("viewer", "projects/demo"))).await;
+        let victim = self.new_user(Some(("viewer", "projects/demo"))).await;
         let user = text(&victim["user"]["id"]);
         for (path, body) in [
             ("/api/v1/roles/custom", r#"{"permissions":["config:document:read"]}"#),
@@ -194,7 +194,7 @@ impl World {
             who if KEYS.contains(&who) => Value::Null,
             who => match self.signed.get(who).filter(|_| harmless) {
                 Some(signed) => signed.clone(),
-                None => self.person(role).await,
+                None => self.new_user(role).await,
             },
         };
         if harmless {
@@ -240,7 +240,7 @@ const CANARIES: [(&str, &[Permission]); 9] = [
     ("canary-organisation", &[Permission::OrganisationRead]),
     // Members of projects, groups and organisations are users.
     (
-        "A person",
+        "A user",
         &[Permission::UserRead, Permission::MemberRead, Permission::GroupRead, Permission::OrganisationRead],
     ),
 ];

@@ -64,7 +64,7 @@ pub async fn browser(server: &Server, email: &str) -> Browser {
 #[tokio::test]
 async fn changes_need_the_csrf_token_and_the_same_origin() {
     let server = Server::with_users().await;
-    server.person("ada@example.com", Some(("admin", "projects/demo"))).await;
+    server.new_user("ada@example.com", Some(("admin", "projects/demo"))).await;
     let browser = browser(&server, "ada@example.com").await;
     let csrf = ("x-csrf-token", browser.csrf.as_str());
     let own = ("sec-fetch-site", "same-origin");
@@ -98,7 +98,7 @@ async fn changes_need_the_csrf_token_and_the_same_origin() {
 #[tokio::test]
 async fn a_browser_session_is_refreshed_and_ended() {
     let server = Server::with_users().await;
-    server.person("ada@example.com", Some(("viewer", "projects/demo"))).await;
+    server.new_user("ada@example.com", Some(("viewer", "projects/demo"))).await;
     let first = browser(&server, "ada@example.com").await;
     let refresh = async |browser: &Browser, site: &str| {
         browser.send(&server, "POST", "/api/v1/auth/refresh", &[("sec-fetch-site", site)], "{}").await
@@ -118,7 +118,7 @@ async fn a_browser_session_is_refreshed_and_ended() {
 #[tokio::test]
 async fn cross_site_sign_ins_are_refused() {
     let server = Server::with_users().await;
-    server.person("ada@example.com", None).await;
+    server.new_user("ada@example.com", None).await;
     let body = format!(r#"{{"email":"ada@example.com","password":"{PASSWORD}"}}"#);
     let headers = [JSON, ("sec-fetch-site", "cross-site")];
     let answer = server.raw("POST", "/api/v1/auth/login?mode=cookie", &headers, Body::from(body)).await;

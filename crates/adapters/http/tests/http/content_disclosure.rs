@@ -165,7 +165,7 @@ async fn a_replay_needs_the_permission_to_read_again() {
         let server = Server::with_users().await;
         server.create("a", r#"{"v":"canary-document"}"#).await;
         server.post(&format!("{PROJECT}/schemas"), r#"{"name":"s","schema":{}}"#).await.is(201);
-        let id = server.person("ann@example.com", Some(("editor", "projects/demo"))).await;
+        let id = server.new_user("ann@example.com", Some(("editor", "projects/demo"))).await;
         let send = async |signed: &serde_json::Value| {
             let bearer = format!("Bearer {}", signed["access_token"].as_str().expect("a token"));
             let mut headers =

@@ -16,7 +16,7 @@ const SESSION_OVER_MS: i64 = 31 * 60 * 1000;
 
 async fn ada() -> (Server, Browser) {
     let server = Server::with_users().await;
-    server.person("ada@example.com", Some(("viewer", "projects/demo"))).await;
+    server.new_user("ada@example.com", Some(("viewer", "projects/demo"))).await;
     let browser = browser(&server, "ada@example.com").await;
     (server, browser)
 }

@@ -109,7 +109,7 @@ pub struct Server {
     pub unchecked: bool,
 }
 
-/// The password of users created by [`Server::person`].
+/// The password of users created by [`Server::new_user`].
 pub const PASSWORD: &str = "correct horse battery";
 
 fn http_ports(
@@ -233,8 +233,8 @@ impl Server {
     }
 
     /// Creates a user with [`PASSWORD`] and a role, such as `editor` in `projects/demo`; returns the id.
-    pub async fn person(&self, email: &str, role: Option<(&str, &str)>) -> String {
-        let body = format!(r#"{{"email":"{email}","name":"A person","password":"{PASSWORD}"}}"#);
+    pub async fn new_user(&self, email: &str, role: Option<(&str, &str)>) -> String {
+        let body = format!(r#"{{"email":"{email}","name":"A user","password":"{PASSWORD}"}}"#);
         let user = self.post("/api/v1/users", &body).await.is(201).json();
         let id = user["id"].as_str().expect("an id").to_owned();
         if let Some((role, place)) = role {
@@ -271,7 +271,7 @@ impl Server {
             request_id: RequestId::parse("req-key").expect("an id"),
             at: self.test.clock.now(),
             idempotency: None,
-            person: None,
+            user_rights: None,
             provenance: Provenance::default(),
         });
         assert!(matches!(made, Outcome::Accepted { .. }), "{made:?}");
@@ -279,7 +279,7 @@ impl Server {
     }
 
     /// Sends a request with an access token, as JSON if it has a body.
-    pub async fn as_person(&self, signed: &Value, method: &str, path: &str, body: &str) -> Answer {
+    pub async fn as_user(&self, signed: &Value, method: &str, path: &str, body: &str) -> Answer {
         let bearer = format!("Bearer {}", signed["access_token"].as_str().expect("a token"));
         let mut headers = vec![("authorization", bearer.as_str()), ("if-match", "*")];
         if !body.is_empty() {

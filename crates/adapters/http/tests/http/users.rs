@@ -11,15 +11,15 @@ const JSON: (&str, &str) = ("content-type", "application/json");
 #[tokio::test]
 async fn a_user_signs_in_refreshes_and_signs_out() {
     let server = Server::with_users().await;
-    let id = server.person("Ada@Example.com", Some(("viewer", "projects/demo"))).await;
+    let id = server.new_user("Ada@Example.com", Some(("viewer", "projects/demo"))).await;
     let signed = server.login("ada@example.com").await;
     assert_eq!(signed["token_type"], "Bearer");
     assert_eq!(signed["expires_in"], 900);
     assert_eq!(signed["user"]["id"], id.as_str());
-    let me = server.as_person(&signed, "GET", "/api/v1/auth/me", "").await.is(200).json();
+    let me = server.as_user(&signed, "GET", "/api/v1/auth/me", "").await.is(200).json();
     assert_eq!(me["user"]["email"], "ada@example.com");
     assert_eq!((&me["grants"][0]["role"], &me["grants"][0]["project"]), (&"viewer".into(), &"demo".into()));
-    server.as_person(&signed, "GET", PROJECT, "").await.is(200);
+    server.as_user(&signed, "GET", PROJECT, "").await.is(200);
 
     let refresh = async |token: &str| {
         let body = format!(r#"{{"refresh_token":"{token}"}}"#);
@@ -28,23 +28,23 @@ async fn a_user_signs_in_refreshes_and_signs_out() {
     let first = signed["refresh_token"].as_str().expect("a token");
     let next = refresh(first).await.is(200).json();
     assert_ne!(next["refresh_token"], signed["refresh_token"]);
-    server.as_person(&next, "GET", PROJECT, "").await.is(200);
-    let sessions = server.as_person(&next, "GET", "/api/v1/auth/sessions", "").await.is(200).json();
+    server.as_user(&next, "GET", PROJECT, "").await.is(200);
+    let sessions = server.as_user(&next, "GET", "/api/v1/auth/sessions", "").await.is(200).json();
     assert_eq!(sessions["items"][0]["current"], true);
     // A late reuse of a refresh token indicates a copy: the session is revoked.
     server.test.clock.advance(60_000);
     refresh(first).await.is_problem(401, "session_over");
-    server.as_person(&next, "GET", PROJECT, "").await.is_problem(401, "unauthenticated");
+    server.as_user(&next, "GET", PROJECT, "").await.is_problem(401, "unauthenticated");
 
     let again = server.login("ada@example.com").await;
-    server.as_person(&again, "POST", "/api/v1/auth/logout", "").await.is(204);
-    server.as_person(&again, "GET", PROJECT, "").await.is_problem(401, "unauthenticated");
+    server.as_user(&again, "POST", "/api/v1/auth/logout", "").await.is(204);
+    server.as_user(&again, "GET", PROJECT, "").await.is_problem(401, "unauthenticated");
 }
 
 #[tokio::test]
 async fn wrong_passwords_and_unknown_users_get_the_same_response() {
     let server = Server::with_users().await;
-    server.person("ada@example.com", None).await;
+    server.new_user("ada@example.com", None).await;
     let answer = async |email: &str| {
         let body = format!(r#"{{"email":"{email}","password":"wrong wrong wrong"}}"#);
         let answer = server.raw("POST", "/api/v1/auth/login", &[JSON], Body::from(body)).await;
@@ -69,7 +69,7 @@ async fn an_invited_editor_can_write_but_not_a_viewer() {
     let ed = server.raw("POST", "/api/v1/auth/register", &[JSON], Body::from(register)).await.is(201).json();
     let signed = server.login("ed@example.com").await;
     let put = async |signed: &serde_json::Value| {
-        server.as_person(signed, "PUT", &format!("{CONFIGS}/a"), r#"{"content":2}"#).await
+        server.as_user(signed, "PUT", &format!("{CONFIGS}/a"), r#"{"content":2}"#).await
     };
     put(&signed).await.is(200);
 
@@ -80,7 +80,7 @@ async fn an_invited_editor_can_write_but_not_a_viewer() {
     put(&signed).await.is_problem(401, "unauthenticated");
     let signed = server.login("ed@example.com").await;
     put(&signed).await.is_problem(403, "forbidden");
-    server.as_person(&signed, "GET", &format!("{CONFIGS}/a"), "").await.is(200);
+    server.as_user(&signed, "GET", &format!("{CONFIGS}/a"), "").await.is(200);
     server.send("DELETE", &path, &[], "").await.is(204);
     server.get(&path).await.is_problem(404, "member_not_found");
 }
@@ -115,7 +115,7 @@ async fn the_bootstrap_token_works_once() {
     bootstrap(body("once", "a@example.com")).await.is(201);
     assert!(bootstrap(body("once", "b@example.com")).await.status.is_client_error());
     let signed = server.login("a@example.com").await;
-    server.as_person(&signed, "GET", "/api/v1/users", "").await.is(200);
+    server.as_user(&signed, "GET", "/api/v1/users", "").await.is(200);
     let me = signed["user"]["id"].as_str().expect("an id");
     let path = format!("/api/v1/users/{me}");
     server.send("DELETE", &path, &[], "").await.is_problem(409, "last_administrator");
@@ -124,10 +124,10 @@ async fn the_bootstrap_token_works_once() {
 #[tokio::test]
 async fn refusals_are_audited() {
     let server = Server::with_users().await;
-    server.person("vi@example.com", Some(("viewer", "projects/demo"))).await;
+    server.new_user("vi@example.com", Some(("viewer", "projects/demo"))).await;
     let signed = server.login("vi@example.com").await;
     let path = format!("{PROJECT}/api-keys");
-    server.as_person(&signed, "GET", &path, "").await.is_problem(403, "forbidden");
+    server.as_user(&signed, "GET", &path, "").await.is_problem(403, "forbidden");
     server.raw("GET", PROJECT, &[("x-api-key", "gdn_sk_wrong")], Body::empty()).await.is(401);
     server.identity().services.audit.flush().await.expect("written");
     let denied = server.get("/api/v1/audit?outcome=denied").await.is(200).json();
@@ -137,7 +137,7 @@ async fn refusals_are_audited() {
     assert!(seen.contains(&(Some(path.as_str()), Some(me.as_str()))), "{denied}");
     assert!(seen.contains(&(Some(PROJECT), Some("anonymous"))), "{denied}");
     // A viewer may not read the audit; a project administrator may read the project's audit.
-    server.as_person(&signed, "GET", &format!("{PROJECT}/audit"), "").await.is_problem(403, "forbidden");
+    server.as_user(&signed, "GET", &format!("{PROJECT}/audit"), "").await.is_problem(403, "forbidden");
     assert_eq!(server.get("/api/v1/audit/verification").await.is(200).json()["intact"], true);
 }
 
@@ -187,13 +187,13 @@ async fn control_characters_are_refused_in_filters_and_removed_from_names() {
             }
         }
     }
-    server.person("ada@example.com", None).await;
+    server.new_user("ada@example.com", None).await;
     let body = format!(
         r#"{{"email":"ada@example.com","password":"{PASSWORD}","device":"A\u0000da's\n \u0085phone"}}"#
     );
     let headers = [JSON, ("user-agent", "a\tprogram")];
     let signed = server.raw("POST", "/api/v1/auth/login", &headers, Body::from(body)).await.is(200).json();
-    let sessions = server.as_person(&signed, "GET", "/api/v1/auth/sessions", "").await.is(200).json();
+    let sessions = server.as_user(&signed, "GET", "/api/v1/auth/sessions", "").await.is(200).json();
     let kept = &sessions["items"][0];
     assert_eq!((&kept["device"], &kept["user_agent"]), (&"Ada's phone".into(), &"aprogram".into()));
 }

@@ -12,11 +12,11 @@ use url::Url;
 #[tokio::test]
 async fn a_user_signs_in() {
     let (hostile, providers) = pair().await;
-    let person = sign_in(&hostile, &providers).await.expect("signed in");
-    assert_eq!((person.identity.issuer, person.identity.subject.as_str()), (hostile.issuer, "248289761001"));
-    assert_eq!(person.email.expect("verified").as_str(), "ann@example.org");
-    assert_eq!(person.name.as_deref(), Some("Ann Lee"));
-    assert_eq!(person.groups, ["dev", "ops"]);
+    let profile = sign_in(&hostile, &providers).await.expect("signed in");
+    assert_eq!((profile.identity.issuer, profile.identity.subject.as_str()), (hostile.issuer, "248289761001"));
+    assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org");
+    assert_eq!(profile.name.as_deref(), Some("Ann Lee"));
+    assert_eq!(profile.groups, ["dev", "ops"]);
     let groups = providers.groups(&named("idp"));
     assert_eq!((groups[0].0.as_str(), groups[0].1.as_str()), ("dev", "developers"));
     assert_eq!((providers.names(), providers.groups(&named("other"))), (vec![named("idp")], Vec::new()));
@@ -76,9 +76,9 @@ async fn missing_claims_are_read_from_the_userinfo_endpoint() {
     hostile.set().userinfo = json!({
         "sub": "248289761001", "email": "ann@example.org", "email_verified": true, "groups": "ops",
     });
-    let person = sign_in(&hostile, &providers).await.expect("signed in");
-    assert_eq!(person.email.expect("verified").as_str(), "ann@example.org");
-    assert_eq!(person.groups, ["ops"]);
+    let profile = sign_in(&hostile, &providers).await.expect("signed in");
+    assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org");
+    assert_eq!(profile.groups, ["ops"]);
     // The userinfo response of another subject is not used.
     hostile.set().userinfo = json!({ "sub": "another", "email": "eve@example.org", "email_verified": true });
     assert_eq!(refusal(sign_in(&hostile, &providers).await), "subject");
@@ -98,8 +98,8 @@ async fn unused_claims_may_have_any_form() {
         let (hostile, providers) = pair().await;
         let (shown, of_token) = (format!("{name} is {value}"), value.clone());
         hostile.set().claims = Box::new(move |claims| claims[name] = of_token.clone());
-        let person = sign_in(&hostile, &providers).await.expect(&shown);
-        assert_eq!(person.email.expect("verified").as_str(), "ann@example.org", "{shown}");
+        let profile = sign_in(&hostile, &providers).await.expect(&shown);
+        assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org", "{shown}");
 
         // The same in the userinfo response.
         hostile.set().claims = Box::new(|claims| {
@@ -111,8 +111,8 @@ async fn unused_claims_may_have_any_form() {
         });
         userinfo[name] = value;
         hostile.set().userinfo = userinfo;
-        let person = sign_in(&hostile, &providers).await.expect(&shown);
-        assert_eq!(person.email.expect("verified").as_str(), "ann@example.org", "{shown}");
+        let profile = sign_in(&hostile, &providers).await.expect(&shown);
+        assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org", "{shown}");
     }
     for unverified in [json!("false"), json!(false)] {
         let (hostile, providers) = pair().await;
@@ -144,8 +144,8 @@ async fn several_providers_are_separate() {
     let providers = providers(vec![settings("one", &one.issuer), settings("two", &two.issuer)]);
     assert_eq!(providers.names(), [named("one"), named("two")]);
     let (url, pending) = providers.begin(&named("two"), "s", NOW).await.expect("an address");
-    let person = providers.finish(&pending, &two.agree(&url), NOW).await.expect("signed in");
-    assert_eq!(person.identity.issuer, two.issuer);
+    let profile = providers.finish(&pending, &two.agree(&url), NOW).await.expect("signed in");
+    assert_eq!(profile.identity.issuer, two.issuer);
     assert_eq!(one.set().documents_asked, 0);
     assert!(matches!(providers.begin(&named("three"), "s", NOW).await, Err(ProviderError::Unknown)));
 }

@@ -128,13 +128,13 @@ async fn a_user_signs_in_at_a_real_provider() {
     let back = browse(&url, redirect).await;
     assert_eq!(back["state"], "the-state");
     assert_eq!(back["iss"], running.issuer);
-    let person = providers.finish(&pending, &back["code"], now()).await.expect("signed in");
+    let profile = providers.finish(&pending, &back["code"], now()).await.expect("signed in");
     assert_eq!(
-        (person.identity.issuer.as_str(), person.identity.subject.as_str()),
+        (profile.identity.issuer.as_str(), profile.identity.subject.as_str()),
         (&*running.issuer, "ann")
     );
-    assert_eq!(person.email.expect("verified").as_str(), "ann@example.org");
-    assert_eq!((person.name.as_deref(), person.groups), (Some("Ann Lee"), vec!["dev".to_owned()]));
+    assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org");
+    assert_eq!((profile.name.as_deref(), profile.groups), (Some("Ann Lee"), vec!["dev".to_owned()]));
     // A code cannot be used twice.
     assert_eq!(refusal(providers.finish(&pending, &back["code"], now()).await), "the code");
     // The code of another sign-in.

@@ -28,8 +28,8 @@ async fn check(name: &str, value: Value, reason: &str) {
 #[tokio::test]
 async fn a_signed_userinfo_response_is_verified() {
     let (hostile, providers) = signed_pair().await;
-    let person = sign_in(&hostile, &providers).await.expect("signed in");
-    assert_eq!(person.name.as_deref(), Some("Ann Signed"));
+    let profile = sign_in(&hostile, &providers).await.expect("signed in");
+    assert_eq!(profile.name.as_deref(), Some("Ann Signed"));
     check("iss", json!("https://evil.test"), "issuer").await;
     check("aud", json!("another-client"), "audience").await;
     check("sub", json!("another"), "subject").await;

@@ -128,7 +128,7 @@ fn user() -> UserId {
 }
 
 /// Rights with every kind of scope.
-fn person() -> UserRights {
+fn user_rights() -> UserRights {
     let grant = Grant {
         role: RoleName::parse("editor").expect("a name"),
         permissions: [Permission::DocumentRead, Permission::DocumentWrite].into(),
@@ -314,7 +314,7 @@ fn every_command_ever_written_still_decodes() {
             at: Timestamp(1_780_000_000_123),
             idempotency: (name == "transact")
                 .then_some(Idempotency { key: Digest([1; 32]), request: Digest([2; 32]) }),
-            person: (name == "by_a_person").then(|| Arc::new(person())),
+            user_rights: (name == "by_a_person").then(|| Arc::new(user_rights())),
             provenance: match name {
                 "from_somewhere" => Provenance {
                     address: Some([192, 0, 2, 1].into()),

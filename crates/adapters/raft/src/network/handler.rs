@@ -44,9 +44,9 @@ pub struct NodeStatus {
     /// Whether its log has entries or votes, that is, the cluster exists.
     pub initialized: bool,
     /// Whether the requesting node is a member, as far as the responding node knows.
-    pub asker_is_member: bool,
+    pub requester_is_member: bool,
     /// Whether the requesting node was permanently removed, as far as the responding node knows.
-    pub asker_was_removed: bool,
+    pub requester_was_removed: bool,
     /// Whether it is new and waits to join.
     pub joining: bool,
     /// The newest format version that it supports.
@@ -61,8 +61,8 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward it.
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError>;
 
-    /// The status of this node, including its view of the requesting node `asker`.
-    async fn status(&self, asker: NodeId) -> NodeStatus;
+    /// The status of this node, including its view of the requesting node `requester`.
+    async fn status(&self, requester: NodeId) -> NodeStatus;
 
     /// Starts to participate, if this node waits to join; otherwise returns the reason.
     async fn join(&self) -> Result<(), String>;
@@ -108,8 +108,8 @@ impl From<NodeStatus> for proto::StatusReply {
             api_url: status.api_url,
             takes_part: status.takes_part,
             initialized: status.initialized,
-            asker_is_member: status.asker_is_member,
-            asker_was_removed: status.asker_was_removed,
+            requester_is_member: status.requester_is_member,
+            requester_was_removed: status.requester_was_removed,
             joining: status.joining,
             format_version_max: status.format_version_max,
             release: status.release,
@@ -127,8 +127,8 @@ impl From<proto::StatusReply> for NodeStatus {
             api_url: reply.api_url,
             takes_part: reply.takes_part,
             initialized: reply.initialized,
-            asker_is_member: reply.asker_is_member,
-            asker_was_removed: reply.asker_was_removed,
+            requester_is_member: reply.requester_is_member,
+            requester_was_removed: reply.requester_was_removed,
             joining: reply.joining,
             format_version_max: reply.format_version_max.max(FORMAT_VERSION_MIN),
             release: reply.release,

@@ -318,8 +318,8 @@ where
         &self,
         request: Request<proto::StatusRequest>,
     ) -> Result<Response<proto::StatusReply>, Status> {
-        let asker = Sender::of(&request)?;
-        Ok(Response::new(self.handler.status(asker.0).await.into()))
+        let requester = Sender::of(&request)?;
+        Ok(Response::new(self.handler.status(requester.0).await.into()))
     }
 
     async fn join(

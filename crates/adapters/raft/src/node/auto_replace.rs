@@ -147,7 +147,7 @@ async fn remove(
         request_id: RequestId::parse(REQUEST)?,
         at: shared.clock.now(),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: Provenance::default(),
     };
     shared.change_members(&command).await?;

@@ -128,7 +128,7 @@ pub(super) async fn add(
         request_id: RequestId::parse(request)?,
         at: shared.clock.now(),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: Provenance::default(),
     };
     shared.change_members(&command).await?;

@@ -149,7 +149,7 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
     if shared.raft.is_leader() {
         return None;
     }
-    let says_removed = |status: &NodeStatus| status.asker_was_removed;
+    let says_removed = |status: &NodeStatus| status.requester_was_removed;
     answers.into_iter().find(|(_, status)| status.as_ref().is_some_and(says_removed)).map(|(id, _)| id)
 }
 

@@ -66,8 +66,8 @@ async fn check_new(shared: &NodeState, declared: &[NodeId]) -> io::Result<()> {
     );
     for (id, status) in answers.await {
         match status {
-            Some(status) if status.asker_was_removed => return Err(io::Error::other(RemovedId(id))),
-            Some(status) if status.asker_is_member => return Err(io::Error::other(LostDisk(id))),
+            Some(status) if status.requester_was_removed => return Err(io::Error::other(RemovedId(id))),
+            Some(status) if status.requester_is_member => return Err(io::Error::other(LostDisk(id))),
             _ => {}
         }
     }

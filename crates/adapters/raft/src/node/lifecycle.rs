@@ -221,7 +221,7 @@ fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> i
         // The time of the bootstrap is not stored anywhere else.
         at: Timestamp(0),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: domain::Provenance::default(),
     };
     Ok(Payload::from(Bytes::from(encode_command(&command)?)))

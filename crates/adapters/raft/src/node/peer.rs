@@ -106,7 +106,7 @@ impl PeerHandler for Handler {
         retired && !self.0.is_member(node)
     }
 
-    async fn status(&self, asker: NodeId) -> NodeStatus {
+    async fn status(&self, requester: NodeId) -> NodeStatus {
         let published = self.0.store.published();
         NodeStatus {
             node_id: self.0.node_id,
@@ -117,8 +117,8 @@ impl PeerHandler for Handler {
             takes_part: self.takes_part(),
             // Otherwise, the new members of a restored cluster would assume that they lost their disks.
             initialized: self.0.is_initialized() && !self.0.restored.load(Ordering::Acquire),
-            asker_is_member: self.0.is_member(asker),
-            asker_was_removed: self.was_removed(asker),
+            requester_is_member: self.0.is_member(requester),
+            requester_was_removed: self.was_removed(requester),
             joining: self.0.joining.load(Ordering::Acquire),
             format_version_max: FORMAT_VERSION_MAX,
             release: RELEASE.to_owned(),

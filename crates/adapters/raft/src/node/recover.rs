@@ -215,7 +215,7 @@ fn payload(command: Command, now: Timestamp) -> io::Result<Payload> {
         request_id: RequestId::parse("recover").map_err(io::Error::other)?,
         at: now,
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: Provenance::default(),
     };
     Ok(taken(&encode_command(&command)?, now).into())

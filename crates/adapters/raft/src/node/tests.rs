@@ -189,7 +189,7 @@ fn stamped(command: Command) -> Stamped<Command> {
         request_id: RequestId::parse("r").expect("an id"),
         at: Timestamp(1),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: domain::Provenance::default(),
     }
 }

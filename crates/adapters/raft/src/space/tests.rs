@@ -54,7 +54,7 @@ fn encoded(command: Command) -> Vec<u8> {
         request_id: RequestId::parse("r").expect("an id"),
         at: Timestamp(0),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: Provenance::default(),
     };
     encode_command(&stamped).expect("bytes")

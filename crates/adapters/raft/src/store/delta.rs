@@ -77,7 +77,7 @@ pub(super) fn add_removals(batch: &mut Batch, before: &State, view: &dyn EngineV
             }
             _ => continue,
         };
-        let from = before.oldest_kept(&id);
+        let from = before.oldest_retained(&id);
         if from < oldest {
             tables::remove_versions(&mut removals, view, &id, from..oldest)?;
         }

@@ -147,7 +147,7 @@ fn stamped(command: Command, at: i64) -> Stamped<Command> {
         request_id: RequestId::parse("r-1").expect("an id"),
         at: Timestamp(at),
         idempotency: None,
-        person: None,
+        user_rights: None,
         provenance: domain::Provenance::default(),
     }
 }

@@ -14,19 +14,19 @@ impl<'v> Linker<'v> {
         pointer: String,
         part: usize,
     ) -> Result<(), Violation> {
-        let place = (document, pointer);
-        if self.places.contains_key(&place) {
+        let location = (document, pointer);
+        if self.places.contains_key(&location) {
             return Ok(());
         }
         let Json::Object(members) = schema else {
-            self.places.insert(place, LocatedSchema { json: schema, resource: part, node: None });
+            self.places.insert(location, LocatedSchema { json: schema, resource: part, node: None });
             return Ok(());
         };
-        let part = self.identify(members, &place, part)?;
-        self.places.insert(place.clone(), LocatedSchema { json: schema, resource: part, node: None });
+        let part = self.identify(members, &location, part)?;
+        self.places.insert(location.clone(), LocatedSchema { json: schema, resource: part, node: None });
         let dialect = self.program.origins[document].dialect;
         for (end, inner) in keywords::held(members, dialect) {
-            self.scan(document, inner, format!("{}{end}", place.1), part)?;
+            self.scan(document, inner, format!("{}{end}", location.1), part)?;
         }
         Ok(())
     }
@@ -35,10 +35,10 @@ impl<'v> Linker<'v> {
     fn identify(
         &mut self,
         members: &'v [(Box<str>, Json)],
-        place: &(usize, String),
+        location: &Location,
         mut part: usize,
     ) -> Result<usize, Violation> {
-        let (document, pointer) = place;
+        let (document, pointer) = location;
         let own = self.program.origins[*document].dialect;
         if let Some(asked) = member(members, "$schema") {
             match dialect::meant(asked) {
@@ -67,12 +67,12 @@ impl<'v> Linker<'v> {
                 if pointer.is_empty() {
                     self.parts[part].address.clone_from(&address);
                 } else {
-                    part = self.part(place.clone(), address.clone());
+                    part = self.part(location.clone(), address.clone());
                 }
                 self.name(address, part, pointer)?;
             }
             if !fragment.is_empty() {
-                self.anchor(part, fragment, place, keyword)?;
+                self.anchor(part, fragment, location, keyword)?;
             }
         }
         for keyword in ["$anchor", "$dynamicAnchor"] {
@@ -80,9 +80,9 @@ impl<'v> Linker<'v> {
             if hides_siblings(own) {
                 continue;
             }
-            self.anchor(part, name.to_owned(), place, keyword)?;
+            self.anchor(part, name.to_owned(), location, keyword)?;
             if keyword == "$dynamicAnchor" {
-                self.parts[part].dynamic.insert(name.to_owned(), place.clone());
+                self.parts[part].dynamic.insert(name.to_owned(), location.clone());
             }
         }
         if matches!(member(members, "$recursiveAnchor"), Some(Json::Bool(true)))
@@ -97,13 +97,13 @@ impl<'v> Linker<'v> {
         &mut self,
         part: usize,
         name: String,
-        place: &(usize, String),
+        location: &Location,
         keyword: &str,
     ) -> Result<(), Violation> {
-        match self.parts[part].anchors.insert(name, place.clone()) {
-            Some(other) if other != *place => {
+        match self.parts[part].anchors.insert(name, location.clone()) {
+            Some(other) if other != *location => {
                 let message = "another part of the schema has the same anchor";
-                Err(self.wrong(place.0, &uri::join(&place.1, keyword), keyword, message))
+                Err(self.wrong(location.0, &uri::join(&location.1, keyword), keyword, message))
             }
             _ => Ok(()),
         }

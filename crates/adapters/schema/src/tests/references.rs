@@ -29,7 +29,7 @@ impl Registry {
             request_id: RequestId::parse("req").expect("an id"),
             at: Timestamp(EPOCH_MS),
             idempotency: None,
-            person: None,
+            user_rights: None,
             provenance: domain::Provenance::default(),
         });
         assert!(matches!(outcome, Outcome::Accepted { .. }), "{outcome:?}");

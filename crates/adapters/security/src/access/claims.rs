@@ -43,10 +43,10 @@ impl Claims {
             aud: rules.audience.clone(),
             sub: format!("{SUBJECT}{}", claims.user),
             sid: claims.session.clone(),
-            epoch: claims.person.epoch.0,
-            roles: write_roles(&claims.person.grants),
+            epoch: claims.user_rights.epoch.0,
+            roles: write_roles(&claims.user_rights.grants),
             roles_refreshed_at: claims.roles_refreshed_at.0,
-            roles_revision: claims.person.as_of.unwrap_or_default().0,
+            roles_revision: claims.user_rights.as_of.unwrap_or_default().0,
             trace_id: claims.trace_id.clone(),
             exp: claims.expires_at.0.div_euclid(1000),
             nbf: issued_at,
@@ -71,7 +71,7 @@ impl Claims {
         Ok(AccessClaims {
             user: user.ok_or(TokenFault::Invalid("subject"))?,
             session: self.sid,
-            person: Arc::new(UserRights {
+            user_rights: Arc::new(UserRights {
                 epoch: Epoch(self.epoch),
                 grants,
                 as_of: Some(Revision(self.roles_revision)),

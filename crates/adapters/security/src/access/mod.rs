@@ -138,7 +138,7 @@ fn reason(kind: &jsonwebtoken::errors::ErrorKind) -> &'static str {
 
 impl AccessTokens for Jwt {
     fn sign(&self, claims: &AccessClaims) -> Option<SecretString> {
-        if claims.person.grants.len() > GRANTS_MAX {
+        if claims.user_rights.grants.len() > GRANTS_MAX {
             return None;
         }
         let key: &SigningKey = self.keys.signer();

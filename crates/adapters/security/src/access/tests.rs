@@ -30,7 +30,7 @@ pub(super) fn claims(count: usize) -> AccessClaims {
     AccessClaims {
         user: UserId::parse("0199-ann").expect("a user"),
         session: SessionId::parse("0199-session").expect("a session"),
-        person: Arc::new(UserRights { epoch: Epoch(7), grants: grants(count), as_of: Some(Revision(42)) }),
+        user_rights: Arc::new(UserRights { epoch: Epoch(7), grants: grants(count), as_of: Some(Revision(42)) }),
         roles_refreshed_at: Timestamp(NOW.0 - 1234),
         trace_id: "4bf92f3577b34da6a3ce929d0e0e4736".to_owned(),
         issued_at: NOW,
@@ -101,11 +101,11 @@ fn tokens_are_valid_between_their_times() {
 fn too_long_tokens_are_not_signed() {
     let jwt = Jwt::new(secrets().signing, rules());
     let mut claims = claims(64);
-    let mut person = (*claims.person).clone();
-    for grant in &mut person.grants {
+    let mut user_rights = (*claims.user_rights).clone();
+    for grant in &mut user_rights.grants {
         grant.key_prefixes = Some(["a-rather-long-prefix-of-config-keys.".repeat(4)].into());
     }
-    claims.person = Arc::new(person);
+    claims.user_rights = Arc::new(user_rights);
     assert!(jwt.sign(&claims).is_none());
 }
 

@@ -105,7 +105,7 @@ pub struct AuthenticatedUser {
     pub user: UserId,
     pub session: SessionId,
     /// The user's rights.
-    pub person: Arc<UserRights>,
+    pub user_rights: Arc<UserRights>,
     /// The time of expiry.
     pub expires_at: Timestamp,
 }
@@ -114,7 +114,7 @@ impl AuthenticatedUser {
     /// The context of a request with this token.
     pub fn context(self, request_id: RequestId, origin: Origin) -> RequestContext {
         RequestContext {
-            person: Some(self.person),
+            user_rights: Some(self.user_rights),
             session: Some(self.session),
             expires_at: Some(self.expires_at),
             origin,

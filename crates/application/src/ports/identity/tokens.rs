@@ -12,7 +12,7 @@ pub struct AccessClaims {
     /// The session (`sid`).
     pub session: SessionId,
     /// The user's rights (`epoch`, `roles`).
-    pub person: Arc<UserRights>,
+    pub user_rights: Arc<UserRights>,
     /// The time at which the rights were resolved (`roles_refreshed_at`).
     pub roles_refreshed_at: Timestamp,
     /// The trace id of the request that issued the token (`trace_id`).

@@ -25,7 +25,7 @@ impl RoleStore for MemoryIdentityStore {
         self.change(|tables| {
             let taken = tables.bindings.remove(&(scope.clone(), subject.clone())).is_some();
             if taken {
-                tables.raise(tables.people_of(subject));
+                tables.raise(tables.users_of(subject));
             }
             Ok(taken)
         })
@@ -62,14 +62,14 @@ impl RoleStore for MemoryIdentityStore {
                 return Err(IdentityError::Full(IdentityLimit::CustomRoles, ROLES_MAX));
             }
             tables.custom.insert(role.name.clone(), role.clone());
-            tables.raise(tables.people_by(|binding| binding.role == role.name));
+            tables.raise(tables.users_by(|binding| binding.role == role.name));
             Ok(())
         })
     }
 
     async fn delete_custom(&self, name: &RoleName) -> Result<bool, IdentityError> {
         self.change(|tables| {
-            tables.raise(tables.people_by(|binding| binding.role == *name));
+            tables.raise(tables.users_by(|binding| binding.role == *name));
             tables.bindings.retain(|_, binding| binding.role != *name);
             tables.invitations.retain(|_, one| one.role.as_ref().is_none_or(|(role, _)| role != name));
             Ok(tables.custom.remove(name).is_some())
@@ -99,7 +99,7 @@ impl GroupStore for MemoryIdentityStore {
                 return Err(nesting);
             }
             if before.is_some_and(|before| before.parent != group.parent) {
-                tables.raise(tables.people_of(&Subject::Group(group.name.clone())));
+                tables.raise(tables.users_of(&Subject::Group(group.name.clone())));
             }
             Ok(())
         })
@@ -111,7 +111,7 @@ impl GroupStore for MemoryIdentityStore {
                 return Ok(false);
             }
             let subject = Subject::Group(name.clone());
-            tables.raise(tables.people_of(&subject));
+            tables.raise(tables.users_of(&subject));
             tables.groups.remove(name);
             for group in tables.groups.values_mut().filter(|group| group.parent.as_ref() == Some(name)) {
                 group.parent = None;
@@ -204,7 +204,7 @@ impl OrganisationStore for MemoryIdentityStore {
             let name = kept.name.clone();
             tables.organisations.insert(kept.name.clone(), kept);
             if newly {
-                tables.raise(tables.people_by(|binding| match &binding.scope {
+                tables.raise(tables.users_by(|binding| match &binding.scope {
                     RoleScope::Platform => false,
                     RoleScope::Organisation(one) => *one == name,
                     RoleScope::Project(project) => tables.owners.get(project) == Some(&name),
@@ -253,11 +253,11 @@ impl OrganisationStore for MemoryIdentityStore {
             }
             for name in from.into_iter().chain(to) {
                 let scope = RoleScope::Organisation(name.clone());
-                tables.raise(tables.people_by(|binding| binding.scope == scope));
+                tables.raise(tables.users_by(|binding| binding.scope == scope));
             }
             if to.is_some_and(|name| tables.organisations[name].second_factor_required) {
                 let scope = RoleScope::Project(project.clone());
-                tables.raise(tables.people_by(|binding| binding.scope == scope));
+                tables.raise(tables.users_by(|binding| binding.scope == scope));
             }
             Ok(OwnerChange::Moved)
         })
@@ -298,7 +298,7 @@ impl OrganisationStore for MemoryIdentityStore {
             tables.empty(&RoleScope::Project(project.clone()));
             if let Some(owner) = tables.owners.remove(project) {
                 let scope = RoleScope::Organisation(owner);
-                tables.raise(tables.people_by(|binding| binding.scope == scope));
+                tables.raise(tables.users_by(|binding| binding.scope == scope));
             }
             Ok(())
         })

@@ -25,8 +25,8 @@ struct Silent;
 
 impl ScriptedProvider {
     /// Makes `code` return this identity.
-    pub fn say(&self, code: &str, person: ExternalProfile) {
-        self.members.lock().unwrap_or_else(PoisonError::into_inner).insert(code.to_owned(), person);
+    pub fn say(&self, code: &str, profile: ExternalProfile) {
+        self.members.lock().unwrap_or_else(PoisonError::into_inner).insert(code.to_owned(), profile);
     }
 
     /// Maps a group of the provider to a group of this platform.

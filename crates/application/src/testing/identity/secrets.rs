@@ -102,7 +102,7 @@ pub const TOKEN_GRANTS_MAX: usize = 32;
 
 impl AccessTokens for NumberedTokens {
     fn sign(&self, claims: &AccessClaims) -> Option<SecretString> {
-        if claims.person.grants.len() > TOKEN_GRANTS_MAX {
+        if claims.user_rights.grants.len() > TOKEN_GRANTS_MAX {
             return None;
         }
         let mut signed = self.0.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,7 +1,7 @@
 //! Sessions, second factors and external identities.
 
 use super::MemoryIdentityStore;
-use super::tables::KeptSession;
+use super::tables::SessionRow;
 use crate::identity::PENDING_MAX;
 use crate::ports::identity::{
     ExternalIdentity, ExternalIdentityStore, IdentityError, NETWORKS_MAX, NewSession, PendingSignIn,
@@ -18,7 +18,7 @@ enum PresentedCredentials {
     Used,
 }
 
-fn shown(kept: &KeptSession, rotate: &Rotate) -> Option<PresentedCredentials> {
+fn shown(kept: &SessionRow, rotate: &Rotate) -> Option<PresentedCredentials> {
     if kept.newest == rotate.presented {
         return Some(PresentedCredentials::Newest);
     }
@@ -60,7 +60,7 @@ impl SessionStore for MemoryIdentityStore {
             if !ended.is_empty() {
                 tables.raise([user.clone()]);
             }
-            let kept = KeptSession {
+            let kept = SessionRow {
                 session: new.session.clone(),
                 newest: new.refresh,
                 used: Vec::new(),

@@ -31,7 +31,7 @@ struct Inner {
 struct Away;
 
 #[derive(Clone, Debug)]
-pub(super) struct KeptSession {
+pub(super) struct SessionRow {
     pub(super) session: Session,
     pub(super) newest: Digest,
     /// The used tokens, the latest last.
@@ -48,7 +48,7 @@ pub(super) struct Failure {
     pub(super) pending: bool,
 }
 
-impl KeptSession {
+impl SessionRow {
     pub(super) fn is_live(&self, at: Timestamp) -> bool {
         !self.ended && at < self.session.idle_at && at < self.session.ends_at
     }
@@ -60,7 +60,7 @@ pub(super) struct Tables {
     pub(super) invitations: BTreeMap<Digest, Invitation>,
     pub(super) outbox: Vec<PendingEpoch>,
     pub(super) outbox_last: i64,
-    pub(super) sessions: BTreeMap<SessionId, KeptSession>,
+    pub(super) sessions: BTreeMap<SessionId, SessionRow>,
     pub(super) bindings: BTreeMap<(RoleScope, Subject), RoleBinding>,
     pub(super) custom: BTreeMap<RoleName, CustomRole>,
     pub(super) groups: BTreeMap<GroupName, Group>,
@@ -199,7 +199,7 @@ impl Tables {
     }
 
     /// The users that a subject includes.
-    pub(super) fn people_of(&self, subject: &Subject) -> BTreeSet<UserId> {
+    pub(super) fn users_of(&self, subject: &Subject) -> BTreeSet<UserId> {
         match subject {
             Subject::User(user) => BTreeSet::from([user.clone()]),
             Subject::Group(group) => {
@@ -210,9 +210,9 @@ impl Tables {
     }
 
     /// The users with a role through a matching binding.
-    pub(super) fn people_by(&self, meant: impl Fn(&RoleBinding) -> bool) -> BTreeSet<UserId> {
+    pub(super) fn users_by(&self, meant: impl Fn(&RoleBinding) -> bool) -> BTreeSet<UserId> {
         let bindings = self.bindings.values().filter(|binding| meant(binding));
-        bindings.flat_map(|binding| self.people_of(&binding.subject)).collect()
+        bindings.flat_map(|binding| self.users_of(&binding.subject)).collect()
     }
 
     /// The depth of a group, the outermost being 1; more than the limit for a cycle.
@@ -289,7 +289,7 @@ impl Tables {
         if of_scope.max(of_subject) as u64 >= BINDINGS_MAX {
             return Err(IdentityError::Full(IdentityLimit::RoleGrants, BINDINGS_MAX));
         }
-        self.raise(self.people_of(&binding.subject));
+        self.raise(self.users_of(&binding.subject));
         self.bindings.insert((binding.scope.clone(), binding.subject.clone()), binding.clone());
         Ok(())
     }
@@ -311,7 +311,7 @@ impl Tables {
             let named = binding.environments.as_ref().is_some_and(|all| all.contains(&id.name));
             binding.scope == scope && named
         };
-        self.raise(self.people_by(names_it));
+        self.raise(self.users_by(names_it));
         self.bindings.retain(|_, binding| {
             if names_it(binding)
                 && let Some(named) = &mut binding.environments
@@ -324,7 +324,7 @@ impl Tables {
 
     /// Removes all role bindings and invitations in a scope.
     pub(super) fn empty(&mut self, scope: &RoleScope) {
-        self.raise(self.people_by(|binding| binding.scope == *scope));
+        self.raise(self.users_by(|binding| binding.scope == *scope));
         self.bindings.retain(|(one, _), _| one != scope);
         self.invitations.retain(|_, invitation| {
             invitation.role.as_ref().is_none_or(|(_, invited_to)| invited_to != scope)

@@ -143,8 +143,8 @@ async fn check_invitations_refer_to_existing_entities(stores: &Stores) {
 }
 
 async fn check_deactivation_revokes_invitations(stores: &Stores) {
-    let giver = stores.person("giver").await;
-    stores.person("other").await;
+    let giver = stores.new_user("giver").await;
+    stores.new_user("other").await;
     let of_other = Invitation { invited_by: actor("other"), ..invitation("o", "bob", None) };
     for one in [&invitation("g", "ada", None), &of_other] {
         stores.admissions.invite(one).await.expect("an invitation");

@@ -12,7 +12,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 
 async fn check_visible_users(stores: &Stores) {
     for name in ["ada", "bob", "cy", "dan", "eve", "fay"] {
-        stores.person(name).await;
+        stores.new_user(name).await;
     }
     let user = |name: &str| Subject::User(user_id(name));
     stores.bind(user("ada"), "platform-admin", RoleScope::Platform).await;
@@ -49,7 +49,7 @@ async fn check_visible_users(stores: &Stores) {
 
 async fn check_a_whole_page(stores: &Stores) {
     let users: BTreeSet<_> = (0..1000).map(|n| user_id(&format!("n{n}"))).collect();
-    stores.person("n999").await;
+    stores.new_user("n999").await;
     let everybody = VisibleEmails { everybody: true, ..VisibleEmails::default() };
     let found = stores.emails.emails(&users, &everybody).await.expect("a read");
     assert_eq!(found, BTreeMap::from([(user_id("n999"), email("n999"))]));

@@ -12,7 +12,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 }
 
 async fn confirmed(stores: &Stores, codes: &[&str]) -> domain::UserId {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     stores.factors.begin(&ada, b"sealed", at(0)).await.expect("begun");
     let codes: Vec<_> = codes.iter().map(|code| digest(code)).collect();
     assert!(stores.factors.confirm(&ada, 100, &codes, None).await.expect("confirmed"));
@@ -20,7 +20,7 @@ async fn confirmed(stores: &Stores, codes: &[&str]) -> domain::UserId {
 }
 
 async fn check_enrolment(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     assert!(stores.factors.get(&ada).await.expect("a read").is_none());
     assert!(!stores.factors.confirm(&ada, 1, &[], None).await.expect("nothing to confirm"));
     stores.factors.begin(&ada, b"first", at(0)).await.expect("begun");
@@ -54,7 +54,7 @@ async fn check_steps_are_valid_once(stores: &Stores) {
 
 async fn check_recovery_codes_are_valid_once(stores: &Stores) {
     let ada = confirmed(stores, &["a", "b", "c"]).await;
-    let bob = stores.person("bob").await;
+    let bob = stores.new_user("bob").await;
     assert!(!stores.factors.use_recovery(&ada, &digest("x")).await.expect("a result"));
     assert!(!stores.factors.use_recovery(&bob, &digest("a")).await.expect("a result"), "another's code");
     assert!(stores.factors.use_recovery(&ada, &digest("a")).await.expect("used"));
@@ -75,7 +75,7 @@ async fn check_recovery_codes_are_valid_once(stores: &Stores) {
 }
 
 async fn check_confirming_ends_sessions(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     for (name, user) in [("s1", "ada"), ("s2", "ada")] {
         stores.sessions.open(&sessions::new_session(name, user, 0)).await.expect("opened");
     }

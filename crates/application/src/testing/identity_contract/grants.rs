@@ -22,7 +22,7 @@ async fn shown(stores: &Stores, user: &UserId) -> Vec<String> {
 }
 
 async fn check_grants_contain_their_scope(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let mut narrow = binding(Subject::User(ada.clone()), "editor", in_project("shop"));
     narrow.environments = Some(BTreeSet::from([EnvironmentName::parse("dev").expect("a constant")]));
     narrow.key_prefixes = Some(BTreeSet::from(["app.".to_owned()]));
@@ -42,8 +42,8 @@ async fn check_grants_contain_their_scope(stores: &Stores) {
 }
 
 async fn check_all_sources_of_roles(stores: &Stores) {
-    let ada = stores.person("ada").await;
-    let bob = stores.person("bob").await;
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
     // Three nested groups; the user is a member of the innermost.
     stores.group("top", None).await;
     stores.group("middle", Some("top")).await;
@@ -70,7 +70,7 @@ async fn check_all_sources_of_roles(stores: &Stores) {
 }
 
 async fn check_organisations_follow_their_projects(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let acme = stores.organisation("acme", &["mill"]).await;
     let other = stores.organisation("other", &[]).await;
     stores.bind(Subject::User(ada.clone()), "editor", RoleScope::Organisation(acme.clone())).await;
@@ -88,7 +88,7 @@ async fn check_organisations_follow_their_projects(stores: &Stores) {
 }
 
 async fn check_future_projects_of_organisations(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let empty = stores.organisation("empty", &[]).await;
     let acme = stores.organisation("acme", &["mill", "yard"]).await;
     stores.bind(Subject::User(ada.clone()), "editor", RoleScope::Organisation(empty)).await;
@@ -104,7 +104,7 @@ async fn check_future_projects_of_organisations(stores: &Stores) {
 
 async fn check_unknown_and_deactivated_users(stores: &Stores) {
     assert!(shown(stores, &user_id("nobody")).await.is_empty());
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     stores.bind(Subject::User(ada.clone()), "viewer", in_project("shop")).await;
     let off = UserChange { status: Some(UserStatus::Deactivated), ..UserChange::default() };
     stores.users.change(&ada, &off, at(1)).await.expect("a change");

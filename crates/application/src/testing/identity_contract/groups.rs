@@ -55,7 +55,7 @@ async fn check_concurrent_changes_form_no_cycle(stores: &Stores) {
 }
 
 async fn check_members_of_groups(stores: &Stores) {
-    let [bob, ada] = [stores.person("bob").await, stores.person("ada").await];
+    let [bob, ada] = [stores.new_user("bob").await, stores.new_user("ada").await];
     let crew = stores.group("crew", None).await;
     stores.groups.add(&crew, &bob).await.expect("added");
     stores.groups.add(&crew, &ada).await.expect("added");
@@ -76,7 +76,7 @@ async fn check_members_of_groups(stores: &Stores) {
 }
 
 async fn check_deleting(stores: &Stores) {
-    let [ada, bob] = [stores.person("ada").await, stores.person("bob").await];
+    let [ada, bob] = [stores.new_user("ada").await, stores.new_user("bob").await];
     let outer = stores.group("outer", None).await;
     let inner = stores.group("inner", Some("outer")).await;
     stores.groups.add(&outer, &ada).await.expect("added");
@@ -97,7 +97,7 @@ async fn check_deleting(stores: &Stores) {
 }
 
 async fn check_moving(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     stores.group("outer", None).await;
     stores.group("middle", None).await;
     let inner = stores.group("inner", Some("middle")).await;
@@ -112,7 +112,7 @@ async fn check_moving(stores: &Stores) {
 }
 
 async fn check_mirror(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     for name in ["own", "x", "y", "z"] {
         stores.group(name, None).await;
     }

@@ -28,7 +28,7 @@ async fn check_deactivating(stores: &Stores) {
     let other = stores.administrator("other").await;
     stores.users.change(&root, &off(), at(2)).await.expect("another administrator remains");
     assert_eq!(refusal(stores.users.change(&other, &off(), at(3)).await), LAST, "the first is deactivated");
-    let simple = stores.person("simple").await;
+    let simple = stores.new_user("simple").await;
     stores
         .users
         .change(&simple, &off(), at(4))
@@ -54,9 +54,9 @@ async fn check_replacing_the_role(stores: &Stores) {
 
 async fn check_limited_roles_do_not_count(stores: &Stores) {
     let root = Subject::User(stores.administrator("root").await);
-    let other = Subject::User(stores.person("other").await);
+    let other = Subject::User(stores.new_user("other").await);
     let crew = stores.group("crew", None).await;
-    stores.groups.add(&crew, &stores.person("member").await).await.expect("added");
+    stores.groups.add(&crew, &stores.new_user("member").await).await.expect("added");
     let narrow = |subject: &Subject| {
         let of_some_keys = Some(BTreeSet::from(["app.".to_owned()]));
         RoleBinding {
@@ -82,7 +82,7 @@ async fn check_limited_roles_do_not_count(stores: &Stores) {
 
 /// The only administrator, `root`, is a member of the group `inner` within the group `administrators`.
 async fn through_groups(stores: &Stores) -> (UserId, GroupName, GroupName) {
-    let root = stores.person("root").await;
+    let root = stores.new_user("root").await;
     let outer = stores.group("administrators", None).await;
     let inner = stores.group("inner", Some("administrators")).await;
     stores.groups.add(&inner, &root).await.expect("added");

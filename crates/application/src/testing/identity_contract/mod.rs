@@ -89,7 +89,7 @@ pub async fn all(open: impl AsyncFn() -> Stores) {
 
 impl Stores {
     /// Creates an active user `name` with the address `name@example.org`.
-    pub(crate) async fn person(&self, name: &str) -> UserId {
+    pub(crate) async fn new_user(&self, name: &str) -> UserId {
         let user = self.users.create(&new_user(name)).await.expect("a user with a new address");
         user.id
     }
@@ -118,7 +118,7 @@ impl Stores {
 
     /// Creates a platform administrator.
     pub(crate) async fn administrator(&self, name: &str) -> UserId {
-        let user = self.person(name).await;
+        let user = self.new_user(name).await;
         self.bind(Subject::User(user.clone()), "platform-admin", RoleScope::Platform).await;
         user
     }

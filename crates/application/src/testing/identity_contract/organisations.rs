@@ -51,7 +51,7 @@ async fn check_projects(stores: &Stores) {
 }
 
 async fn check_deleting(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let acme = stores.organisation("acme", &["mill"]).await;
     let scope = RoleScope::Organisation(acme.clone());
     stores.bind(Subject::User(ada.clone()), "viewer", scope.clone()).await;
@@ -69,10 +69,10 @@ async fn check_deleting(stores: &Stores) {
 
 async fn check_second_factor(stores: &Stores) {
     let [ada, bob, cy, dan] = [
-        stores.person("ada").await,
-        stores.person("bob").await,
-        stores.person("cy").await,
-        stores.person("dan").await,
+        stores.new_user("ada").await,
+        stores.new_user("bob").await,
+        stores.new_user("cy").await,
+        stores.new_user("dan").await,
     ];
     let strict = organisation("strict", true);
     stores.organisations.put(&strict).await.expect("an organisation");
@@ -103,10 +103,10 @@ async fn check_second_factor(stores: &Stores) {
 
 async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     let [ada, bob, cy, dan] = [
-        stores.person("ada").await,
-        stores.person("bob").await,
-        stores.person("cy").await,
-        stores.person("dan").await,
+        stores.new_user("ada").await,
+        stores.new_user("bob").await,
+        stores.new_user("cy").await,
+        stores.new_user("dan").await,
     ];
     let acme = stores.organisation("acme", &["mill"]).await;
     let crew = stores.group("crew", None).await;
@@ -140,7 +140,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
 }
 
 async fn check_forgetting_projects(stores: &Stores) {
-    let [ada, bob] = [stores.person("ada").await, stores.person("bob").await];
+    let [ada, bob] = [stores.new_user("ada").await, stores.new_user("bob").await];
     let acme = stores.organisation("acme", &["shop"]).await;
     stores.bind(Subject::User(ada.clone()), "admin", in_project("shop")).await;
     stores.bind(Subject::User(ada.clone()), "viewer", in_project("bank")).await;
@@ -173,7 +173,7 @@ async fn check_forgetting_projects(stores: &Stores) {
 }
 
 async fn check_forgetting_environments(stores: &Stores) {
-    let [ada, bob, cy] = [stores.person("ada").await, stores.person("bob").await, stores.person("cy").await];
+    let [ada, bob, cy] = [stores.new_user("ada").await, stores.new_user("bob").await, stores.new_user("cy").await];
     let environments = |names: &[&str]| -> BTreeSet<EnvironmentName> {
         names.iter().map(|name| EnvironmentName::parse(name).expect("a name")).collect()
     };

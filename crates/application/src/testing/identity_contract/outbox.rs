@@ -13,7 +13,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 async fn check_oldest_first_until_done(stores: &Stores) {
     let off = UserChange { status: Some(UserStatus::Deactivated), ..UserChange::default() };
     for name in ["c", "a", "b"] {
-        let user = stores.person(name).await;
+        let user = stores.new_user(name).await;
         stores.users.change(&user, &off, at(1)).await.expect("a change");
     }
     let pending = stores.outbox.pending(2).await.expect("entries");

@@ -24,7 +24,7 @@ pub(super) fn custom(name: &str, permissions: &[Permission]) -> CustomRole {
 }
 
 async fn check_one_role_in_each_scope(stores: &Stores) {
-    let ada = Subject::User(stores.person("ada").await);
+    let ada = Subject::User(stores.new_user("ada").await);
     stores.bind(ada.clone(), "viewer", in_project("shop")).await;
     let mut other = binding(ada.clone(), "editor", in_project("shop"));
     other.environments = Some(BTreeSet::from([EnvironmentName::parse("dev").expect("a constant")]));
@@ -43,7 +43,7 @@ async fn check_one_role_in_each_scope(stores: &Stores) {
 }
 
 async fn check_referenced_entities_must_exist(stores: &Stores) {
-    let ada = Subject::User(stores.person("ada").await);
+    let ada = Subject::User(stores.new_user("ada").await);
     let bind = async |subject: &Subject, role: &str, scope: RoleScope| {
         refusal(stores.roles.bind(&binding(subject.clone(), role, scope)).await)
     };
@@ -62,7 +62,7 @@ async fn check_referenced_entities_must_exist(stores: &Stores) {
 
 async fn check_members(stores: &Stores) {
     for name in ["b", "a"] {
-        let user = stores.person(name).await;
+        let user = stores.new_user(name).await;
         stores.bind(Subject::User(user), "viewer", in_project("shop")).await;
     }
     for name in ["z", "a"] {
@@ -86,7 +86,7 @@ async fn check_members(stores: &Stores) {
 }
 
 async fn check_custom_roles(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let deployer = custom("deployer", &[Permission::DocumentRead, Permission::DocumentWrite]);
     stores.roles.put_custom(&deployer).await.expect("a role");
     stores.roles.put_custom(&custom("auditor", &[])).await.expect("a role");
@@ -119,10 +119,10 @@ async fn check_custom_roles(stores: &Stores) {
 
 async fn check_affected_users(stores: &Stores) {
     let [ada, bob, cy, _dan] = [
-        stores.person("ada").await,
-        stores.person("bob").await,
-        stores.person("cy").await,
-        stores.person("dan").await,
+        stores.new_user("ada").await,
+        stores.new_user("bob").await,
+        stores.new_user("cy").await,
+        stores.new_user("dan").await,
     ];
     let outer = stores.group("outer", None).await;
     let inner = stores.group("inner", Some("outer")).await;

@@ -38,7 +38,7 @@ pub(super) async fn use_token(stores: &Stores, name: &str, n: u32, ms: i64) {
 }
 
 async fn started(stores: &Stores) {
-    stores.person("ada").await;
+    stores.new_user("ada").await;
     stores.sessions.open(&new_session("s", "ada", 0)).await.expect("opened");
 }
 
@@ -115,7 +115,7 @@ async fn check_other_clients_have_no_grace_period(stores: &Stores) {
         ("s2", ClientInfo { user_agent: "other".into(), ..client() }),
     ] {
         if name == "s1" {
-            stores.person("ada").await;
+            stores.new_user("ada").await;
         }
         stores.sessions.open(&new_session(name, "ada", 0)).await.expect("opened");
         use_token(stores, name, 0, 100).await;

@@ -51,8 +51,8 @@ async fn ids(stores: &Stores, ms: i64) -> Vec<SessionId> {
 }
 
 async fn check_networks(stores: &Stores) {
-    stores.person("ada").await;
-    stores.person("bob").await;
+    stores.new_user("ada").await;
+    stores.new_user("bob").await;
     let open = async |name: &str, user: &str, networks: &[&str], ms: i64| {
         let networks = networks.iter().map(|network| (*network).to_owned()).collect();
         let new = NewSession { networks, sessions_max: 100, ..new_session(name, user, ms) };
@@ -79,7 +79,7 @@ async fn check_networks(stores: &Stores) {
 }
 
 async fn check_opened_and_listed(stores: &Stores) {
-    stores.person("ada").await;
+    stores.new_user("ada").await;
     let first = new_session("s1", "ada", 0);
     assert!(stores.sessions.open(&first).await.expect("opened").is_empty(), "no session had to end");
     stores.sessions.open(&new_session("s2", "ada", 5)).await.expect("opened");
@@ -94,7 +94,7 @@ async fn check_opened_and_listed(stores: &Stores) {
 }
 
 async fn check_the_least_recently_used_session_ends(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     for (name, ms) in [("s1", 0), ("s2", 1), ("s3", 2)] {
         stores.sessions.open(&new_session(name, "ada", ms)).await.expect("opened");
     }
@@ -116,7 +116,7 @@ async fn check_the_least_recently_used_session_ends(stores: &Stores) {
 }
 
 async fn check_concurrent_sign_ins_stay_within_the_limit(stores: &Stores) {
-    stores.person("ada").await;
+    stores.new_user("ada").await;
     let all = together((0..10).map(|n| {
         let new = new_session(&format!("s{n}"), "ada", n);
         async move { stores.sessions.open(&new).await }
@@ -132,7 +132,7 @@ fn shown(name: &str, password: &str, second_factor: bool) -> NewSession {
 }
 
 async fn check_presented_credentials_must_be_current(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     stores.sessions.open(&shown("s1", "ada", false)).await.expect("the stored password");
     let other = stores.sessions.open(&shown("s2", "other", false)).await;
     assert_eq!(refusal(other), "stale credentials", "another password is stored");
@@ -152,7 +152,7 @@ async fn check_presented_credentials_must_be_current(stores: &Stores) {
 async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores) {
     for round in 0..5 {
         let stores = &open().await;
-        let ada = stores.person("ada").await;
+        let ada = stores.new_user("ada").await;
         stores.factors.begin(&ada, b"sealed", at(0)).await.expect("begun");
         let (old, new) = (hash("ada"), hash("new"));
         let opened = together((0..3).map(|n| {
@@ -173,8 +173,8 @@ async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores
 }
 
 async fn check_ending(stores: &Stores) {
-    let ada = stores.person("ada").await;
-    stores.person("eve").await;
+    let ada = stores.new_user("ada").await;
+    stores.new_user("eve").await;
     for name in ["s1", "s2", "s3"] {
         stores.sessions.open(&new_session(name, "ada", 0)).await.expect("opened");
     }
@@ -195,7 +195,7 @@ async fn check_ending(stores: &Stores) {
 }
 
 async fn check_pruning(stores: &Stores) {
-    stores.person("ada").await;
+    stores.new_user("ada").await;
     for (name, ms) in [("s1", 0), ("s2", 1), ("s3", 2)] {
         stores.sessions.open(&new_session(name, "ada", ms)).await.expect("opened");
     }

@@ -39,8 +39,8 @@ async fn check_creation_with_a_required_second_factor(stores: &Stores) {
 }
 
 async fn check_addresses_are_unique(stores: &Stores) {
-    stores.person("ada").await;
-    stores.person("bob").await;
+    stores.new_user("ada").await;
+    stores.new_user("bob").await;
     let mut other = new_user("eve");
     other.email = email("ada");
     assert_eq!(refusal(stores.users.create(&other).await), "taken e-mail address");
@@ -62,7 +62,7 @@ async fn check_addresses_are_unique(stores: &Stores) {
 async fn check_lists(stores: &Stores) {
     // Ordered by bytes, whatever the collation of a database.
     for name in ["b", "a-b", "ab", "a", "c0"] {
-        stores.person(name).await;
+        stores.new_user(name).await;
     }
     let first = stores.users.list(None, 3).await.expect("a page");
     let ids = |users: &[crate::ports::identity::User]| {
@@ -74,7 +74,7 @@ async fn check_lists(stores: &Stores) {
 }
 
 async fn check_changes(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let change = UserChange {
         email: Some(email("lovelace")),
         name: Some(label("Ada Lovelace")),
@@ -91,7 +91,7 @@ async fn check_changes(stores: &Stores) {
 }
 
 async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     let change = async |required: Option<bool>| {
         let change = UserChange { second_factor_required: required, ..UserChange::default() };
         stores.users.change(&ada, &change, at(1)).await.expect("a change");
@@ -104,7 +104,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
 }
 
 async fn check_deactivation(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     stores.sessions.open(&sessions::new_session("s1", "ada", 0)).await.expect("a session");
     stores.drain().await;
     let off = UserChange { status: Some(UserStatus::Deactivated), ..UserChange::default() };
@@ -120,7 +120,7 @@ async fn check_deactivation(stores: &Stores) {
 }
 
 async fn check_passwords(stores: &Stores) {
-    let ada = stores.person("ada").await;
+    let ada = stores.new_user("ada").await;
     for name in ["s1", "s2"] {
         stores.sessions.open(&sessions::new_session(name, "ada", 0)).await.expect("a session");
     }

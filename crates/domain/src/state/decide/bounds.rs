@@ -143,7 +143,7 @@ impl Decision<'_> {
             let live = self.state.config(id).map(|config| config.version);
             let newest = live.or_else(|| self.state.retired_config(id).map(|retired| retired.version));
             let Some(newest) = newest else { continue };
-            let from = self.state.oldest_kept(id).max(Version(1));
+            let from = self.state.oldest_retained(id).max(Version(1));
             let gaps = self.state.version_gaps(id);
             let last = Version(gaps.after(from.0, PRUNED_VERSIONS_MAX - count));
             let oldest = (*oldest).min(newest).min(last);

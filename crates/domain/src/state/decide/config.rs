@@ -91,7 +91,7 @@ impl Decision<'_> {
                 && (config.mode, config.inherits_binding) == (write.mode, inherits_binding)
         };
         if let Some(config) = current.filter(same).filter(|_| write.keep_same) {
-            return Ok(Event::ConfigKept { id: id.clone(), version: config.version });
+            return Ok(Event::ConfigUnchanged { id: id.clone(), version: config.version });
         }
         Ok(Event::ConfigPut(NewConfigVersion {
             id: id.clone(),

@@ -34,7 +34,7 @@ fn prefixes(texts: &[&str]) -> BTreeSet<String> {
 
 /// A principal without resolved rights of a user.
 fn alone(actor: &Actor) -> Principal<'_> {
-    Principal { actor, person: None }
+    Principal { actor, user_rights: None }
 }
 
 type Verdict = Result<(), Denial>;
@@ -168,10 +168,10 @@ fn grant(owner: Option<&str>, role: BuiltInRole) -> Grant {
 }
 
 #[track_caller]
-fn check_person(grants: &[Grant], permission: Permission, resource: Resource<'_>, expected: &Verdict) {
-    let (actor, person) =
+fn check_user(grants: &[Grant], permission: Permission, resource: Resource<'_>, expected: &Verdict) {
+    let (actor, user_rights) =
         (Actor::User(ann()), UserRights { epoch: Epoch(0), grants: grants.to_vec(), as_of: None });
-    let who = Principal { actor: &actor, person: Some(&person) };
+    let who = Principal { actor: &actor, user_rights: Some(&user_rights) };
     assert_eq!(&authorize(&State::default(), who, permission, resource, Timestamp(0)), expected);
 }
 
@@ -180,26 +180,26 @@ fn users_have_only_the_permissions_of_their_roles() {
     let (p, q) = (project("p"), project("q"));
     let (here, there) = (config("p", "dev", "a"), config("q", "dev", "a"));
     let missing = |permission| Err(Denial::MissingPermission(permission));
-    check_person(&[], READ, Resource::Project(&p), &OUT);
+    check_user(&[], READ, Resource::Project(&p), &OUT);
     let viewer = [grant(Some("p"), BuiltInRole::Viewer)];
-    check_person(&viewer, READ, Resource::Config(&here), &Ok(()));
-    check_person(&viewer, READ, Resource::Config(&there), &OUT);
-    check_person(&viewer, READ, Resource::Platform, &OUT);
+    check_user(&viewer, READ, Resource::Config(&here), &Ok(()));
+    check_user(&viewer, READ, Resource::Config(&there), &OUT);
+    check_user(&viewer, READ, Resource::Platform, &OUT);
     let write = Permission::DocumentWrite;
-    check_person(&viewer, write, Resource::Config(&here), &missing(write));
+    check_user(&viewer, write, Resource::Config(&here), &missing(write));
     // The permissions of several roles add up, each within its scope.
     let both = [grant(Some("p"), BuiltInRole::Viewer), grant(Some("q"), BuiltInRole::Editor)];
-    check_person(&both, write, Resource::Config(&here), &missing(write));
-    check_person(&both, write, Resource::Config(&there), &Ok(()));
-    check_person(&both, Permission::MemberWrite, Resource::Project(&q), &missing(Permission::MemberWrite));
+    check_user(&both, write, Resource::Config(&here), &missing(write));
+    check_user(&both, write, Resource::Config(&there), &Ok(()));
+    check_user(&both, Permission::MemberWrite, Resource::Project(&q), &missing(Permission::MemberWrite));
     let narrow =
         Grant { environments: Some(environments(&["dev"])), ..grant(Some("p"), BuiltInRole::Editor) };
-    check_person(std::slice::from_ref(&narrow), write, Resource::Config(&here), &Ok(()));
-    check_person(&[narrow], write, Resource::Config(&config("p", "prod", "a")), &OUT);
+    check_user(std::slice::from_ref(&narrow), write, Resource::Config(&here), &Ok(()));
+    check_user(&[narrow], write, Resource::Config(&config("p", "prod", "a")), &OUT);
     let platform = [grant(None, BuiltInRole::PlatformAdmin)];
     for permission in Permission::ALL {
-        check_person(&platform, *permission, Resource::Platform, &Ok(()));
-        check_person(&platform, *permission, Resource::Project(&q), &Ok(()));
+        check_user(&platform, *permission, Resource::Platform, &Ok(()));
+        check_user(&platform, *permission, Resource::Project(&q), &Ok(()));
     }
 }
 
@@ -212,16 +212,16 @@ fn a_scoped_platform_role_gives_no_access_to_the_platform() {
     let prefixed = Grant { key_prefixes: Some(prefixes(&["app."])), ..whole.clone() };
     let out = Err(Denial::OutOfScope);
     for permission in Permission::ALL.iter().copied() {
-        check_person(std::slice::from_ref(&whole), permission, Resource::Platform, &Ok(()));
+        check_user(std::slice::from_ref(&whole), permission, Resource::Platform, &Ok(()));
         let reads = [Permission::ProjectRead, Permission::EnvironmentRead, Permission::SchemaRead];
         let expected = if reads.contains(&permission) { Ok(()) } else { out.clone() };
         for narrow in [&in_dev, &prefixed] {
             let narrow = std::slice::from_ref(narrow);
-            check_person(narrow, permission, Resource::Platform, &expected);
-            check_person(narrow, permission, Resource::Project(&p), &expected);
+            check_user(narrow, permission, Resource::Platform, &expected);
+            check_user(narrow, permission, Resource::Project(&p), &expected);
         }
     }
-    check_person(&[in_dev], Permission::DocumentWrite, Resource::Environment(&dev), &Ok(()));
+    check_user(&[in_dev], Permission::DocumentWrite, Resource::Environment(&dev), &Ok(()));
     let narrow = ApiKey { key_prefixes: Some(prefixes(&["app."])), ..key(None, &[Permission::ClusterRead]) };
     check(&narrow, Permission::ClusterRead, Resource::Platform, OUT);
 }
@@ -240,12 +240,12 @@ fn rights_from_before_the_current_epoch_are_refused() {
     let mut state = State::default();
     let (actor, p) = (Actor::User(ann()), project("p"));
     let known = |state: &State, epoch: Option<u64>| {
-        let person = epoch.map(|epoch| UserRights {
+        let user_rights = epoch.map(|epoch| UserRights {
             epoch: Epoch(epoch),
             grants: vec![grant(Some("p"), BuiltInRole::Admin)],
             as_of: None,
         });
-        let who = Principal { actor: &actor, person: person.as_ref() };
+        let who = Principal { actor: &actor, user_rights: user_rights.as_ref() };
         let may = authorize(state, who, READ, Resource::Project(&p), Timestamp(0));
         assert_eq!(may.is_ok(), identify(state, who, Timestamp(0)).is_ok());
         may
@@ -260,10 +260,10 @@ fn rights_from_before_the_current_epoch_are_refused() {
     assert_eq!(known(&state, Some(0)), Err(Denial::Outdated));
     assert_eq!(known(&state, Some(1)), Ok(()));
     // Only the system actor raises epochs.
-    let person =
+    let user_rights =
         UserRights { epoch: Epoch(1), grants: vec![grant(None, BuiltInRole::PlatformAdmin)], as_of: None };
     let asked = Stamped {
-        person: Some(person.into()),
+        user_rights: Some(user_rights.into()),
         provenance: crate::Provenance::default(),
         ..by(actor.clone(), Command::RaiseEpochs { users: vec![ann()] }, 1)
     };
@@ -276,9 +276,9 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
     let of_platform = grant(None, BuiltInRole::Viewer);
     let of_project = grant(Some("p"), BuiltInRole::Editor);
     let all = vec![grant(Some("q"), BuiltInRole::Admin), of_platform.clone(), of_project.clone()];
-    let person = UserRights { epoch: Epoch(7), grants: all, as_of: None };
+    let user_rights = UserRights { epoch: Epoch(7), grants: all, as_of: None };
     let check = |command: Command, expected: &[&Grant]| {
-        let about = person.about(&command);
+        let about = user_rights.about(&command);
         assert_eq!(about.epoch, Epoch(7));
         assert_eq!(about.grants.iter().collect::<Vec<_>>(), expected, "{command:?}");
     };
@@ -317,12 +317,12 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
 #[test]
 fn users_cannot_issue_a_key_with_more_than_they_have() {
     let (state, actor) = (State::default(), Actor::User(ann()));
-    let person = UserRights {
+    let user_rights = UserRights {
         epoch: Epoch(0),
         grants: vec![grant(Some("p"), BuiltInRole::Viewer), grant(Some("q"), BuiltInRole::Admin)],
         as_of: None,
     };
-    let who = Principal { actor: &actor, person: Some(&person) };
+    let who = Principal { actor: &actor, user_rights: Some(&user_rights) };
     let may = |child: &ApiKey| may_grant(&state, who, child, Timestamp(0));
     assert_eq!(may(&key(Some("p"), &[READ])), Ok(true));
     assert_eq!(may(&key(Some("q"), &[READ, Permission::DocumentWrite])), Ok(true));
@@ -345,8 +345,8 @@ fn granting_a_role_requires_its_permissions_in_the_whole_scope() {
     let (narrow, everywhere) = (grant(Some("p"), Some("dev")), grant(None, None));
     let actor = Actor::User(ann());
     let check = |own: &Grant, permissions: &BTreeSet<Permission>, scope: Scope<'_>| {
-        let person = UserRights { epoch: Epoch(0), grants: vec![own.clone()], as_of: None };
-        let who = Principal { actor: &actor, person: Some(&person) };
+        let user_rights = UserRights { epoch: Epoch(0), grants: vec![own.clone()], as_of: None };
+        let who = Principal { actor: &actor, user_rights: Some(&user_rights) };
         holds(&State::default(), who, permissions, scope, Timestamp(0)).expect("known")
     };
     let admin = BuiltInRole::Admin.permissions();

@@ -105,18 +105,18 @@ fn only_the_system_actor_prunes_and_the_newest_version_stays() {
         pruned: vec![PruneRange { id: id("a"), oldest: Version(oldest), from: Version(0), bytes: None }],
     };
     let revision = accept(&mut state, prune(3));
-    assert_eq!(state.oldest_kept(&id("a")), Version(3));
+    assert_eq!(state.oldest_retained(&id("a")), Version(3));
     // An outdated plan changes nothing.
     assert_eq!(reject(&mut state, prune(2)), Rejection::NothingToPrune);
     accept(&mut state, prune(99));
-    assert_eq!(state.oldest_kept(&id("a")), Version(5));
+    assert_eq!(state.oldest_retained(&id("a")), Version(5));
     assert!(state.revision() > revision);
     accept(&mut state, delete(&id("a")));
-    assert_eq!(state.oldest_kept(&id("a")), Version(5));
+    assert_eq!(state.oldest_retained(&id("a")), Version(5));
     accept(&mut state, prune(99));
     accept(&mut state, put_text("a", "3", Precondition::Absent));
     assert_eq!(
-        (state.oldest_kept(&id("a")), state.config(&id("a")).map(|c| c.version)),
+        (state.oldest_retained(&id("a")), state.config(&id("a")).map(|c| c.version)),
         (Version(6), Some(Version(7)))
     );
 

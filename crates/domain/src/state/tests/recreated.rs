@@ -28,9 +28,9 @@ fn admin(as_of: Option<Revision>, environments: Option<&[&EnvironmentId]>) -> Us
     UserRights { grants: vec![grant], as_of, ..UserRights::default() }
 }
 
-fn may(state: &State, person: &UserRights, resource: Resource<'_>) -> Result<(), Denial> {
+fn may(state: &State, user_rights: &UserRights, resource: Resource<'_>) -> Result<(), Denial> {
     let actor = ann();
-    authorize(state, Principal { actor: &actor, person: Some(person) }, READ, resource, Timestamp(0))
+    authorize(state, Principal { actor: &actor, user_rights: Some(user_rights) }, READ, resource, Timestamp(0))
 }
 
 fn new_key(id: &str, secret: u8, environments: Option<&[&EnvironmentId]>) -> NewApiKey {
@@ -68,14 +68,14 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     }
     // Rights in a deleted project do not permit issuing API keys or granting roles in the new one.
     let actor = ann();
-    let who = Principal { actor: &actor, person: Some(&member) };
+    let who = Principal { actor: &actor, user_rights: Some(&member) };
     let make = Command::CreateApiKey { project: Some(here.clone()), key: new_key("k", 1, None) };
     let mut stamped = by(ann(), make, 1000);
-    stamped.person = Some(member.clone().into());
+    stamped.user_rights = Some(member.clone().into());
     let outcome = state.apply(&stamped).outcome;
     let denied = Rejection::Denied(Denial::OutOfScope);
     assert!(matches!(&outcome, Outcome::Rejected { rejection, .. } if *rejection == denied), "{outcome:?}");
-    stamped.person = Some(admin(Some(again), None).into());
+    stamped.user_rights = Some(admin(Some(again), None).into());
     assert!(matches!(state.apply(&stamped).outcome, Outcome::Accepted { .. }));
     let created = state.api_key(&key_ref("k")).cloned().expect("a key");
     assert_eq!(may_grant(&state, who, &created, Timestamp(0)), Ok(false));
@@ -116,7 +116,7 @@ fn a_key_for_a_deleted_environment_does_not_reach_a_later_one() {
     }
     let reaches = |state: &State, key: &str, environment: &EnvironmentId| {
         let actor = Actor::ApiKey(key_ref(key));
-        let who = Principal { actor: &actor, person: None };
+        let who = Principal { actor: &actor, user_rights: None };
         authorize(state, who, READ, Resource::Environment(environment), Timestamp(0)).is_ok()
     };
     assert!(
@@ -178,7 +178,7 @@ fn api_keys_made_by_includes_keys_that_a_users_keys_created() {
             ..new_key(id, secret, None)
         };
         let mut stamped = by(actor, Command::CreateApiKey { project: Some(project("p")), key }, 1000);
-        stamped.person = Some(admin(None, None).into());
+        stamped.user_rights = Some(admin(None, None).into());
         assert!(matches!(state.apply(&stamped).outcome, Outcome::Accepted { .. }));
     };
     maker(&mut state, ann(), "one", 1);

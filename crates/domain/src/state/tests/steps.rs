@@ -1,7 +1,7 @@
 //! Random commands over a few names, so that they often interact; about half of them are likely to be valid.
 
 use super::{config, content, environment, project, schema};
-use crate::limits::ANSWER_KEPT_MS;
+use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::state::State;
 use crate::{
     Actor, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterId, Command, ConfigWrite, Digest,
@@ -90,14 +90,14 @@ impl CommandRecipe {
             request_id: RequestId::parse(&format!("req-{number}")).expect("an id"),
             at: Timestamp(i64::try_from(number).expect("few steps") * self.stride()),
             idempotency: self.idempotency(),
-            person: None,
+            user_rights: None,
             provenance: crate::Provenance::default(),
         }
     }
 
     /// Advances the time slightly, or occasionally by a day.
     fn stride(&self) -> i64 {
-        if self.detail == 7 && self.binding == 2 { ANSWER_KEPT_MS } else { 10 }
+        if self.detail == 7 && self.binding == 2 { RECEIPT_LIFETIME_MS } else { 10 }
     }
 
     /// Few keys and few requests, so that they repeat and conflict.

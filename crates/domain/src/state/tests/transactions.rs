@@ -1,7 +1,7 @@
 //! Tests of transactions and idempotency keys.
 
 use super::*;
-use crate::limits::{ANSWER_KEPT_MS, ANSWERS_PER_PROJECT_MAX, TRANSACTION_OPERATIONS_MAX};
+use crate::limits::{RECEIPT_LIFETIME_MS, ANSWERS_PER_PROJECT_MAX, TRANSACTION_OPERATIONS_MAX};
 use crate::{ConfigWrite, Digest, Idempotency, Operation, Receipt, Version};
 
 fn id(key: &str) -> ConfigId {
@@ -90,14 +90,14 @@ fn a_retry_changes_nothing_and_gets_the_stored_receipt() {
     };
     accept(&mut state, delete(&id("a")));
     let before = rows(&state);
-    let again = state.apply(&keyed(request(), "k", "r", ANSWER_KEPT_MS - 1)).outcome;
+    let again = state.apply(&keyed(request(), "k", "r", RECEIPT_LIFETIME_MS - 1)).outcome;
     assert_eq!(again, Outcome::Replayed { revision, receipt });
     let other = state.apply(&keyed(request(), "k", "other", 1)).outcome;
     let rejection = Rejection::IdempotencyKeyReused;
     assert_eq!(other, Outcome::Rejected { revision: state.revision(), rejection });
     assert_eq!(rows(&state), before);
     // A day later, the retry is a new request. The receipt has the recorded time, which never decreases.
-    let late = state.apply(&keyed(request(), "k", "other", 1000 + ANSWER_KEPT_MS)).outcome;
+    let late = state.apply(&keyed(request(), "k", "other", 1000 + RECEIPT_LIFETIME_MS)).outcome;
     assert!(matches!(late, Outcome::Accepted { .. }));
 }
 

@@ -48,7 +48,7 @@ async fn me(State(api): State<Api>, Caller(ctx): Caller, headers: HeaderMap) -> 
     }
     let me = api.app.identity()?.account.me(&ctx).await?;
     let refresh = cookie::get(&headers, cookie::REFRESH).filter(|_| by_cookie(&headers));
-    let body = CallerBody::Person(Box::new(me_body(&me, refresh.map(cookie::csrf_token))));
+    let body = CallerBody::User(Box::new(me_body(&me, refresh.map(cookie::csrf_token))));
     Ok(Reply::json(StatusCode::OK, &body)?.done())
 }
 

@@ -14,7 +14,7 @@ fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
     while after < ChangePosition::end_of(through) {
         let filter = &KeyFilter::prefix("k1");
         let wanted = ChangeQuery { environment: &environment, filter, after, through };
-        let Changes::Kept { changes, up_to } = archive.config_changes(&wanted).expect("readable") else {
+        let Changes::Retained { changes, up_to } = archive.config_changes(&wanted).expect("readable") else {
             return None;
         };
         assert!(changes.iter().all(|change| change.shown.content.is_some() && change.last_of_revision));
