@@ -188,7 +188,7 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
             actor: record.actor.clone(),
             address: record.address.clone(),
             user_agent: String::new(),
-            project: project(&action, &resource),
+            project: ChangeAction::parse(&action).and_then(|action| project(action, &resource)),
             action,
             resource,
             outcome: AuditOutcome::Success,
@@ -202,14 +202,38 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
 }
 
 /// The project that a change concerns: the whole resource, or its part before the first slash.
-fn project(action: &str, resource: &str) -> Option<String> {
-    let (kind, _) = action.split_once('.')?;
-    let (first, rest) =
-        resource.split_once('/').map_or((resource, None), |(first, rest)| (first, Some(rest)));
-    let named = match kind {
-        "project" => rest.is_none(),
-        "environment" | "schema" | "config" | "api_key" => rest.is_some(),
-        _ => false,
-    };
-    named.then(|| first.to_owned())
+fn project(action: ChangeAction, resource: &str) -> Option<String> {
+    use ChangeAction as A;
+    match action {
+        A::ProjectBound
+        | A::ProjectCreate
+        | A::ProjectDelete
+        | A::ProjectUpdate
+        | A::LayersHold
+        | A::LayersRelease => Some(resource.to_owned()),
+        // A platform API key has no slash.
+        A::ApiKeyCreate
+        | A::ApiKeyNarrow
+        | A::ApiKeyRevoke
+        | A::ApiKeyRotate
+        | A::ConfigDelete
+        | A::ConfigPrune
+        | A::ConfigPut
+        | A::EnvironmentCreate
+        | A::EnvironmentDelete
+        | A::EnvironmentUpdate
+        | A::SchemaDelete
+        | A::SchemaHold
+        | A::SchemaRegister
+        | A::SchemaRelease => resource.split_once('/').map(|(project, _)| project.to_owned()),
+        A::AuditAnchor
+        | A::ClusterActivate
+        | A::ClusterName
+        | A::ClusterReadOnly
+        | A::ClusterRestore
+        | A::MemberAdmit
+        | A::MemberRetire
+        | A::MemberUpdate
+        | A::UserEpoch => None,
+    }
 }

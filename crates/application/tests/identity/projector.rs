@@ -19,17 +19,21 @@ fn change(world: &World, count: usize) {
             quotas: None,
             retention: None,
         };
-        let outcome = world.test.node.apply(&Stamped {
-            command,
-            actor: world.test.admin.actor.clone(),
-            request_id: request_id(),
-            at: world.now(),
-            idempotency: None,
-            user_rights: None,
-            provenance: domain::Provenance::default(),
-        });
-        assert!(matches!(outcome, domain::Outcome::Accepted { .. }), "{outcome:?}");
+        commit(world, command);
     }
+}
+
+fn commit(world: &World, command: Command) {
+    let outcome = world.test.node.apply(&Stamped {
+        command,
+        actor: world.test.admin.actor.clone(),
+        request_id: request_id(),
+        at: world.now(),
+        idempotency: None,
+        user_rights: None,
+        provenance: domain::Provenance::default(),
+    });
+    assert!(matches!(outcome, domain::Outcome::Accepted { .. }), "{outcome:?}");
 }
 
 #[tokio::test]
@@ -106,6 +110,7 @@ async fn records_of_each_kind_of_change_name_their_project() {
     let environment = domain::EnvironmentName::parse("dev").expect("a name");
     let id = domain::EnvironmentId { project: project("b"), name: environment };
     app.projects.create_environment(&world.test.admin, id).await.expect("an environment");
+    commit(&world, Command::HoldLayers { project: project("b"), hold: true });
     world.identity().projector.run().await.expect("runs");
     let records = projected(&world);
     let projects = |action: &str| {
@@ -115,6 +120,7 @@ async fn records_of_each_kind_of_change_name_their_project() {
     assert_eq!(projects("cluster.name"), ["none"]);
     assert_eq!(projects("api_key.create"), ["none", "a"], "the first change concerns the platform");
     assert_eq!(projects("project.create"), ["a", "b"]);
+    assert_eq!(projects("layers.hold"), ["b"]);
     assert_eq!(projects("environment.create"), ["a", "b", "b"]);
 }
 
