@@ -156,7 +156,6 @@ impl Audit {
     ///   and counted.
     pub fn record_refusal(&self, caller: &AnonymousCaller, actor: Option<&Actor>, refusal: RefusedRequest) {
         let principal = actor.map(ToString::to_string);
-        let actor = principal.clone().unwrap_or_else(|| "anonymous".to_owned());
         let kind = RefusalKind {
             operation: refusal.operation.clone(),
             code: refusal.code.clone(),

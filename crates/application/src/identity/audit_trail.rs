@@ -6,7 +6,7 @@ use super::queue::AuditQueue;
 use super::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX, debug_by_name};
 use crate::ports::identity::{AuditLog, AuditOutcome, IdentityObserver, NewAuditRecord, Observation};
 use crate::{Env, Error, RequestContext};
-use domain::{ProjectName, UserId};
+use domain::{Actor, ProjectName, UserId};
 use serde_json::{Map, Value};
 use std::sync::Arc;
 
@@ -58,7 +58,7 @@ impl AuditTrail {
     /// Audits an action of the caller. A record that cannot be written is queued; the action is not undone.
     pub(super) async fn audit_action(&self, ctx: &RequestContext, act: AuditedAction) {
         let caller = AnonymousCaller { request_id: ctx.request_id.clone(), origin: ctx.origin.clone() };
-        self.append_or_enqueue(self.record(&caller, ctx.actor.to_string(), act)).await;
+        self.append_or_enqueue(self.record(&caller, Some(&ctx.actor), act)).await;
     }
 
     /// Audits an action of a user who has just authenticated. Fails if the record cannot be written, so that
@@ -69,7 +69,7 @@ impl AuditTrail {
         user: &UserId,
         act: AuditedAction,
     ) -> Result<(), Error> {
-        let record = self.record(caller, format!("user:{user}"), act);
+        let record = self.record(caller, Some(&Actor::User(user.clone())), act);
         Ok(self.log.append(&[record]).await?)
     }
 
@@ -88,17 +88,18 @@ impl AuditTrail {
         }
     }
 
+    /// The record of an action; `actor` is `None` for an anonymous request.
     pub(super) fn record(
         &self,
         caller: &AnonymousCaller,
-        actor: String,
+        actor: Option<&Actor>,
         act: AuditedAction,
     ) -> NewAuditRecord {
         let detail: Map<String, Value> =
             act.detail.into_iter().map(|(name, value)| (name.to_owned(), Value::String(value))).collect();
         NewAuditRecord {
             at: self.env.clock.now(),
-            actor,
+            actor: actor.map_or_else(|| "anonymous".to_owned(), Actor::to_string),
             address: cut(&caller.origin.address).to_owned(),
             user_agent: cut(&caller.origin.user_agent).to_owned(),
             action: act.action.as_str().to_owned(),

@@ -6,7 +6,7 @@ use super::audit_trail::{AuditTrail, AuditedAction};
 use super::throttle::Throttling;
 use crate::Error;
 use crate::ports::identity::Observation;
-use domain::UserId;
+use domain::{Actor, UserId};
 
 /// The actions whose failures count as suspicious.
 const GUESSABLE: [AuditAction; 2] = [AuditAction::AuthLogin, AuditAction::AuthSecondFactor];
@@ -26,10 +26,10 @@ impl SignInGuard {
         user: Option<&UserId>,
         act: AuditedAction,
     ) {
-        let actor = user.map_or_else(|| "anonymous".to_owned(), |user| format!("user:{user}"));
+        let actor = user.cloned().map(Actor::User);
         let guess = GUESSABLE.contains(&act.action);
         self.audit.observer.observe(Observation::SignInFailed);
-        let written = self.audit.append_or_enqueue(self.audit.record(caller, actor, act)).await;
+        let written = self.audit.append_or_enqueue(self.audit.record(caller, actor.as_ref(), act)).await;
         if written
             && guess
             && let Err(error) = self.alert_if_suspicious(caller).await
@@ -46,7 +46,7 @@ impl SignInGuard {
         }
         let failures = self.throttling.suspicious_failures;
         let act = AuditedAction::failed(AuditAction::SecuritySuspicious, address).with("failures", failures);
-        let record = self.audit.record(caller, "system".to_owned(), act);
+        let record = self.audit.record(caller, Some(&Actor::System), act);
         self.audit.observer.observe(Observation::Suspicious);
         tracing::warn!(address, failures, "suspicious address: many failed sign-ins");
         Ok(self.audit.log.append(&[record]).await?)
