@@ -227,8 +227,16 @@ impl ActiveWatch {
                         own: false,
                     };
                     let instant = Instant { revision: *at, time: None };
-                    let limits = (RESET_COST, &*self.core.merged);
-                    let page = list_resolved(&view, environment, &list, &request, instant, limits).await?;
+                    let page = list_resolved(
+                        &view,
+                        environment,
+                        &list,
+                        &request,
+                        instant,
+                        RESET_COST,
+                        &self.core.merged,
+                    )
+                    .await?;
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
                         None => Stage::ResetDone(*at),

@@ -107,9 +107,10 @@ impl Listing {
         items: Vec<T>,
         next: Option<&str>,
         tag: &str,
-        seen: (Revision, Freshness, Option<u64>),
+        revision: Revision,
+        asked: Freshness,
+        stale_for_ms: Option<u64>,
     ) -> Result<Response, Problem> {
-        let (revision, asked, stale_for_ms) = seen;
         let next_page_token = self.token(next, revision)?;
         let reply = Reply::json(StatusCode::OK, &List { items, next_page_token })?;
         Ok(reply.compressible().weak_etag(tag).seen(revision, asked, stale_for_ms).revalidated().done())

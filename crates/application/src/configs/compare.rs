@@ -92,9 +92,12 @@ impl Configs {
         let (mut found, mut last, mut bytes) = (DifferingConfigs { page: empty, equal: 0 }, page.after, 0);
         for _ in 0..BATCHES_MAX {
             let wanted = PageRequest { size: BATCH_CONFIGS, after: last.clone(), at: Some(revision) };
-            let limits = (BATCH_COST, &*self.core.merged);
-            let from = list_resolved(&view, &request.from, &listed, &wanted, instant, limits).await?;
-            let to = list_resolved(&view, &request.to, &listed, &wanted, instant, limits).await?;
+            let from =
+                list_resolved(&view, &request.from, &listed, &wanted, instant, BATCH_COST, &self.core.merged)
+                    .await?;
+            let to =
+                list_resolved(&view, &request.to, &listed, &wanted, instant, BATCH_COST, &self.core.merged)
+                    .await?;
             // Beyond the end of the shorter list, the difference is not known yet.
             let end = from.next.iter().chain(&to.next).min().cloned();
             for config in paired(from.items, to.items) {

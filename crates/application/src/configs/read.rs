@@ -9,8 +9,8 @@ use crate::layers::{
 };
 use crate::ports::{Freshness, View};
 use crate::{
-    AtRevision, ConfigList, EffectiveChange, Error, Moment, Page, PageRequest, RequestContext, ResourceKind,
-    ResolvedConfig,
+    AtRevision, ConfigList, EffectiveChange, Error, Moment, Page, PageRequest, RequestContext,
+    ResolvedConfig, ResourceKind,
 };
 use domain::{ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, Revision, Version};
 
@@ -112,8 +112,9 @@ impl Configs {
             page.at.map_or(Ok(()), |first| require_retained(&view, first))?;
             let mut instant = list.moment.seen(&view, self.core.env.clock.now())?;
             instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
-            let limits = (PageCost::LIST, &*self.core.merged);
-            let listed = list_resolved(&view, environment, list, &page, instant, limits).await;
+            let listed =
+                list_resolved(&view, environment, list, &page, instant, PageCost::LIST, &self.core.merged)
+                    .await;
             attempts -= 1;
             let passed = matches!(listed, Err(Error::HistoryPruned { .. }));
             if !passed || attempts == 0 || page.at.is_some() || list.moment != Moment::Now {

@@ -21,12 +21,13 @@ pub(crate) async fn list_resolved(
     list: &ConfigList,
     page: &PageRequest<ConfigKey>,
     instant: Instant,
-    limits: (PageCost, &MergeCache),
+    cost: PageCost,
+    cache: &MergeCache,
 ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
     if !list.own && !list.deleted && base_at(view, environment, instant)?.is_some() {
-        return list_layered(view, environment, list, page, instant, limits).await;
+        return list_layered(view, environment, list, page, instant, cost, cache).await;
     }
-    let page = history::list_at(view, environment, list, page, instant, limits.0).await?;
+    let page = history::list_at(view, environment, list, page, instant, cost).await?;
     Ok(page.map(ResolvedConfig::from))
 }
 
@@ -37,9 +38,9 @@ async fn list_layered(
     list: &ConfigList,
     page: &PageRequest<ConfigKey>,
     instant: Instant,
-    limits: (PageCost, &MergeCache),
+    cost: PageCost,
+    cache: &MergeCache,
 ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
-    let (cost, cache) = limits;
     let found = candidates(view, environment, list, page.after.as_ref(), instant, cost.reads_max)?;
     let end = found.keys.last().cloned();
     let (mut items, mut size, mut bytes, mut reads, mut cut) = (Vec::new(), page.size, 0, 0, None);

@@ -245,7 +245,8 @@ async fn check_changes(both: &Both<'_>) {
         while after < ChangePosition::end_of(through) {
             let filter = &KeyFilter::prefix("key");
             let wanted = ChangeQuery { environment: &environment, filter, after, through };
-            let Changes::Retained { changes, up_to } = view.archive.config_changes(&wanted).expect("readable")
+            let Changes::Retained { changes, up_to } =
+                view.archive.config_changes(&wanted).expect("readable")
             else {
                 panic!("nothing was pruned");
             };

@@ -96,8 +96,8 @@ async fn list_configs(
     };
     let items = found.items.iter().map(|item| config_item(item, with_content)).collect();
     let (tag, next) = (tag(&found), found.next.as_ref().map(ConfigKey::as_str));
-    let seen = (found.revision, freshness, found.stale_for_ms);
-    let mut response = listing.tagged_answer(items, next, &tag, seen)?;
+    let mut response =
+        listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
     if let Some(reserved) = reserved {
         let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
         response.extensions_mut().insert(reserved.shrunk(bytes.unwrap_or(PAGE_BYTES_MAX)));

@@ -1,6 +1,6 @@
 //! Finds the sub-schemas of a document, their URIs and anchors.
 
-use super::{Linker, LocatedSchema, hides_siblings, id_keyword};
+use super::{Linker, LocatedSchema, Location, hides_siblings, id_keyword};
 use crate::value::{Json, member};
 use crate::{dialect, keywords, reference, uri};
 use application::ports::Violation;

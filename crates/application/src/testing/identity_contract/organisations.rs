@@ -173,7 +173,8 @@ async fn check_forgetting_projects(stores: &Stores) {
 }
 
 async fn check_forgetting_environments(stores: &Stores) {
-    let [ada, bob, cy] = [stores.new_user("ada").await, stores.new_user("bob").await, stores.new_user("cy").await];
+    let [ada, bob, cy] =
+        [stores.new_user("ada").await, stores.new_user("bob").await, stores.new_user("cy").await];
     let environments = |names: &[&str]| -> BTreeSet<EnvironmentName> {
         names.iter().map(|name| EnvironmentName::parse(name).expect("a name")).collect()
     };
