@@ -141,7 +141,8 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
 async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
-        && let Some(slot) = api.request_slots.take(actor, Pool::of_query(uri.query().unwrap_or_default())).await?
+        && let Some(slot) =
+            api.request_slots.take(actor, Pool::of_query(uri.query().unwrap_or_default())).await?
     {
         info.keep_slot(slot);
     }

@@ -11,6 +11,7 @@ use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT};
 use http::{HeaderMap, HeaderName};
 use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
+use tokio_util::codec::{AnyDelimiterCodec, Decoder as _};
 
 /// Maximum size of the body, in bytes.
 pub(crate) const LINES_BYTES_MAX: usize = 256 * 1024 * 1024;
@@ -35,8 +36,7 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 pub(crate) struct Lines {
     chunks: BodyDataStream,
     buffer: BytesMut,
-    /// Length of the buffer prefix without a line end.
-    scanned: usize,
+    codec: AnyDelimiterCodec,
     /// Bytes received.
     bytes: usize,
     /// The number of the last returned line, from 1.
@@ -84,18 +84,13 @@ impl Lines {
 
     /// Removes a complete line from the buffer; the last line may lack its end.
     fn cut(&mut self) -> Option<Bytes> {
-        let rest = self.buffer.get(self.scanned..).unwrap_or_default();
-        if let Some(at) = rest.iter().position(|byte| *byte == b'\n') {
-            let line = self.buffer.split_to(self.scanned + at + 1);
-            self.scanned = 0;
-            return Some(line.freeze());
-        }
-        self.scanned = self.buffer.len();
-        if self.ended && !self.buffer.is_empty() {
-            self.scanned = 0;
-            return Some(self.buffer.split().freeze());
-        }
-        None
+        let line = if self.ended {
+            self.codec.decode_eof(&mut self.buffer)
+        } else {
+            self.codec.decode(&mut self.buffer)
+        };
+        // The codec has no length limit, so it cannot fail.
+        line.ok().flatten()
     }
 
     async fn fill(&mut self) -> Result<(), Problem> {
@@ -150,7 +145,7 @@ impl FromRequest<Api> for Lines {
         Ok(Self {
             chunks,
             buffer: BytesMut::new(),
-            scanned: 0,
+            codec: AnyDelimiterCodec::new(b"\n".into(), Vec::new()),
             bytes: 0,
             line: 0,
             ended: false,
