@@ -1,18 +1,22 @@
 //! `guardian cluster backup`: the whole cluster as a file.
 
 use super::download::{DownloadBody, STANDARD_OUTPUT, save};
+use super::transfer::ESTIMATE_TIMEOUT;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::Progress;
 use backup_files::{BackupFiles, BackupName, Encryptor, Keys, Upload};
 use clap::Args;
+use guardian_client::api::ProjectBody;
 use guardian_client::{Download, Method};
-use std::io;
+use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
 /// The label of the progress bar.
 const WHAT: &str = "Backing up";
+/// Typical size of a version in a backup without its document: metadata and audit entry.
+const VERSION_BYTES: u64 = 850;
 
 /// `guardian cluster backup`.
 #[derive(Args, Debug)]
@@ -34,11 +38,12 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
     let encryptor = args.key.as_deref().map(encryptor).transpose()?;
     let call = invocation.call(Method::GET, &["cluster", "backup"])?;
     let call = call.query_if("consistency", args.stale.then_some("stale"));
+    let total = if io::stderr().is_terminal() { estimate(invocation).await } else { None };
     if let Some(bucket) = args.to.to_str().filter(|to| BackupFiles::is_bucket(to)) {
         let files = BackupFiles::open(bucket, Path::new(""), None).map_err(|error| failed(bucket, &error))?;
         let download = call.download().await?;
         let name = name(&download)?;
-        return send(invocation, DownloadBody::new(download, encryptor), &files, &name).await;
+        return send(invocation, DownloadBody::new(download, encryptor), total, &files, &name).await;
     }
     let download = call.download().await?;
     let path = if args.to == Path::new(STANDARD_OUTPUT) {
@@ -48,8 +53,24 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
     } else {
         Some(args.to)
     };
-    save(invocation, DownloadBody::new(download, encryptor), Progress::bytes(WHAT, None), path.as_deref())
+    save(invocation, DownloadBody::new(download, encryptor), Progress::bytes(WHAT, total), path.as_deref())
         .await
+}
+
+/// The estimated size of the backup, in bytes; `None` if it is not known in time, which must not prevent a backup.
+async fn estimate(invocation: &Invocation) -> Option<u64> {
+    let sum = async {
+        let projects = invocation.call(Method::GET, &["projects"]).ok()?.pages::<ProjectBody>();
+        let mut bytes = 0;
+        for project in projects.all().await.ok()? {
+            let call = invocation.call(Method::GET, &["projects", &project.name]).ok()?;
+            let usage = call.json::<ProjectBody>().await.ok()?.usage?;
+            bytes += usage.bytes + usage.history_bytes + usage.schema_bytes;
+            bytes += VERSION_BYTES * (usage.documents + usage.history_versions + usage.schema_versions);
+        }
+        Some(bytes)
+    };
+    tokio::time::timeout(ESTIMATE_TIMEOUT, sum).await.ok()?
 }
 
 fn encryptor(file: &Path) -> Result<Encryptor> {
@@ -75,12 +96,13 @@ fn name_of(cluster: Option<&str>, revision: Option<&str>) -> Option<BackupName> 
 async fn send(
     invocation: &Invocation,
     content: DownloadBody,
+    total: Option<u64>,
     files: &BackupFiles,
     name: &BackupName,
 ) -> Result {
     let to = files.shown(name).display().to_string();
     let mut upload = files.begin(name, "").await.map_err(|error| failed(&to, &error))?;
-    if let Err(error) = copy(content, &mut upload, &to).await {
+    if let Err(error) = copy(content, total, &mut upload, &to).await {
         upload.abort().await;
         return Err(error);
     }
@@ -88,8 +110,8 @@ async fn send(
     invocation.out.text(&format!("Wrote {bytes} bytes to {to}."))
 }
 
-async fn copy(mut content: DownloadBody, upload: &mut Upload, to: &str) -> Result {
-    let progress = Progress::bytes(WHAT, None);
+async fn copy(mut content: DownloadBody, total: Option<u64>, upload: &mut Upload, to: &str) -> Result {
+    let progress = Progress::bytes(WHAT, total);
     while let Some(chunk) = content.chunk().await? {
         progress.add(chunk.len() as u64);
         upload.write(chunk).await.map_err(|error| failed(to, &error))?;

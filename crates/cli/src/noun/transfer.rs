@@ -20,8 +20,8 @@ const CHUNK_BYTES: usize = 64 * 1024;
 const MEDIA_TYPE: &str = "application/x-ndjson";
 /// Typical size of a line of an export without its document.
 const LINE_BYTES: u64 = 100;
-/// Timeout for estimating the size of an export.
-const ESTIMATE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Timeout for estimating the size of an export or a backup.
+pub(super) const ESTIMATE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// `guardian export`.
 #[derive(Args, Debug)]
