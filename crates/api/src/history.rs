@@ -34,7 +34,7 @@ pub struct HistoryItem {
     pub created_by: String,
     /// The email address of the actor, if the caller may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub actor_email: Option<String>,
+    pub created_by_email: Option<String>,
     /// SHA-256 of the document's compact text, in hexadecimal; `null` for a deletion.
     #[cfg_attr(feature = "openapi", schema(required = true, min_length = 64, max_length = 64))]
     pub content_sha256: Option<String>,

@@ -80,7 +80,7 @@ pub struct SchemaItem {
     pub created_by: String,
     /// The email address of the actor; in lists of versions, if the caller may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub actor_email: Option<String>,
+    pub created_by_email: Option<String>,
     /// The revision that made the version.
     pub revision: u64,
 }

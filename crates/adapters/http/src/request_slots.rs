@@ -125,11 +125,7 @@ impl RequestSlots {
 
     /// Takes a slot and waits for the request's turn; `None` if there is no limit. Refuses the request if its tenant
     /// has used up its share, or if the wait times out.
-    pub(crate) async fn take(
-        &self,
-        actor: &Actor,
-        pool: Pool,
-    ) -> Result<Option<RequestSlot>, Problem> {
+    pub(crate) async fn take(&self, actor: &Actor, pool: Pool) -> Result<Option<RequestSlot>, Problem> {
         if self.max == 0 {
             return Ok(None);
         }
@@ -151,11 +147,7 @@ impl RequestSlots {
     }
 
     /// A slot and the turns of its tenant, or the time of the refusal.
-    fn reserve(
-        &self,
-        tenant: Tenant,
-        pool: Pool,
-    ) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
+    fn reserve(&self, tenant: Tenant, pool: Pool) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
         let (now, all) = (Instant::now(), &self.pools[pool as usize]);
         let Counts { tenants, total } = &mut *lock(all);
         let share = SHARE * self.max.saturating_sub(*total);
@@ -234,7 +226,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_queue_of_a_tenant_delays_no_other_tenant() {
-        let (slots, busy, began) = (RequestSlots::new(SLOTS_PER_TURN, TIMEOUT), key("a", "k"), Instant::now());
+        let (slots, busy, began) =
+            (RequestSlots::new(SLOTS_PER_TURN, TIMEOUT), key("a", "k"), Instant::now());
         let running = slots.take(&busy, Pool::Leader).await.expect("the only turn");
         let mut next = Box::pin(slots.take(&busy, Pool::Leader));
         assert!(futures::poll!(&mut next).is_pending());
@@ -253,7 +246,8 @@ mod tests {
         tokio::time::sleep(REFUSAL_INTERVAL).await;
         for (requests, delay) in [(1, Duration::ZERO), (10, REFUSAL_INTERVAL * 10), (2000, DELAY_MAX)] {
             let began = Instant::now();
-            let results = futures::future::join_all((0..requests).map(|_| slots.take(&busy, Pool::Leader))).await;
+            let results =
+                futures::future::join_all((0..requests).map(|_| slots.take(&busy, Pool::Leader))).await;
             assert!(results.iter().all(Result::is_err));
             assert_eq!(began.elapsed(), delay, "{requests} requests");
         }
@@ -283,6 +277,12 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn without_a_limit_nothing_is_counted() {
-        assert!(RequestSlots::new(0, TIMEOUT).take(&Actor::System, Pool::Leader).await.expect("admitted").is_none());
+        assert!(
+            RequestSlots::new(0, TIMEOUT)
+                .take(&Actor::System, Pool::Leader)
+                .await
+                .expect("admitted")
+                .is_none()
+        );
     }
 }

@@ -69,7 +69,7 @@ fn kind(item: &HistoryItem) -> String {
 
 /// The e-mail address if the actor is a user, otherwise the id of the actor.
 fn actor(item: &HistoryItem) -> String {
-    item.actor_email.clone().unwrap_or_else(|| item.created_by.clone())
+    item.created_by_email.clone().unwrap_or_else(|| item.created_by.clone())
 }
 
 fn headline(item: &HistoryItem) -> String {

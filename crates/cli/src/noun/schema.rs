@@ -177,7 +177,7 @@ fn versions(
         .column("VERSION", |schema| schema.version.to_string())
         .column("CONFIGS", |schema| schema.bound_documents.to_string())
         .column("CREATED", |schema| ago(&schema.created_at))
-        .column("BY", |schema| schema.actor_email.clone().unwrap_or_else(|| schema.created_by.clone()))
+        .column("BY", |schema| schema.created_by_email.clone().unwrap_or_else(|| schema.created_by.clone()))
 }
 
 async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNameArg) -> Result {

@@ -26,7 +26,7 @@ impl NamesActor for HistoryItem {
     }
 
     fn set_email(&mut self, email: String) {
-        self.actor_email = Some(email);
+        self.created_by_email = Some(email);
     }
 }
 
@@ -36,6 +36,6 @@ impl NamesActor for SchemaItem {
     }
 
     fn set_email(&mut self, email: String) {
-        self.actor_email = Some(email);
+        self.created_by_email = Some(email);
     }
 }

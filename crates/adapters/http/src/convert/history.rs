@@ -25,7 +25,7 @@ pub(crate) fn history_item(shown: &ConfigRevision) -> HistoryItem {
         message: shown.message.as_str().to_owned(),
         created_at: rfc3339(shown.at),
         created_by: shown.by.to_string(),
-        actor_email: None,
+        created_by_email: None,
         content_sha256: (shown.kind != ChangeKind::Delete).then(|| shown.digest.to_string()),
         from_version,
         from_environment: match &shown.kind {
@@ -51,7 +51,7 @@ pub(crate) fn effective_item(change: &EffectiveChange) -> HistoryItem {
             message: String::new(),
             created_at: rfc3339(link.at),
             created_by: link.by.to_string(),
-            actor_email: None,
+            created_by_email: None,
             content_sha256: None,
             from_version: None,
             from_environment: None,

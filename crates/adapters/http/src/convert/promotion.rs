@@ -5,8 +5,8 @@ use super::invalid;
 use super::patch::diff_operation;
 use crate::problem::Problem;
 use application::{
-    ComparedConfig, ComparedDocument, KeyFilter, Promote, PromotionConflict, PromotionStrategy, ResolvedConfig,
-    difference_between,
+    ComparedConfig, ComparedDocument, KeyFilter, Promote, PromotionConflict, PromotionStrategy,
+    ResolvedConfig, difference_between,
 };
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, LayerMode, Message, ProjectName, Revision};

@@ -19,7 +19,7 @@ pub(crate) fn schema_item(detail: &SchemaDetail) -> SchemaItem {
         bound_documents: detail.bound_documents,
         created_at: rfc3339(detail.shown.at),
         created_by: detail.shown.by.to_string(),
-        actor_email: None,
+        created_by_email: None,
         revision: detail.shown.revision.0,
     }
 }

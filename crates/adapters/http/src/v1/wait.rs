@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::request_slots::{Pool, RequestSlot};
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
-use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResourceKind, ResolvedConfig};
+use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
 use domain::{Actor, ConfigId};
 use tokio::time::{Instant, sleep_until};
 

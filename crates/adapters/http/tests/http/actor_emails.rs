@@ -26,7 +26,8 @@ fn actors(answer: &Answer) -> Vec<(String, Value)> {
     let body = answer.json();
     let items = body["items"].as_array().cloned().unwrap_or_else(|| vec![body]);
     let text = |item: &Value| item["actor"].as_str().or(item["created_by"].as_str()).map(str::to_owned);
-    items.iter().map(|item| (text(item).expect("an actor"), item["actor_email"].clone())).collect()
+    let email = |item: &Value| item.get("actor_email").unwrap_or(&item["created_by_email"]).clone();
+    items.iter().map(|item| (text(item).expect("an actor"), email(item))).collect()
 }
 
 /// Writes a config and a schema as the editor `ed@example.com`, and another version with an administrator's

@@ -98,7 +98,7 @@ async fn revoke_own_session(
 
 /// Change the caller's password
 ///
-/// Ends all other sessions of the user. The current session must be refreshed.
+/// Revokes all other sessions of the user. The current session must be refreshed.
 #[utoipa::path(post, path = "/api/v1/auth/password", tag = "auth", request_body = PasswordBody,
     responses((status = 204, description = "The password is changed"), ChangeRefusals))]
 async fn change_password(
@@ -113,7 +113,7 @@ async fn change_password(
 
 /// Set a password with a reset token
 ///
-/// The token, from an administrator, works once. Ends all sessions of the user.
+/// The token, from an administrator, works once. Revokes all sessions of the user.
 #[utoipa::path(post, path = "/api/v1/auth/password/reset", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = PasswordResetBody,
     responses((status = 204, description = "The password is set"), ResetRefusals))]

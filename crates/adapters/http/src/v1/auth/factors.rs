@@ -47,7 +47,7 @@ async fn enrol_second_factor(
 
 /// Confirm a second factor
 ///
-/// Proves that the device has the secret. From then on, sign-ins need the second factor. Ends all other
+/// Proves that the device has the secret. From then on, sign-ins need the second factor. Revokes all other
 /// sessions of the user.
 #[utoipa::path(post, path = "/api/v1/auth/second-factor/confirmation", tag = "auth", request_body = SecondFactorCodeBody,
     responses((status = 200, description = "The recovery codes", body = RecoveryCodesBody), ChangeRefusals))]

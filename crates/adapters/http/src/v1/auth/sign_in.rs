@@ -134,7 +134,7 @@ async fn verify_second_factor(
 
 /// Refresh a session
 ///
-/// A refresh token works once. Using it again ends the session, except within 10 seconds by the same client,
+/// A refresh token works once. Using it again revokes the session, except within 10 seconds by the same client,
 /// which receives the same response again. A browser sends an empty object and its cookie.
 #[utoipa::path(post, path = "/api/v1/auth/refresh", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = RefreshBody,
@@ -169,7 +169,7 @@ async fn refresh(
 
 /// Sign out
 ///
-/// Ends the caller's session, immediately and on every node. A browser session with an expired access token is found by
+/// Revokes the caller's session, immediately and on every node. A browser session with an expired access token is found by
 /// its refresh cookie. The cookies are removed in any case.
 #[utoipa::path(post, path = "/api/v1/auth/logout", tag = "auth",
     responses((status = 204, description = "The session has ended"), LogoutRefusals))]
