@@ -8,7 +8,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Stdio;
 use std::time::{SystemTime, UNIX_EPOCH};
-use testkit::{fresh_name, guardian};
+use testkit::{Options, RealProvider, TestCluster, fresh_name, guardian};
 use totp_rs::Totp;
 
 const SESSION: &str = "dev.session.json";
@@ -118,4 +118,43 @@ async fn a_wrong_password_is_refused() {
     let shell = Shell::without_project().await;
     shell.run_with("wrong\n", &["login", "--email", "nobody@localhost"]).fails(6);
     assert!(!shell.path(SESSION).exists());
+}
+
+#[tokio::test]
+async fn a_user_signs_in_at_a_provider() {
+    let redirect = "https://guardian.test/api/v1/auth/providers/real/callback";
+    let Some(provider) = RealProvider::start(redirect) else { return };
+    let shell = Shell::empty();
+    let cluster = TestCluster::with(Options {
+        nodes: 1,
+        database: Some(format!("sqlite:{}", shell.path("identity.db").display())),
+        settings: vec![("identity.registration".to_owned(), "open".to_owned())],
+        ..Options::default()
+    })
+    .await;
+    let secret = shell.write("secret", "a client secret that is not short");
+    fs::set_permissions(&secret, fs::Permissions::from_mode(0o600)).expect("a file");
+    let settings = cluster.node(0).folder().join("guardian.toml");
+    let mut settings = fs::File::options().append(true).open(settings).expect("the settings");
+    let (issuer, secret) = (&provider.issuer, secret.display());
+    writeln!(
+        settings,
+        "[[identity.providers]]\nname = 'real'\nissuer = '{issuer}'\nclient_id = 'guardian'\n\
+         client_secret_file = '{secret}'\nredirect_uri = '{redirect}'"
+    )
+    .expect("written");
+    cluster.kill(0);
+    cluster.restart(0).await;
+
+    let config = shell.path("config.toml").display().to_string();
+    let shell = shell.with("GUARDIAN_CONFIG", &config);
+    let mut login =
+        shell.command(guardian(), &["login", "--provider", "real", "--server", cluster.node(0).url()]);
+    let login = login.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+    let mut login = login.spawn().expect("guardian can be run");
+    let mut messages = BufReader::new(login.stderr.take().expect("piped")).lines().map_while(Result::ok);
+    let page = messages.find(|line| line.starts_with(issuer)).expect("the page of the provider");
+    writeln!(login.stdin.take().expect("piped"), "{}", provider.browse(&page).await).expect("written");
+    assert!(login.wait().expect("it exits").success(), "{:?}", messages.collect::<Vec<_>>());
+    assert!(shell.run(&["whoami"]).ok().starts_with("Ann Lee (ann@example.org)"));
 }

@@ -18,6 +18,7 @@ mod openapi;
 mod ports;
 mod print;
 mod project;
+mod provider;
 mod spawner;
 mod wait;
 
@@ -36,6 +37,7 @@ pub use openapi::{Contract, contract};
 pub use ports::free_ports;
 pub use print::print;
 pub use project::{Project, fresh_name};
+pub use provider::RealProvider;
 pub use rustix::process::Signal;
 pub use wait::{try_until, until, within};
 

@@ -13,7 +13,10 @@ use url::Url;
 async fn a_user_signs_in() {
     let (hostile, providers) = pair().await;
     let profile = sign_in(&hostile, &providers).await.expect("signed in");
-    assert_eq!((profile.identity.issuer, profile.identity.subject.as_str()), (hostile.issuer, "248289761001"));
+    assert_eq!(
+        (profile.identity.issuer, profile.identity.subject.as_str()),
+        (hostile.issuer, "248289761001")
+    );
     assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org");
     assert_eq!(profile.name.as_deref(), Some("Ann Lee"));
     assert_eq!(profile.groups, ["dev", "ops"]);
