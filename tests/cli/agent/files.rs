@@ -59,6 +59,24 @@ async fn files_folders_and_templates_follow_their_configs() {
     assert_eq!(machine.get("/readyz").await.expect("an answer").0, 200);
 }
 
+#[tokio::test]
+async fn a_folder_stays_if_its_environment_is_emptied_by_mistake() {
+    let mut machine = Machine::new("[[tree]]\nprefix = \"app/\"\npath = \"app\"\nformat = \"raw\"\n").await;
+    let project = machine.shell.run(&["project", "get", "-o", "json"]).ok();
+    let empty = serde_json::from_str::<serde_json::Value>(&project).expect("JSON")["revision"].to_string();
+    for key in ["app/a", "app/b"] {
+        machine.shell.run(&["set", key, "\"old\""]).ok();
+    }
+    machine.start();
+    machine.has("app/b", "old").await;
+    machine.shell.run(&["rollback", "--all", "--to", &empty, "--yes"]).ok();
+    machine.is_in("app", "pending", "").await;
+    assert_eq!([machine.text("app/a"), machine.text("app/b")], ["old", "old"]);
+    machine.shell.run(&["set", "app/a", "\"new\""]).ok();
+    machine.has("app/a", "new").await;
+    assert_eq!(machine.text("app/b"), "");
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn once_writes_everything_and_ends() {
     let machine = Machine::new("[[file]]\nkey = \"web\"\npath = \"web.json\"\n").await;

@@ -4,6 +4,7 @@
 use super::link::Network;
 use super::machine::{Machine, SOON};
 use crate::dev_cluster::cluster;
+use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 use testkit::until;
@@ -105,4 +106,29 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
     // This closes the old connection. The client's tests cover a silent connection, which takes over a minute.
     machine.link.lead_to(cluster().await.url(0));
     machine.has("web.json", "2\n").await;
+}
+
+#[tokio::test]
+async fn a_jump_of_the_clock_does_not_affect_a_running_agent() {
+    let libraries = fs::read_dir("/usr/lib").into_iter().flatten().flatten();
+    let mut libraries = libraries.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
+    let Some(library) = libraries.find(|library| library.exists()) else {
+        return testkit::print("libfaketime is missing: a jump of the agent's clock is NOT CHECKED");
+    };
+    let mut machine = Machine::new(SETTINGS).await;
+    machine.shell.write("agent.toml", format!("max_stale_seconds = 3600\n{}", machine.text("agent.toml")));
+    let clock = format!("FAKETIME_TIMESTAMP_FILE={}", machine.shell.write("clock", "+0").display());
+    let preload = format!("LD_PRELOAD={}", library.display());
+    machine.shell.run(&["set", "web", "0"]).ok();
+    machine.start_with(&["env", &preload, &clock, "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1"]);
+    machine.has("web.json", "0\n").await;
+    for (value, jump) in [("1", "+3y"), ("2", "-3y")] {
+        fs::rename(machine.shell.write("next", jump), machine.shell.path("clock")).expect("a new time");
+        assert_eq!(machine.config("/web").await.expect("an answer").0, 200, "after {jump}");
+        machine.shell.run(&["set", "web", value]).ok();
+        machine.has("web.json", &format!("{value}\n")).await;
+    }
+    let log = machine.text("log");
+    let years: BTreeSet<_> = log.lines().filter_map(|line| line.split('-').next()).collect();
+    assert_eq!(years.len(), 3, "the agent saw both jumps: {log}");
 }
