@@ -179,8 +179,8 @@ async fn concurrent_applies_lose_nothing() {
     }
 }
 
-#[tokio::test]
-async fn an_interrupted_apply_can_be_resumed() {
+/// Kills an apply of 1,000 files in a new project; `None` if it was complete by then.
+async fn interrupted_apply() -> Option<Shell> {
     let shell = Shell::new().await;
     manifest(&shell, "");
     for key in 0..1000 {
@@ -188,13 +188,17 @@ async fn an_interrupted_apply_can_be_resumed() {
     }
     let mut command = shell.command(guardian(), &["apply", "-f", "f", "--yes"]);
     let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("guardian can be run");
-    until("a first part is applied", Duration::from_secs(30), async || {
-        let count = shell.run(&["list", "-e", "prod", "-o", "name"]).out.lines().count();
-        (count > 0).then_some(())
-    })
-    .await;
+    let count = || shell.run(&["list", "-e", "prod", "-o", "name"]).out.lines().count();
+    until("a first part is applied", Duration::from_secs(30), async || (count() > 0).then_some(())).await;
     child.kill().expect("the process can be killed");
     child.wait().expect("it exits");
+    // One more transaction may be in progress.
+    (count() < 1000 - 128).then_some(shell)
+}
+
+#[tokio::test]
+async fn an_interrupted_apply_can_be_resumed() {
+    let shell = until("an apply is interrupted", Duration::from_mins(2), interrupted_apply).await;
     shell.run(&["apply", "-f", "f", "--yes"]).ok();
     assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
     assert_eq!(shell.run(&["list", "-e", "prod", "-o", "name"]).ok().lines().count(), 1000);

@@ -39,6 +39,9 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
         (promoted.status == 0).then_some(promoted.out)
     });
     assert_eq!(promoted.await, "node5 has a vote.\n");
+    let (peers, api) = (format!("localhost:{}", ports[0]), format!("http://localhost:{}", ports[1]));
+    let moved = shell.run(&["cluster", "update", "node5", "--peer-addr", &peers, "--api-url", &api]);
+    assert_eq!(moved.ok(), "node5 has new addresses.");
     let removed = shell.run(&["cluster", "remove", "node5"]);
     assert_eq!(removed.status, 0, "{}", removed.err);
     node.kill().expect("it runs");

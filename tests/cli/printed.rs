@@ -89,3 +89,16 @@ async fn failures_contain_the_reason_and_advice() {
     ];
     check("failures", &shell, commands);
 }
+
+#[tokio::test]
+async fn yaml_has_the_same_data_as_json() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "web", r#"{"port": 80, "on": "no", "hosts": ["a", null]}"#]).ok();
+    for command in [&["get", "web"][..], &["list"], &["history", "web"]] {
+        let [yaml, json] =
+            ["yaml", "json"].map(|format| shell.run(&[command, &["-o", format]].concat()).ok());
+        assert!(yaml.contains("version: 1"), "{yaml}");
+        let yaml: serde_json::Value = yaml_serde::from_str(&yaml).expect("YAML");
+        assert_eq!(yaml, serde_json::from_str::<serde_json::Value>(&json).expect("JSON"));
+    }
+}

@@ -172,7 +172,9 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
         version: None,
     };
     Some(match event {
-        Event::ReceiptStored { .. } | Event::ReceiptExpired { .. } | Event::ConfigUnchanged { .. } => return None,
+        Event::ReceiptStored { .. } | Event::ReceiptExpired { .. } | Event::ConfigUnchanged { .. } => {
+            return None;
+        }
         Event::ClusterNamed { cluster_id, active_version } => ChangeContent {
             version: (*active_version > FORMAT_VERSION_MIN).then(|| (*active_version).into()),
             ..plain(ChangeAction::ClusterName, cluster_id.to_string())

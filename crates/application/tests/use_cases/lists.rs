@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::Freshness;
-use application::{ConfigList, Error, KeyFilter, Page, ResourceKind, ResolvedConfig};
+use application::{ConfigList, Error, KeyFilter, Page, ResolvedConfig, ResourceKind};
 use domain::{ChangeKind, Command, ConfigKey, ConfigRevision, DisplayName, Permission, Revision, Version};
 
 const FRESH: Freshness = Freshness::LINEARIZABLE;

@@ -2,6 +2,7 @@
 
 use crate::layered::*;
 use crate::world::*;
+use application::ports::{Freshness, StateReader as _};
 use application::{
     ChangeResult, CommitMode, CompareEnvironments, Error, KeyFilter, Moment, Promote, PromotionStrategy,
     RequestContext, TransactionResult,
@@ -296,4 +297,16 @@ async fn environments_are_compared_page_by_page() {
     let (items, next, equal, _) = compared(false, Some("db"), Some(revision)).await;
     assert_eq!((items.as_str(), next, equal), ("e>", None, 0), "at the revision of the first page");
     assert_eq!(compared(true, None, None).await.0, "a< c<");
+}
+
+#[tokio::test]
+async fn the_audit_names_the_source_of_a_promotion() {
+    let world = World::staged().await;
+    world.merge_layer("staging", r#"{"pool":9}"#).await;
+    let revision = world.promoted(promote(&["db"])).await.expect("promoted").revision;
+    let view = world.test.node.view(Freshness::STALE).await.expect("a view");
+    let entries = view.archive.audit_entries(Revision(revision.0 - 1), 1).expect("readable");
+    let record: serde_json::Value = serde_json::from_str(&entries[0].record).expect("JSON");
+    let change = &record["changes"][0];
+    assert!(change["from_environment"] == "staging" && change["from_version"] == 1, "{record}");
 }

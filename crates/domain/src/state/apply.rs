@@ -117,7 +117,9 @@ impl State {
             Event::ConfigPut(NewConfigVersion { version, .. }) | Event::ConfigDeleted { version, .. } => {
                 Some(WriteReceipt { version: *version, unchanged: false })
             }
-            Event::ConfigUnchanged { version, .. } => Some(WriteReceipt { version: *version, unchanged: true }),
+            Event::ConfigUnchanged { version, .. } => {
+                Some(WriteReceipt { version: *version, unchanged: true })
+            }
             _ => None,
         };
         let writes: Vec<WriteReceipt> = events.iter().filter_map(written).collect();

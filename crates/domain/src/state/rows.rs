@@ -237,7 +237,9 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             | Event::ApiKeyNarrowed { key, .. } => {
                 keys.push(RowKey::ApiKey(key.clone()));
             }
-            Event::ReceiptStored { key, .. } | Event::ReceiptExpired { key } => keys.push(RowKey::Answer(*key)),
+            Event::ReceiptStored { key, .. } | Event::ReceiptExpired { key } => {
+                keys.push(RowKey::Answer(*key))
+            }
             Event::MemberRetired { id } => keys.push(RowKey::RetiredMember(*id)),
             Event::EpochRaised { user, .. } => keys.push(RowKey::Epoch(user.clone())),
         }

@@ -17,9 +17,7 @@ use domain::{
     Actor, ClusterId, Command, MemberId, Provenance, RequestId, Revision, Stamped, State, Timestamp,
 };
 use openraft::EntryPayload;
-use openraft::storage::{
-    RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _,
-};
+use openraft::storage::{RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;

@@ -30,7 +30,11 @@ pub(super) fn claims(count: usize) -> AccessClaims {
     AccessClaims {
         user: UserId::parse("0199-ann").expect("a user"),
         session: SessionId::parse("0199-session").expect("a session"),
-        user_rights: Arc::new(UserRights { epoch: Epoch(7), grants: grants(count), as_of: Some(Revision(42)) }),
+        user_rights: Arc::new(UserRights {
+            epoch: Epoch(7),
+            grants: grants(count),
+            as_of: Some(Revision(42)),
+        }),
         roles_refreshed_at: Timestamp(NOW.0 - 1234),
         trace_id: "4bf92f3577b34da6a3ce929d0e0e4736".to_owned(),
         issued_at: NOW,

@@ -30,7 +30,13 @@ fn admin(as_of: Option<Revision>, environments: Option<&[&EnvironmentId]>) -> Us
 
 fn may(state: &State, user_rights: &UserRights, resource: Resource<'_>) -> Result<(), Denial> {
     let actor = ann();
-    authorize(state, Principal { actor: &actor, user_rights: Some(user_rights) }, READ, resource, Timestamp(0))
+    authorize(
+        state,
+        Principal { actor: &actor, user_rights: Some(user_rights) },
+        READ,
+        resource,
+        Timestamp(0),
+    )
 }
 
 fn new_key(id: &str, secret: u8, environments: Option<&[&EnvironmentId]>) -> NewApiKey {

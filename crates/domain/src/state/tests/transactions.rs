@@ -1,7 +1,7 @@
 //! Tests of transactions and idempotency keys.
 
 use super::*;
-use crate::limits::{RECEIPT_LIFETIME_MS, ANSWERS_PER_PROJECT_MAX, TRANSACTION_OPERATIONS_MAX};
+use crate::limits::{ANSWERS_PER_PROJECT_MAX, RECEIPT_LIFETIME_MS, TRANSACTION_OPERATIONS_MAX};
 use crate::{ConfigWrite, Digest, Idempotency, Operation, Receipt, Version};
 
 fn id(key: &str) -> ConfigId {

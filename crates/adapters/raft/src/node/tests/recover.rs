@@ -67,7 +67,8 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     std::fs::remove_dir_all(folder.join("log")).expect("removes");
     copy_folder(&aside.join("log"), &folder.join("log"));
     std::fs::copy(aside.join("state.redb"), folder.join("state.redb")).expect("a copy");
-    let (snapshot, bytes) = (folder.join("snapshots/current.snap"), std::fs::read(aside.join("current.snap")));
+    let (snapshot, bytes) =
+        (folder.join("snapshots/current.snap"), std::fs::read(aside.join("current.snap")));
     let bytes = bytes.expect("a snapshot");
     std::fs::write(&snapshot, &bytes[..bytes.len() - 1]).expect("a copy");
     for attempt in ["the installation fails", "a retry does not fall back to the older state"] {
