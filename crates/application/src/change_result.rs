@@ -39,11 +39,11 @@ impl<T> ChangeResult<T> {
     pub(crate) fn with_layers(mut self, found: LayerEffects) -> Self {
         self.unbound = found.unbound;
         if let CommitMode::DryRun(effects) = &mut self.mode {
-            for shown in found.effects {
+            for effect in found.effects {
                 // The effect of the change itself contains only the layer.
-                match effects.iter_mut().find(|own| (own.kind, &own.name) == (shown.kind, &shown.name)) {
-                    Some(own) => *own = shown,
-                    None => effects.push(shown),
+                match effects.iter_mut().find(|own| (own.kind, &own.name) == (effect.kind, &effect.name)) {
+                    Some(own) => *own = effect,
+                    None => effects.push(effect),
                 }
             }
         }

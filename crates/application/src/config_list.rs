@@ -63,8 +63,8 @@ impl Moment {
 /// Refuses a revision that was lost when the cluster was restored from a backup.
 pub(crate) fn require_retained(view: &View, wanted: Revision) -> Result<(), Error> {
     let gaps = &view.state.header().gaps;
-    let kept = Revision(gaps.member(gaps.rank(wanted.0)));
-    if kept == wanted { Ok(()) } else { Err(Error::RevisionLost { wanted, kept }) }
+    let backup_revision = Revision(gaps.member(gaps.rank(wanted.0)));
+    if backup_revision == wanted { Ok(()) } else { Err(Error::RevisionLost { wanted, backup_revision }) }
 }
 
 /// Selects configs of an environment.

@@ -122,7 +122,7 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<AtRevision<ConfigRevision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        Self::shown(&view, id, version)
+        Self::read_version(&view, id, version)
     }
 
     /// Writes a whole document.
@@ -164,7 +164,7 @@ impl Configs {
             history::newest(&view, id)?;
             return Err(Error::ConfigDeleted(id.clone()));
         }
-        let earlier = Self::shown(&view, id, request.to_version)?.item;
+        let earlier = Self::read_version(&view, id, request.to_version)?.item;
         if earlier.kind == ChangeKind::Delete {
             let message = format!("version {} is a deletion and has no document", request.to_version);
             return Err(Error::Invalid { field: "to_version", message });
@@ -290,8 +290,12 @@ impl Configs {
         Ok(view)
     }
 
-    fn shown(view: &View, id: &ConfigId, version: Version) -> Result<AtRevision<ConfigRevision>, Error> {
-        let shown = view
+    fn read_version(
+        view: &View,
+        id: &ConfigId,
+        version: Version,
+    ) -> Result<AtRevision<ConfigRevision>, Error> {
+        let config = view
             .archive
             .config_revision(id, version)?
             .filter(|found| history::visible(view, found))
@@ -300,6 +304,6 @@ impl Configs {
                 let config = format!("config {key} of environment {environment} of project {project}");
                 Error::not_found(ResourceKind::Version, format!("{version} of {config}"))
             })?;
-        Ok(AtRevision::new(shown, view))
+        Ok(AtRevision::new(config, view))
     }
 }

@@ -80,8 +80,8 @@ pub(crate) fn effects(
         if !readable && is_unnamed(command, event) {
             return None;
         }
-        let shown = effect(view, event).transpose()?;
-        Some(shown.map(|shown| if readable { shown } else { shown.withheld() }))
+        let outcome = effect(view, event).transpose()?;
+        Some(outcome.map(|outcome| if readable { outcome } else { outcome.withheld() }))
     });
     let mut effects = effects.collect::<Result<Vec<Effect>, Error>>()?;
     add_differences(&mut effects)?;

@@ -71,8 +71,10 @@ pub enum Error {
         newest: Revision,
     },
     /// The requested revision was lost: the cluster was restored from an earlier backup.
-    #[error("revision {wanted} was lost: the cluster was restored from a backup of revision {kept}")]
-    RevisionLost { wanted: Revision, kept: Revision },
+    #[error(
+        "revision {wanted} was lost: the cluster was restored from a backup of revision {backup_revision}"
+    )]
+    RevisionLost { wanted: Revision, backup_revision: Revision },
     /// The requested time is in the future.
     #[error("the requested time is in the future")]
     FutureTime {

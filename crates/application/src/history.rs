@@ -109,8 +109,8 @@ pub(crate) async fn versions(
 ) -> Result<Page<ConfigRevision, Version>, Error> {
     let newest = newest(view, id)?;
     let mut before = page.after.unwrap_or(newest.next()).min(newest.next());
-    let mut shown = Vec::new();
-    while shown.len() <= page.size {
+    let mut items = Vec::new();
+    while items.len() <= page.size {
         // Use small batches, because each version is read with its document, which the list does not return.
         let batch = view.archive.config_history(id, Some(before), VERSIONS_BATCH)?;
         yield_now().await;
@@ -120,9 +120,9 @@ pub(crate) async fn versions(
             before = Version(0);
         }
         let visible = batch.into_iter().filter(|version| visible(view, version));
-        shown.extend(visible.map(|version| ConfigRevision { content: None, ..version }));
+        items.extend(visible.map(|version| ConfigRevision { content: None, ..version }));
     }
-    Ok(Page::take(shown.into_iter(), page.size, view, |version| version.version))
+    Ok(Page::take(items.into_iter(), page.size, view, |version| version.version))
 }
 
 /// A page of an environment's configs at an instant. Documents are only kept if requested, so that large ones
@@ -147,17 +147,17 @@ pub(crate) async fn list_at(
         }
         let found = version_at(view, &id, version, revision, instant, &mut reads).await?;
         let wanted = |found: &ConfigRevision| (found.kind == ChangeKind::Delete) == list.deleted;
-        let shown = found.filter(|found| wanted(found) && visible(view, found));
-        if let Some(mut shown) = shown {
+        let item = found.filter(|found| wanted(found) && visible(view, found));
+        if let Some(mut item) = item {
             if list.with_content {
-                bytes += shown.content.as_ref().map_or(0, |content| content.as_str().len());
+                bytes += item.content.as_ref().map_or(0, |content| content.as_str().len());
                 if bytes > cost.content_bytes_max && !items.is_empty() {
                     size = size.min(items.len());
                 }
             } else {
-                shown.content = None;
+                item.content = None;
             }
-            items.push(shown);
+            items.push(item);
         }
         let cut_off = count == cost.reads_max && n + 1 == count;
         if (reads > cost.reads_max || cut_off) && items.len() <= size {

@@ -139,13 +139,13 @@ impl PruneRule {
 
     /// Whether there may be something to prune, without examining each config.
     fn may_apply(&self, usage: &Usage) -> bool {
-        let many = self.retention.versions().is_some_and(|kept| usage.history.versions >= kept);
+        let many = self.retention.versions().is_some_and(|count| usage.history.versions >= count);
         many || self.part.is_some() || (self.retention.age_ms.is_some() && usage.history.versions > 0)
     }
 
     /// The oldest version to keep under the version count limit.
     fn by_count(&self, retained_from: Version, newest: Version, gaps: &NumberGaps) -> Version {
-        let after = |kept: u64| Version(gaps.member((gaps.rank(newest.0) + 1).saturating_sub(kept)));
+        let after = |count: u64| Version(gaps.member((gaps.rank(newest.0) + 1).saturating_sub(count)));
         let by_retention = self.retention.versions().map_or(Version(0), after);
         let held = gaps.count(retained_from.0.max(1), newest.0 + 1);
         let by_part = self.part.map_or(Version(0), |part| after((held.saturating_mul(part) / 1000).max(1)));

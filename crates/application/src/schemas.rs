@@ -63,7 +63,7 @@ pub struct SchemaDetail {
     /// The current metadata of the schema.
     pub schema: Schema,
     /// The version with its body.
-    pub shown: SchemaRevision,
+    pub version: SchemaRevision,
     /// The number of configs with a binding to the schema, excluding configs that inherit the binding.
     pub bound_documents: u64,
     /// The revision of the view that it was read from.
@@ -228,7 +228,7 @@ impl Schemas {
             let Receipt::Schema { schema, bound_documents } = receipt else {
                 return Err(Error::unexpected_receipt());
             };
-            let shown = SchemaRevision {
+            let version = SchemaRevision {
                 id: schema.id.clone(),
                 version: schema.latest,
                 revision: schema.revision,
@@ -238,7 +238,7 @@ impl Schemas {
                 by: schema.created_by.clone(),
                 uses: body.uses,
             };
-            Ok(SchemaDetail { schema, shown, bound_documents, revision, stale_for_ms: None })
+            Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None })
         })
     }
 
@@ -254,8 +254,8 @@ impl Schemas {
             let (id, version) = (&schema.id, schema.latest);
             // Version numbers are never reused, not even by a later schema of the same name.
             let gone = || Error::ReplayedSchemaGone { schema: id.clone(), version, revision };
-            let shown = view.archive.schema_revision(id, version)?.ok_or_else(gone)?;
-            Ok(SchemaDetail { schema, shown, bound_documents, revision, stale_for_ms: None })
+            let version = view.archive.schema_revision(id, version)?.ok_or_else(gone)?;
+            Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None })
         })
     }
 
@@ -376,10 +376,10 @@ fn detail(view: &View, schema: &Schema, version: SchemaVersion) -> Result<Schema
     if !schema.has(version) {
         return Err(missing());
     }
-    let shown = view.archive.schema_revision(&schema.id, version)?.ok_or_else(missing)?;
+    let version = view.archive.schema_revision(&schema.id, version)?.ok_or_else(missing)?;
     Ok(SchemaDetail {
         schema: schema.clone(),
-        shown,
+        version,
         bound_documents: view.state.bound_count(&schema.id),
         revision: view.state.revision(),
         stale_for_ms: view.stale_for_ms,

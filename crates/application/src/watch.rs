@@ -109,7 +109,7 @@ impl Watches {
             }
         };
         // Changes to an earlier project or environment of the same name do not count.
-        let kept = after.filter(|after| history::belongs(&view, &environment, after.next()));
+        let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
@@ -119,7 +119,8 @@ impl Watches {
             signal: self.core.state.follow(&environment),
             environment,
             filter,
-            stage: kept.map_or(Stage::ResetDue, |after| Stage::Following(ChangePosition::end_of(after))),
+            stage: resume_after
+                .map_or(Stage::ResetDue, |after| Stage::Following(ChangePosition::end_of(after))),
             pending: VecDeque::new(),
             opened_at: (view.state.revision(), view.stale_for_ms),
             created_at,
@@ -241,7 +242,7 @@ impl ActiveWatch {
                         Some(key) => Stage::Resetting(*at, Some(key)),
                         None => Stage::ResetDone(*at),
                     };
-                    let items = page.items.into_iter().map(|config| config.shown).collect();
+                    let items = page.items.into_iter().map(|item| item.config).collect();
                     return Ok(Some(WatchPart::ResetItems(items)));
                 }
                 Stage::ResetDone(at) => {

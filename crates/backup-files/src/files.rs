@@ -60,7 +60,7 @@ impl BackupFiles {
     }
 
     /// The path or the URL of a file, for messages.
-    pub fn shown(&self, name: &BackupName) -> PathBuf {
+    pub fn display_path(&self, name: &BackupName) -> PathBuf {
         match &self.backend {
             Backend::Folder(folder) => folder.file(name),
             Backend::Bucket(bucket) => bucket.url(name).into(),
@@ -87,8 +87,8 @@ impl BackupFiles {
         if !is_encrypted(&bytes) {
             return Ok(bytes);
         }
-        let shown = self.shown(name);
-        let piece = decryptor(bytes.as_slice(), &shown, self.keys.as_deref())?.next_piece()?;
+        let display_path = self.display_path(name);
+        let piece = decryptor(bytes.as_slice(), &display_path, self.keys.as_deref())?.next_piece()?;
         Ok(piece.unwrap_or_default())
     }
 

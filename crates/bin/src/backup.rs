@@ -1,7 +1,7 @@
 //! `guardian backup verify` checks a backup; `guardian restore` makes a new cluster from one.
 
 use crate::backup_source::prepare;
-use crate::certificate::shown;
+use crate::certificate::format_time;
 use crate::cli::{RestoreArgs, WantedState};
 use crate::settings::ServerSettings;
 use crate::{composition, identity_check, settings, terminal};
@@ -41,7 +41,7 @@ pub fn verify(from: &str, wanted: &WantedState) -> anyhow::Result<()> {
         "{from}: valid backup of cluster {} at revision {}, made at {}; configs: {}",
         origin.cluster_id,
         origin.revision,
-        shown(origin.at),
+        format_time(origin.at),
         state.config_count()
     ));
     Ok(())
@@ -92,7 +92,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     let member =
         RestoredMember { id: settings.node_id, data_dir: settings.data_dir, members: settings.members };
     let revision = restore_member(&backup, &restore, &member)?;
-    let (origin, made_at) = (backup.origin(), shown(backup.origin().at));
+    let (origin, made_at) = (backup.origin(), format_time(backup.origin().at));
     terminal::print(format_args!(
         "Restored cluster {} at revision {} as cluster {} at revision {revision}.",
         origin.cluster_id, origin.revision, restore.cluster_id

@@ -145,8 +145,8 @@ impl BackupSchedule {
         name: &BackupName,
         read: fn(&[u8], &Path) -> io::Result<T>,
     ) -> io::Result<Option<T>> {
-        let shown = self.files.shown(name);
-        let origin = self.files.beginning(name).await.and_then(|bytes| read(&bytes, &shown));
+        let display_path = self.files.display_path(name);
+        let origin = self.files.beginning(name).await.and_then(|bytes| read(&bytes, &display_path));
         match origin {
             Err(error) if error.kind() == ErrorKind::InvalidData => {
                 tracing::warn!(%error, "backup not continued");
@@ -161,7 +161,7 @@ impl BackupSchedule {
         let backup = node.backup(at).await?;
         let name = self.name(None, backup.revision.0);
         self.write(&name, backup.content).await?;
-        tracing::info!(path = %self.files.shown(&name).display(), "backup written");
+        tracing::info!(path = %self.files.display_path(&name).display(), "backup written");
         if let Err(error) = self.delete_oldest(&node).await {
             tracing::warn!(%error, "old backups not deleted");
         }

@@ -86,7 +86,7 @@ fn place(from: &str, keys: Option<Arc<Keys>>) -> anyhow::Result<(BackupFiles, Op
 
 async fn fetch(files: &BackupFiles, name: &BackupName, work: &Path) -> anyhow::Result<PathBuf> {
     let paths = files.fetch(&[name], work).await;
-    let path = paths.with_context(|| format!("cannot read {}", files.shown(name).display()))?.pop();
+    let path = paths.with_context(|| format!("cannot read {}", files.display_path(name).display()))?.pop();
     path.context("no file was read")
 }
 
@@ -127,7 +127,7 @@ async fn base<'n>(
             RestoreTarget::Revision(wanted) => name.revision <= wanted.0,
             RestoreTarget::Time(wanted) => {
                 let bytes = files.beginning(name).await?;
-                let origin = BackupOrigin::read(bytes.as_slice(), &files.shown(name))?;
+                let origin = BackupOrigin::read(bytes.as_slice(), &files.display_path(name))?;
                 origin.position.map_or(origin.at, |position| position.time) <= wanted
             }
         };

@@ -87,7 +87,7 @@ pub(crate) fn expiry(file: &Path) -> Option<Timestamp> {
 }
 
 /// The time in RFC 3339, for log messages.
-pub(crate) fn shown(at: Timestamp) -> String {
+pub(crate) fn format_time(at: Timestamp) -> String {
     let time = OffsetDateTime::from_unix_timestamp(at.0 / 1000).ok();
     time.and_then(|time| time.format(&Rfc3339).ok()).unwrap_or_else(|| at.0.to_string())
 }
@@ -110,7 +110,7 @@ mod tests {
         let chain = chain(Path::new("cert.pem"), pem.as_bytes()).expect("a chain");
         let certificate = Certificate::first(&chain).expect("X.509");
         assert_eq!(certificate.names, ["api.example.com", "spiffe://prod/checkout", "checkout"]);
-        assert_eq!(shown(certificate.not_after), "2027-01-31T12:00:00Z");
+        assert_eq!(format_time(certificate.not_after), "2027-01-31T12:00:00Z");
     }
 
     #[test]

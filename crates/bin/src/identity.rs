@@ -180,16 +180,20 @@ impl IdentityRuntime {
 }
 
 /// Stores the newest audit anchor in the data folder; returns the stored one.
-async fn keep_anchor(identity: &Identity, data_dir: &Path, kept: Option<AuditAnchor>) -> Option<AuditAnchor> {
+async fn keep_anchor(
+    identity: &Identity,
+    data_dir: &Path,
+    stored_anchor: Option<AuditAnchor>,
+) -> Option<AuditAnchor> {
     match identity.audit.anchor_here().await {
-        Ok(Some(anchor)) if kept != Some(anchor) => match audit_anchor::write(data_dir, &anchor) {
+        Ok(Some(anchor)) if stored_anchor != Some(anchor) => match audit_anchor::write(data_dir, &anchor) {
             Ok(()) => Some(anchor),
             Err(error) => {
                 tracing::warn!(%error, "audit anchor not written to the data folder");
-                kept
+                stored_anchor
             }
         },
-        _ => kept,
+        _ => stored_anchor,
     }
 }
 

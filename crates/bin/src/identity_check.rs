@@ -39,13 +39,13 @@ fn describe(found: &IdentityMismatch) -> String {
         lines.push(format!("It lacks {} users whose rights changed before the backup.", found.missing_users));
     }
     if !found.missing_projects.is_empty() {
-        let shown = found.missing_projects.iter().take(PROJECTS_SHOWN).map(|(project, owner)| match owner {
+        let names = found.missing_projects.iter().take(PROJECTS_SHOWN).map(|(project, owner)| match owner {
             Some(owner) => format!("{project} (of organisation {owner})"),
             None => project.to_string(),
         });
-        let (shown, count) = (shown.collect::<Vec<_>>().join(", "), found.missing_projects.len());
+        let (names, count) = (names.collect::<Vec<_>>().join(", "), found.missing_projects.len());
         lines.push(format!(
-            "It has roles or owners of {count} projects that the backup lacks: {shown}. The new cluster removes them."
+            "It has roles or owners of {count} projects that the backup lacks: {names}. The new cluster removes them."
         ));
     }
     if lines.is_empty() {

@@ -80,7 +80,7 @@ impl PeerFiles {
             if is_new {
                 tracing::info!(
                     certificate = name,
-                    expires_at = certificate::shown(at),
+                    expires_at = certificate::format_time(at),
                     "certificate replaced"
                 );
             }

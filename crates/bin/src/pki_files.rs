@@ -1,6 +1,6 @@
 //! The certificates in the folder that `guardian init` created: lists and renews them, and replaces their authority.
 
-use crate::certificate::{self, is_trusted, shown};
+use crate::certificate::{self, format_time, is_trusted};
 use crate::cluster_files::existing_settings;
 use crate::pki::{ClusterCa, Credentials};
 use crate::private_file;
@@ -132,7 +132,7 @@ fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
 
 fn line(name: &str, chain: &[CertificateDer<'_>]) -> anyhow::Result<String> {
     let certificate = certificate::Certificate::first(chain)?;
-    Ok(format!("{name:<20} expires {}", shown(certificate.not_after)))
+    Ok(format!("{name:<20} expires {}", format_time(certificate.not_after)))
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! `guardian recover`: after the loss of a majority, makes a cluster from the data of one member.
 
-use crate::certificate::shown;
+use crate::certificate::format_time;
 use crate::cli::RecoverArgs;
 use crate::{settings, terminal};
 use adapter_raft::{Survivor, SurvivorConfig};
@@ -58,7 +58,7 @@ fn contents(survivor: &Survivor, name: &str) -> String {
         "The data of {name} ends at revision {}, with a change of {}.\nIt has {} log entries that may not have \
          reached a majority. A recovery commits them too.",
         survivor.revision(),
-        shown(survivor.newest_change()),
+        format_time(survivor.newest_change()),
         survivor.unconfirmed()
     )
 }

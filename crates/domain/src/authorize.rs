@@ -217,8 +217,8 @@ impl UserRights {
             match &grant.environments {
                 Some(environments) if environments.iter().any(is_later) => {
                     let mut narrowed = grant.clone();
-                    let kept = environments.iter().filter(|environment| !is_later(environment));
-                    narrowed.environments = Some(kept.cloned().collect());
+                    let remainder = environments.iter().filter(|environment| !is_later(environment));
+                    narrowed.environments = Some(remainder.cloned().collect());
                     Some(Cow::Owned(narrowed))
                 }
                 _ => Some(Cow::Borrowed(grant)),

@@ -50,8 +50,8 @@ pub fn merge_patch<'a>(from: &JsonNode<'a>, to: &JsonNode<'a>) -> Option<JsonNod
         let value = merge_patch(earlier.unwrap_or(&JsonNode::null()), &member.value)?;
         changes.push(JsonMember { written: member.written.clone(), value });
     }
-    let kept: BTreeSet<_> = new.iter().map(JsonMember::name).collect();
-    let removed = old.iter().filter(|(name, _)| !kept.contains(*name));
+    let new_names: BTreeSet<_> = new.iter().map(JsonMember::name).collect();
+    let removed = old.iter().filter(|(name, _)| !new_names.contains(*name));
     changes.extend(
         removed.map(|(_, member)| JsonMember { written: member.written.clone(), value: JsonNode::null() }),
     );

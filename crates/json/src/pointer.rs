@@ -89,16 +89,16 @@ pub(crate) fn index(token: &str, length: usize) -> Result<usize, String> {
     let number = token.parse().ok().filter(|_| digits && (token == "0" || !token.starts_with('0')));
     number.ok_or_else(|| match token {
         "-" => format!("there is nothing after the end of an array of {length} items"),
-        _ => format!("{} is not an array index", shown(token)),
+        _ => format!("{} is not an array index", quote(token)),
     })
 }
 
 pub(crate) fn no_member(name: &str) -> String {
-    format!("there is no member {}", shown(name))
+    format!("there is no member {}", quote(name))
 }
 
 pub(crate) fn no_container(token: &str) -> String {
-    format!("{} cannot be looked up: the value is neither an object nor an array", shown(token))
+    format!("{} cannot be looked up: the value is neither an object nor an array", quote(token))
 }
 
 pub(crate) fn beyond(at: usize, length: usize) -> String {
@@ -106,10 +106,10 @@ pub(crate) fn beyond(at: usize, length: usize) -> String {
 }
 
 /// A token for a message, truncated if it is long.
-fn shown(token: &str) -> String {
-    let mut shown = format!("{:?}", token.chars().take(64).collect::<String>());
+fn quote(token: &str) -> String {
+    let mut text = format!("{:?}", token.chars().take(64).collect::<String>());
     if token.chars().nth(64).is_some() {
-        shown.push('…');
+        text.push('…');
     }
-    shown
+    text
 }

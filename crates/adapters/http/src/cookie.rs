@@ -79,11 +79,13 @@ pub(crate) fn csrf_token(refresh: &str) -> String {
 /// Checks the origin and the CSRF token of a change.
 pub(crate) fn check_change(headers: &HeaderMap, uri: &Uri) -> Result<(), Problem> {
     check_origin(headers, uri, true)?;
-    let shown = headers.get(CSRF).map(HeaderValue::as_bytes);
+    let actual = headers.get(CSRF).map(HeaderValue::as_bytes);
     let expected = get(headers, REFRESH).map(csrf_token);
-    match (shown, expected) {
+    match (actual, expected) {
         // Comparing digests prevents timing attacks.
-        (Some(shown), Some(expected)) if Digest::of(&[shown]) == Digest::of(&[expected.as_bytes()]) => Ok(()),
+        (Some(actual), Some(expected)) if Digest::of(&[actual]) == Digest::of(&[expected.as_bytes()]) => {
+            Ok(())
+        }
         _ => Err(Problem::new(Code::CsrfFailed, "X-CSRF-Token must be the csrf_token of the session")),
     }
 }

@@ -118,7 +118,7 @@ impl Watchers {
         let is_change = |cached: &&CachedEvent| {
             cached.place == change.place
                 && cached.last_of_revision == change.last_of_revision
-                && cached.id == change.shown.id
+                && cached.id == change.config.id
         };
         {
             let texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
@@ -126,7 +126,7 @@ impl Watchers {
                 return Ok(found.text.clone());
             }
         }
-        let (event, data) = changed(&change.shown)?;
+        let (event, data) = changed(&change.config)?;
         let id = change.last_of_revision.then_some(change.place.revision.0);
         let text = event_text(event, id, &data);
         let mut texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
@@ -141,7 +141,7 @@ impl EventCache {
         self.newest.push_back(CachedEvent {
             place: change.place,
             last_of_revision: change.last_of_revision,
-            id: change.shown.id.clone(),
+            id: change.config.id.clone(),
             text: text.clone(),
         });
         while self.newest.len() > TEXTS_MAX || (self.bytes > TEXTS_BYTES_MAX && self.newest.len() > 1) {

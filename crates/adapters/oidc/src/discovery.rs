@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use url::Url;
 
 /// Maximum age of cached metadata and keys.
-const KEPT: Duration = Duration::from_hours(1);
+const CACHE_LIFETIME: Duration = Duration::from_hours(1);
 /// Minimum interval between fetches of keys for tokens with an unknown key; any client can send such tokens.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
@@ -73,7 +73,9 @@ impl Discovery {
     pub(crate) async fn get(&self) -> Result<Arc<DiscoveredProvider>, ProviderError> {
         let asked = Instant::now();
         let mut known = self.known.lock().await;
-        if let Some(current) = known.current.as_ref().filter(|current| current.fetched.elapsed() < KEPT) {
+        if let Some(current) =
+            known.current.as_ref().filter(|current| current.fetched.elapsed() < CACHE_LIFETIME)
+        {
             return Ok(Arc::clone(current));
         }
         if known.failed.is_none_or(|failed| failed < asked) {

@@ -310,7 +310,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             if path.try_exists()? {
                 match snapshot::head(&path) {
                     Ok((found, file)) if found.marker.applied >= *covered => {
-                        let snapshot = machine.unless_delta(SnapshotFile::kept(path, found.bytes, file));
+                        let snapshot = machine.unless_delta(SnapshotFile::borrowed(path, found.bytes, file));
                         return Ok(Some(RaftSnapshot { meta: described(found.marker), snapshot }));
                     }
                     // This file is the only copy of the restored state.

@@ -65,7 +65,7 @@ impl State {
         std::fs::write(&path, &content)?;
         let bytes = content.len() as u64;
         self.snapshot = Some((meta.clone(), path.clone(), bytes));
-        let snapshot = kept(path, bytes);
+        let snapshot = open_snapshot(path, bytes);
         Ok(RaftSnapshot { meta, snapshot })
     }
 }
@@ -139,11 +139,11 @@ impl RaftStateMachine<TypeConfig> for Counter {
         Ok(state
             .snapshot
             .clone()
-            .map(|(meta, path, bytes)| RaftSnapshot { meta, snapshot: kept(path, bytes) }))
+            .map(|(meta, path, bytes)| RaftSnapshot { meta, snapshot: open_snapshot(path, bytes) }))
     }
 }
 
-fn kept(path: PathBuf, bytes: u64) -> SnapshotFile {
+fn open_snapshot(path: PathBuf, bytes: u64) -> SnapshotFile {
     let open = std::fs::File::open(&path).expect("a file that was just written");
-    SnapshotFile::kept(path, bytes, open)
+    SnapshotFile::borrowed(path, bytes, open)
 }

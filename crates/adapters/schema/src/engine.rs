@@ -51,8 +51,8 @@ impl JsonSchemaEngine {
     pub fn new() -> Self {
         let cache = Cache::builder()
             .max_capacity(CACHE_WEIGHT_MAX)
-            .weigher(|_: &CacheKey, kept: &Arc<CachedValidator>| {
-                u32::try_from(kept.compiled.bytes).unwrap_or(u32::MAX)
+            .weigher(|_: &CacheKey, validator: &Arc<CachedValidator>| {
+                u32::try_from(validator.compiled.bytes).unwrap_or(u32::MAX)
             })
             .build();
         Self { cache, hits: Arc::default(), misses: Arc::default(), pool: Arc::new(Pool::new()) }
@@ -98,15 +98,15 @@ impl SchemaEngine for JsonSchemaEngine {
     ) -> Result<CompiledSchema, SchemaFault> {
         let source =
             Source { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
-        let kept = self.compile_closure(ClosureSchema::first(schema.clone(), &[]), &source).await?;
-        let (dialect, uses) = (kept.compiled.dialect, kept.compiled.uses.clone());
+        let validator = self.compile_closure(ClosureSchema::first(schema.clone(), &[]), &source).await?;
+        let (dialect, uses) = (validator.compiled.dialect, validator.compiled.uses.clone());
         #[cfg(feature = "simulation")]
         if planted::is(planted::Fault::SchemaWithoutCheck) {
             let lax = Content::from_compact("true").map_err(|_| SchemaFault::Invalid(Vec::new()))?;
             let validator = Arc::new(self.compile_closure(ClosureSchema::first(lax, &[]), &source).await?);
             return Ok(CompiledSchema { dialect, uses, validator });
         }
-        Ok(CompiledSchema { dialect, uses, validator: Arc::new(kept) })
+        Ok(CompiledSchema { dialect, uses, validator: Arc::new(validator) })
     }
 
     async fn committed(
@@ -116,9 +116,9 @@ impl SchemaEngine for JsonSchemaEngine {
         archive: &dyn Archive,
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
         let key = (id.project.clone(), id.name.clone(), version);
-        if let Some(kept) = self.cache.get(&key) {
+        if let Some(validator) = self.cache.get(&key) {
             self.hits.fetch_add(1, Ordering::Relaxed);
-            return Ok(kept);
+            return Ok(validator);
         }
         self.misses.fetch_add(1, Ordering::Relaxed);
         let found = archive.schema_revision(id, version)?;

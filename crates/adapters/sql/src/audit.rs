@@ -32,24 +32,24 @@ async fn hold(transaction: &mut Connection) -> Result<Chain, SqlError> {
 
 /// Replaces NUL characters, which PostgreSQL cannot store. Otherwise a client could keep its own record out
 /// of the audit log.
-fn kept(text: &str) -> String {
+fn replace_nul(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }
 
 fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
     NewAuditRecord {
         at: record.at,
-        actor: kept(&record.actor),
-        address: kept(&record.address),
-        user_agent: kept(&record.user_agent),
-        action: kept(&record.action),
-        resource: kept(&record.resource),
-        project: record.project.as_deref().map(kept),
+        actor: replace_nul(&record.actor),
+        address: replace_nul(&record.address),
+        user_agent: replace_nul(&record.user_agent),
+        action: replace_nul(&record.action),
+        resource: replace_nul(&record.resource),
+        project: record.project.as_deref().map(replace_nul),
         outcome: record.outcome,
-        request_id: kept(&record.request_id),
-        trace_id: kept(&record.trace_id),
+        request_id: replace_nul(&record.request_id),
+        trace_id: replace_nul(&record.trace_id),
         revision: record.revision,
-        detail: kept(&record.detail),
+        detail: replace_nul(&record.detail),
     }
 }
 

@@ -47,17 +47,17 @@ const PRUNE: Statement = Statement {
 async fn still_holds(
     transaction: &mut Connection,
     user: &UserId,
-    shown: &PresentedCredentials,
+    credentials: &PresentedCredentials,
 ) -> Result<(), IdentityError> {
     let user = &values![user.as_str()];
-    if let Some(checked) = &shown.password {
+    if let Some(checked) = &credentials.password {
         let row = transaction.row("SELECT password FROM users WHERE id = $1", user).await?;
-        let kept = row.map(|row| row.get::<Option<String>>("password")).transpose()?.flatten();
-        if kept.as_ref() != Some(&checked.0) {
+        let stored_hash = row.map(|row| row.get::<Option<String>>("password")).transpose()?.flatten();
+        if stored_hash.as_ref() != Some(&checked.0) {
             return Err(IdentityError::StaleCredentials);
         }
     }
-    if shown.second_factor {
+    if credentials.second_factor {
         return Ok(());
     }
     let confirmed = "SELECT user_id FROM second_factors WHERE user_id = $1 AND confirmed";
@@ -88,7 +88,7 @@ impl SessionStore for Database {
         if user.is_none_or(|user| user.status != UserStatus::Active) {
             return Err(IdentityError::Missing(ResourceKind::User));
         }
-        still_holds(&mut transaction, &session.user, &new.shown).await?;
+        still_holds(&mut transaction, &session.user, &new.credentials).await?;
         let live = "SELECT id FROM sessions WHERE user_id = $1 AND idle_at > $2 AND ends_at > $2
                     ORDER BY last_used_at DESC, created_at DESC, id DESC";
         let rows = transaction.rows(live, &values![session.user.as_str(), session.created_at]).await?;

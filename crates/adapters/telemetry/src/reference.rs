@@ -22,14 +22,14 @@ pub fn metrics_reference(mut metrics: Vec<MetricInfo>) -> String {
     metrics.sort_by(|one, other| one.name.cmp(&other.name));
     let mut page = HEAD.to_owned();
     for MetricInfo { name, kind, help, labels } in metrics {
-        let labels: Vec<String> = labels.iter().map(shown).collect();
+        let labels: Vec<String> = labels.iter().map(describe_label).collect();
         // Writing to a string cannot fail.
         let _ = writeln!(page, "| `{name}` | {kind} | {} | {help} |", labels.join("; "));
     }
     page
 }
 
-fn shown((name, values): &MetricLabel) -> String {
+fn describe_label((name, values): &MetricLabel) -> String {
     if values.is_empty() { format!("`{name}`") } else { format!("`{name}`: {}", values.join(", ")) }
 }
 

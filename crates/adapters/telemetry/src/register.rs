@@ -113,9 +113,9 @@ pub(crate) fn counters(
     labels: &[MetricLabel],
 ) -> MetricsResult<IntCounterVec> {
     let made = IntCounterVec::new(Opts::new(name, help), &names(labels));
-    let kept = registry.keep(made, declaration("counter", name, help, labels))?;
-    begin(&kept, labels);
-    Ok(kept)
+    let metric = registry.keep(made, declaration("counter", name, help, labels))?;
+    begin(&metric, labels);
+    Ok(metric)
 }
 
 pub(crate) fn gauge(registry: &Registry, name: &str, help: &str) -> MetricsResult<IntGauge> {
@@ -151,10 +151,10 @@ pub(crate) fn histograms(
     labels: &[MetricLabel],
 ) -> MetricsResult<HistogramVec> {
     let options = HistogramOpts::new(name, help).buckets(buckets.to_vec());
-    let kept = registry
+    let metric = registry
         .keep(HistogramVec::new(options, &names(labels)), declaration("histogram", name, help, labels))?;
-    begin(&kept, labels);
-    Ok(kept)
+    begin(&metric, labels);
+    Ok(metric)
 }
 
 /// Sets a gauge; values above `i64::MAX` saturate.

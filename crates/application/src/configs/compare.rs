@@ -61,8 +61,7 @@ impl ComparedConfig {
     }
 
     fn bytes(&self) -> usize {
-        let contents =
-            [&self.from, &self.to].into_iter().flatten().filter_map(|shown| shown.content.as_ref());
+        let contents = [&self.from, &self.to].into_iter().flatten().filter_map(|side| side.content.as_ref());
         contents.map(|content| content.as_str().len()).sum()
     }
 }
@@ -131,12 +130,12 @@ impl Configs {
 /// The configs of both lists by key.
 fn paired(from: Vec<ResolvedConfig>, to: Vec<ResolvedConfig>) -> impl Iterator<Item = ComparedConfig> {
     let mut all: BTreeMap<ConfigKey, ComparedConfig> = BTreeMap::new();
-    for (is_from, shown) in
-        from.into_iter().map(|shown| (true, shown)).chain(to.into_iter().map(|shown| (false, shown)))
+    for (is_from, side) in
+        from.into_iter().map(|side| (true, side)).chain(to.into_iter().map(|side| (false, side)))
     {
-        let key = shown.id.key.clone();
+        let key = side.id.key.clone();
         let config = all.entry(key.clone()).or_insert(ComparedConfig { key, from: None, to: None });
-        *(if is_from { &mut config.from } else { &mut config.to }) = Some(shown);
+        *(if is_from { &mut config.from } else { &mut config.to }) = Some(side);
     }
     all.into_values()
 }

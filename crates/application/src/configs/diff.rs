@@ -21,7 +21,7 @@ impl Configs {
         let from = from.unwrap_or(Version(gaps.member(gaps.rank(to.0).saturating_sub(1))));
         let content = |version: Version| match version {
             Version(0) => Ok(None),
-            version => Self::shown(&view, id, version).map(|found| found.item.content),
+            version => Self::read_version(&view, id, version).map(|found| found.item.content),
         };
         let versions = Versions { from, from_content: content(from)?, to, to_content: content(to)? };
         Ok(AtRevision::new(versions, &view))

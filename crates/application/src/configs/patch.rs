@@ -146,7 +146,7 @@ impl Configs {
         } else {
             let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
             let version = expected(request.expected, config)?;
-            let current = Self::shown(&view, id, version)?.item.content;
+            let current = Self::read_version(&view, id, version)?.item.content;
             let content = request.patch.apply(&current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
@@ -176,7 +176,7 @@ async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, 
     let layer = view.state.config(id);
     let mode = layer.map_or(LayerMode::Merge, |layer| layer.mode);
     let current = match layer {
-        Some(layer) => Configs::shown(view, id, layer.version)?.item.content.ok_or_else(unreadable)?,
+        Some(layer) => Configs::read_version(view, id, layer.version)?.item.content.ok_or_else(unreadable)?,
         None => Content::empty(),
     };
     let content = match (&request.patch, layer) {

@@ -37,8 +37,8 @@ impl Configs {
             return Ok(AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view));
         }
         let found = past(&view, id, instant, Some(&self.core.merged), &mut 0).await?;
-        let shown = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
-        Ok(AtRevision { item: shown, revision: instant.revision, stale_for_ms: view.stale_for_ms })
+        let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+        Ok(AtRevision { item: config, revision: instant.revision, stale_for_ms: view.stale_for_ms })
     }
 
     /// The environment's own layer of a config at a moment.
@@ -55,8 +55,8 @@ impl Configs {
             return own_now(&view, id);
         }
         let found = history::as_of(&view, id, instant).await?;
-        let shown = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
-        let (item, revision) = (ResolvedConfig::from(shown), instant.revision);
+        let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+        let (item, revision) = (ResolvedConfig::from(config), instant.revision);
         Ok(AtRevision { item, revision, stale_for_ms: view.stale_for_ms })
     }
 
@@ -146,6 +146,6 @@ impl Configs {
 /// The environment's own layer; without a base, the config.
 fn own_now(view: &View, id: &ConfigId) -> Result<AtRevision<ResolvedConfig>, Error> {
     let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
-    let AtRevision { item, revision, stale_for_ms } = Configs::shown(view, id, config.version)?;
+    let AtRevision { item, revision, stale_for_ms } = Configs::read_version(view, id, config.version)?;
     Ok(AtRevision { item: item.into(), revision, stale_for_ms })
 }

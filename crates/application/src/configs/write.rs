@@ -121,9 +121,9 @@ impl Configs {
         }
         let (now, resource) = (self.core.env.clock.now(), Resource::Config(id));
         if ctx.require(before, Permission::DocumentRead, resource, now).is_ok()
-            && let Some(shown) = present(after, id, &crate::layers::MergeCache::default())?
+            && let Some(config) = present(after, id, &crate::layers::MergeCache::default())?
         {
-            return Ok(Some(shown));
+            return Ok(Some(config));
         }
         let Some(layer) = after.state.config(id) else { return Ok(None) };
         Ok(after.archive.config_revision(id, layer.version)?.map(ResolvedConfig::layer_alone))
@@ -156,9 +156,9 @@ impl Configs {
         let own = written(request, config.clone(), &made);
         let item = match put.effective {
             // The layers below have not changed since the check, so only the revision of this change is new.
-            Some(ResolvedConfig { shown, layers }) => {
-                let (schema, content) = (shown.schema, shown.content);
-                ResolvedConfig { shown: ConfigRevision { schema, content, ..own }, layers }
+            Some(ResolvedConfig { config: effective, layers }) => {
+                let (schema, content) = (effective.schema, effective.content);
+                ResolvedConfig { config: ConfigRevision { schema, content, ..own }, layers }
             }
             None => own.into(),
         };

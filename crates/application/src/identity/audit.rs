@@ -72,9 +72,9 @@ impl Audit {
                     .require(&caller.view, Permission::AuditRead, Resource::Platform, self.callers.now())
                     .is_err()
                 {
-                    let kept = caller.view.state.project(&project);
+                    let record = caller.view.state.project(&project);
                     let created =
-                        kept.ok_or_else(|| Error::not_found(ResourceKind::Project, &project))?.created_at;
+                        record.ok_or_else(|| Error::not_found(ResourceKind::Project, &project))?.created_at;
                     query.from = Some(query.from.map_or(created, |from| from.max(created)));
                 }
                 caller

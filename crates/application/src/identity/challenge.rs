@@ -95,7 +95,7 @@ impl Challenges {
 
 /// The digest of the credentials to which a sealed token is bound.
 pub(super) fn bound_to(password: Option<&PasswordHash>, factor: Option<&SecondFactor>) -> Digest {
-    let password = password.map_or("", |kept| kept.0.as_str());
+    let password = password.map_or("", |hash| hash.0.as_str());
     let progress = factor.map(|factor| format!("{:?} {}", factor.last_step, factor.recovery_left));
     Digest::of(&[password.as_bytes(), &[0], progress.unwrap_or_default().as_bytes()])
 }

@@ -74,35 +74,35 @@ fn effective_grants(grants: Vec<Grant>) -> Vec<Grant> {
 /// grant, so only these are compared. Grants beyond the limit are not examined.
 fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &Grant) -> bool) -> Vec<Grant> {
     grants.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));
-    let (mut kept, mut of_platform): (Vec<Grant>, usize) = (Vec::new(), 0);
+    let (mut result, mut of_platform): (Vec<Grant>, usize) = (Vec::new(), 0);
     let mut seen = 0;
     for of_project in grants.chunk_by(|a, b| a.project == b.project) {
-        if kept.len() >= GRANTS_MAX {
+        if result.len() >= GRANTS_MAX {
             break;
         }
         let mut own: Vec<Grant> = Vec::new();
         for grant in of_project {
-            if kept[..of_platform].iter().chain(&own).any(|other| covers(other, grant)) {
+            if result[..of_platform].iter().chain(&own).any(|other| covers(other, grant)) {
                 continue;
             }
             own.retain(|other| !covers(grant, other));
             own.push(grant.clone());
         }
-        kept.append(&mut own);
+        result.append(&mut own);
         seen += of_project.len();
         if of_project.first().is_some_and(|grant| grant.project.is_none()) {
-            of_platform = kept.len();
+            of_platform = result.len();
         }
     }
-    if kept.len() > GRANTS_MAX || seen < grants.len() {
+    if result.len() > GRANTS_MAX || seen < grants.len() {
         tracing::warn!(
             roles = grants.len(),
             max = GRANTS_MAX,
             "role grants of a user exceed the limit: the rest is ignored"
         );
-        kept.truncate(GRANTS_MAX);
+        result.truncate(GRANTS_MAX);
     }
-    kept
+    result
 }
 
 fn covers(outer: &Grant, inner: &Grant) -> bool {

@@ -16,7 +16,7 @@ pub(crate) struct EffectiveArchive {
 
 impl Archive for EffectiveArchive {
     fn config_revision(&self, id: &ConfigId, _: Version) -> Result<Option<ConfigRevision>, ArchiveError> {
-        Ok(present(&self.view, id, &self.cache)?.map(|found| found.shown))
+        Ok(present(&self.view, id, &self.cache)?.map(|found| found.config))
     }
 
     fn config_history(

@@ -38,10 +38,10 @@ pub(crate) async fn layered_changes(
     let mut changes: Vec<ConfigChange> = Vec::new();
     for (key, layer) in layers {
         yield_now().await;
-        let shown = match change(view, &key, &layer, cache).await {
+        let config = match change(view, &key, &layer, cache).await {
             Err(Error::HistoryPruned { .. } | Error::BaseDeleted { .. }) => return Ok(Changes::Gone),
             Ok(None) => continue,
-            Ok(Some(shown)) => shown,
+            Ok(Some(config)) => config,
             Err(error) => return Err(error),
         };
         let (revision, _) = key;
@@ -53,7 +53,7 @@ pub(crate) async fn layered_changes(
             None => 0,
         };
         let place = ChangePosition { revision, index };
-        changes.push(ConfigChange { place, last_of_revision: true, shown });
+        changes.push(ConfigChange { place, last_of_revision: true, config });
     }
     Ok(Changes::Retained { changes, up_to: ChangePosition::end_of(end) })
 }
@@ -69,8 +69,9 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
                 return Ok(None);
             };
             for change in changes {
-                let id = ConfigId { environment: wanted.environment.name.clone(), ..change.shown.id.clone() };
-                found.entry((change.place.revision, id)).or_insert(change.shown);
+                let id =
+                    ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
+                found.entry((change.place.revision, id)).or_insert(change.config);
             }
             // A truncated read is continued only to the end of its revision.
             end = end.min(up_to.revision);
@@ -108,18 +109,18 @@ async fn derive(
     layer: &ConfigRevision,
     cache: &MergeCache,
 ) -> Result<DerivedChange, Error> {
-    let now = shown(view, id, *revision, cache).await?;
+    let now = resolve_at(view, id, *revision, cache).await?;
     // If the previous document was pruned, an unchanged document may be sent.
-    let is_same = match shown(view, id, Revision(revision.0.saturating_sub(1)), cache).await {
+    let is_same = match resolve_at(view, id, Revision(revision.0.saturating_sub(1)), cache).await {
         Err(Error::HistoryPruned { .. } | Error::BaseDeleted { .. }) => false,
         earlier => is_same(earlier?.as_ref(), now.as_ref()),
     };
-    let shown = now.map_or_else(|| gone(id, layer), |now| now.shown);
+    let config = now.map_or_else(|| gone(id, layer), |now| now.config);
     // The document can consist of older layers, for example after a newer layer was deleted.
-    Ok((!is_same).then(|| Arc::new(ConfigRevision { revision: *revision, ..shown })))
+    Ok((!is_same).then(|| Arc::new(ConfigRevision { revision: *revision, ..config })))
 }
 
-async fn shown(
+async fn resolve_at(
     view: &View,
     id: &ConfigId,
     revision: Revision,
@@ -131,7 +132,7 @@ async fn shown(
 /// Whether a watcher sees no difference: the document, its schema and the version of the environment's own layer are
 /// the same.
 fn is_same(earlier: Option<&ResolvedConfig>, now: Option<&ResolvedConfig>) -> bool {
-    let seen = |shown: &ResolvedConfig| (shown.version, shown.schema.clone(), shown.content.clone());
+    let seen = |config: &ResolvedConfig| (config.version, config.schema.clone(), config.content.clone());
     earlier.map(seen) == now.map(seen)
 }
 

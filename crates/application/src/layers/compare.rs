@@ -241,7 +241,7 @@ impl<'a> Comparison<'a> {
         for id in &self.changed {
             yield_now().await;
             let version = |view: &View| view.state.config(id).map_or(0, |layer| layer.version.0);
-            let content = |shown: Option<ResolvedConfig>| shown.and_then(|shown| shown.shown.content);
+            let content = |side: Option<ResolvedConfig>| side.and_then(|side| side.config.content);
             let before = content(present(self.before, id, &self.core.merged)?);
             let after = content(present(&self.after, id, &self.cache)?);
             let unbound = self.unbound.contains(id);
@@ -333,7 +333,7 @@ impl<'a> Comparison<'a> {
             return Ok(false);
         }
         let found = present(self.before, id, &self.core.merged)?;
-        let Some(document) = found.and_then(|found| found.shown.content) else { return Ok(false) };
+        let Some(document) = found.and_then(|found| found.config.content) else { return Ok(false) };
         let id = id.schema_id(&schema.name);
         let validator = self.engine.committed(&id, schema.version, &*self.before.archive).await?;
         Ok(!validator.violations(&document).await?.is_empty())

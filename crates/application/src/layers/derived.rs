@@ -96,7 +96,7 @@ impl Newest {
 }
 
 fn bytes(change: &DerivedChange) -> usize {
-    change.as_ref().and_then(|shown| shown.content.as_ref()).map_or(0, |content| content.as_str().len())
+    change.as_ref().and_then(|config| config.content.as_ref()).map_or(0, |content| content.as_str().len())
 }
 
 #[cfg(test)]

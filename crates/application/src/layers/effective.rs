@@ -28,7 +28,7 @@ pub(super) fn effective(
     };
     let own = (first.id.environment == id.environment).then_some(first.version);
     let bound = layers.iter().find(|layer| !layer.inherits_binding).or(bound.as_ref());
-    let shown = ConfigRevision {
+    let config = ConfigRevision {
         id: id.clone(),
         version: own.unwrap_or_default(),
         revision: *revision,
@@ -38,5 +38,5 @@ pub(super) fn effective(
         created_at: layers.iter().map(|layer| layer.created_at).min().unwrap_or(newest.created_at),
         ..newest.clone()
     };
-    Ok(Some(ResolvedConfig { shown, layers: Some(layers.iter().map(LayerRef::from).collect()) }))
+    Ok(Some(ResolvedConfig { config, layers: Some(layers.iter().map(LayerRef::from).collect()) }))
 }

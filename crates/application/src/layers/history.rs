@@ -53,10 +53,10 @@ pub(crate) async fn effective_history(
     let (mut changes, mut reads, mut cut) = (Vec::new(), 0, None);
     let newest = page.after.map_or(view.state.revision(), before);
     let mut now = state_at(view, id, newest, cache, &mut reads).await?;
-    while let Some((PastLayers { found, cause: Some(cause) }, shown)) = now {
+    while let Some((PastLayers { found, cause: Some(cause) }, config)) = now {
         let earlier = state_at(view, id, before(found.revision), cache, &mut reads).await?;
         let document = earlier.as_ref().map(|(_, earlier)| earlier.as_ref().map(seen));
-        if document != Some(shown.as_ref().map(seen)) {
+        if document != Some(config.as_ref().map(seen)) {
             changes.push(EffectiveChange::from(cause));
         }
         if changes.len() > page.size {
@@ -89,11 +89,11 @@ async fn state_at(
         Err(Error::HistoryPruned { .. } | Error::BaseDeleted { .. }) => return Ok(None),
         past => past?,
     };
-    let shown = effective(id, &past.found, Some(cache)).map_err(ArchiveError::from)?;
-    Ok(Some((past, shown)))
+    let config = effective(id, &past.found, Some(cache)).map_err(ArchiveError::from)?;
+    Ok(Some((past, config)))
 }
 
 /// The parts of a document that readers see: its schema and its content.
-fn seen(shown: &ResolvedConfig) -> (Option<SchemaRef>, Option<Content>) {
-    (shown.schema.clone(), shown.content.clone())
+fn seen(config: &ResolvedConfig) -> (Option<SchemaRef>, Option<Content>) {
+    (config.schema.clone(), config.content.clone())
 }

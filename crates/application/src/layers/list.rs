@@ -50,13 +50,13 @@ async fn list_layered(
         }
         let (project, name) = (environment.project.clone(), environment.name.clone());
         let id = ConfigId { project, environment: name, key: key.clone() };
-        let shown = past(view, &id, instant, list.with_content.then_some(cache), &mut reads).await?;
-        if let Some(shown) = shown {
-            bytes += shown.content.as_ref().map_or(0, |content| content.as_str().len());
+        let config = past(view, &id, instant, list.with_content.then_some(cache), &mut reads).await?;
+        if let Some(config) = config {
+            bytes += config.content.as_ref().map_or(0, |content| content.as_str().len());
             if bytes > cost.content_bytes_max && !items.is_empty() {
                 size = size.min(items.len());
             }
-            items.push(shown);
+            items.push(config);
         }
         let cut_off = found.cut && end.as_ref() == Some(&key);
         if (reads > cost.reads_max || cut_off) && items.len() <= size {

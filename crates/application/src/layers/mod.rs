@@ -36,7 +36,7 @@ use std::ops::Deref;
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ResolvedConfig {
     /// The version with its document. In an environment with a base, the digest is not computed.
-    pub shown: ConfigRevision,
+    pub config: ConfigRevision,
     /// The layers of the document, from the environment down; `None` in an environment without a base.
     pub layers: Option<Vec<LayerRef>>,
 }
@@ -71,19 +71,22 @@ impl fmt::Display for ConfigTag {
 impl ResolvedConfig {
     /// The entity tag.
     pub fn tag(&self) -> ConfigTag {
-        ConfigTag { version: self.shown.version, revision: self.layers.as_ref().map(|_| self.shown.revision) }
+        ConfigTag {
+            version: self.config.version,
+            revision: self.layers.as_ref().map(|_| self.config.revision),
+        }
     }
 
     /// A layer of an environment with a base, for a caller that may not read the document, and for a layer that hides
     /// the config.
-    pub(crate) fn layer_alone(shown: ConfigRevision) -> Self {
-        Self { layers: Some(vec![LayerRef::from(&shown)]), shown }
+    pub(crate) fn layer_alone(config: ConfigRevision) -> Self {
+        Self { layers: Some(vec![LayerRef::from(&config)]), config }
     }
 
     /// Whether the environment has no layer of its own.
     pub fn is_inherited(&self) -> bool {
         let first = self.layers.as_ref().and_then(|layers| layers.first());
-        first.is_some_and(|layer| layer.environment != self.shown.id.environment)
+        first.is_some_and(|layer| layer.environment != self.config.id.environment)
     }
 }
 
@@ -100,8 +103,8 @@ impl From<&ConfigRevision> for LayerRef {
 }
 
 impl From<ConfigRevision> for ResolvedConfig {
-    fn from(shown: ConfigRevision) -> Self {
-        Self { shown, layers: None }
+    fn from(config: ConfigRevision) -> Self {
+        Self { config, layers: None }
     }
 }
 
@@ -109,6 +112,6 @@ impl Deref for ResolvedConfig {
     type Target = ConfigRevision;
 
     fn deref(&self) -> &ConfigRevision {
-        &self.shown
+        &self.config
     }
 }

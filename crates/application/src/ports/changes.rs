@@ -64,7 +64,7 @@ pub struct ConfigChange {
     /// Whether it is the last requested change in its revision.
     pub last_of_revision: bool,
     /// The version that the change created.
-    pub shown: Arc<ConfigRevision>,
+    pub config: Arc<ConfigRevision>,
 }
 
 /// The result of one read.
@@ -102,13 +102,13 @@ impl<'a> ChangeSelector<'a> {
 
     /// Offers the next change.
     ///
-    /// - `shown` loads the created version; `None` means that it was pruned.
+    /// - `load` loads the created version; `None` means that it was pruned.
     /// - Returns whether to offer more.
     pub fn offer<E>(
         &mut self,
         place: ChangePosition,
         id: &ConfigId,
-        shown: impl FnOnce() -> Result<Option<Arc<ConfigRevision>>, E>,
+        load: impl FnOnce() -> Result<Option<Arc<ConfigRevision>>, E>,
     ) -> Result<bool, E> {
         if place.revision > self.wanted.through {
             return Ok(false);
@@ -130,12 +130,12 @@ impl<'a> ChangeSelector<'a> {
                 self.cut = true;
                 return Ok(false);
             }
-            let Some(shown) = shown()? else {
+            let Some(config) = load()? else {
                 self.gone = true;
                 return Ok(false);
             };
-            self.bytes += shown.content.as_ref().map_or(0, |content| content.as_str().len());
-            self.picked.push(ConfigChange { place, last_of_revision: true, shown });
+            self.bytes += config.content.as_ref().map_or(0, |content| content.as_str().len());
+            self.picked.push(ConfigChange { place, last_of_revision: true, config });
         }
         self.at = place;
         Ok(true)

@@ -252,8 +252,11 @@ async fn check_changes(both: &Both<'_>) {
             };
             assert!(up_to > after && changes.len() <= CHANGES_READ_MAX, "each page advances and is bounded");
             assert!(changes.iter().all(|change| change.last_of_revision), "each revision has one change");
-            assert!(changes.iter().all(|change| change.shown.id == id), "only changes that match the filter");
-            found.extend(changes.iter().map(|change| change.shown.revision));
+            assert!(
+                changes.iter().all(|change| change.config.id == id),
+                "only changes that match the filter"
+            );
+            found.extend(changes.iter().map(|change| change.config.revision));
             after = up_to;
         }
         assert_eq!(found, made[skipped..], "all changes after the position, in order, once");

@@ -78,11 +78,11 @@ impl Import {
         let SchemaRecord { name, version, mode, schema, newest: _ } = record;
         let (revision, made) = if new {
             let made = self.tools.schemas.create(&self.ctx, CreateSchema { id, schema, mode }).await?;
-            (made.revision, made.item.shown.version)
+            (made.revision, made.item.config.version)
         } else {
             let request = UpdateSchema { id, schema, mode: Some(mode), expected: None };
             let made = self.tools.schemas.update(&self.ctx, request).await?;
-            (made.revision, made.item.detail.shown.version)
+            (made.revision, made.item.detail.version.version)
         };
         self.report.revision = revision;
         let counts = &mut self.report.schemas;

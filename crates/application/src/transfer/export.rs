@@ -149,9 +149,9 @@ impl Export {
         let schema = self.live(&name)?;
         let (mode, newest) = (schema.mode, version == schema.latest);
         let looks_newest = self.schemas.front().is_none_or(|(next, _)| *next != name);
-        let shown = self.body(&name, version)?;
+        let body = self.body(&name, version)?;
         let newest = (newest != looks_newest).then_some(newest);
-        Ok(Some(SchemaRecord { name, version, mode, schema: shown.schema, newest }))
+        Ok(Some(SchemaRecord { name, version, mode, schema: body.schema, newest }))
     }
 
     /// Sorts the versions by the revisions that registered them. Then a version comes after the versions that it refers
@@ -173,8 +173,8 @@ impl Export {
 
     fn body(&self, name: &SchemaName, version: SchemaVersion) -> Result<SchemaRevision, Error> {
         let id = SchemaId { project: self.project.clone(), name: name.clone() };
-        let shown = self.view.archive.schema_revision(&id, version)?;
-        shown.ok_or_else(|| Error::not_found(ResourceKind::SchemaVersion, version))
+        let body = self.view.archive.schema_revision(&id, version)?;
+        body.ok_or_else(|| Error::not_found(ResourceKind::SchemaVersion, version))
     }
 
     fn config(&mut self) -> Result<Option<ConfigRecord>, Error> {
@@ -229,7 +229,7 @@ impl Export {
         for key in view.state.layer_keys(&chain, from) {
             let id = environment.config(key);
             if let Some(content) =
-                present(view, &id, &self.reader.core.merged)?.and_then(|found| found.shown.content)
+                present(view, &id, &self.reader.core.merged)?.and_then(|found| found.config.content)
             {
                 return Ok(Some(ConfigRecord {
                     binding: view.state.stack(&id).binding().cloned(),

@@ -76,7 +76,7 @@ pub struct Import {
     /// The state with the planned schemas, while they are not registered.
     pub(super) trial: Option<Trial>,
     /// With `Replace`: the configs not to delete.
-    pub(super) kept: BTreeSet<ConfigId>,
+    pub(super) configs_to_keep: BTreeSet<ConfigId>,
     /// Environments that are abstract until all their layers are imported, each with its line number.
     pub(super) unfinished: Vec<(u64, EnvironmentId)>,
     /// The truncated digests of all configs that were read.
@@ -131,7 +131,7 @@ impl Transfer {
             known: ImportIndex::default(),
             trial: None,
             report: ImportReport { revision: view.state.revision(), ..ImportReport::default() },
-            kept: BTreeSet::new(),
+            configs_to_keep: BTreeSet::new(),
             unfinished: Vec::new(),
             seen: HashSet::new(),
             window: Vec::new(),
@@ -310,11 +310,11 @@ impl Import {
         if self.mode != ImportMode::Replace {
             return Ok(());
         }
-        if self.kept.len() >= IMPORT_KEPT_MAX {
+        if self.configs_to_keep.len() >= IMPORT_KEPT_MAX {
             let message = format!("replace takes at most {IMPORT_KEPT_MAX} configs; use merge");
             return Err(Error::Invalid { field: "config", message });
         }
-        self.kept.insert(id.clone());
+        self.configs_to_keep.insert(id.clone());
         Ok(())
     }
 

@@ -88,7 +88,7 @@ impl Import {
     /// with all of them.
     fn next_deletions(&self, view: &View, tree: &[EnvironmentId], after: Option<&ConfigKey>) -> Vec<Step> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        let gone = |config: &&Config| !self.kept.contains(&config.id);
+        let gone = |config: &&Config| !self.configs_to_keep.contains(&config.id);
         let configs = tree.iter().map(|id| view.state.configs_from(id, from).filter(gone).peekable());
         let (mut configs, mut steps): (Vec<_>, Vec<Step>) = (configs.collect(), Vec::new());
         let deletion = |config: &Config| Step::Delete {

@@ -134,8 +134,8 @@ pub(super) fn find(
     let newest_first = schema.all_versions().rev().take(VERSIONS_COMPARED_MAX);
     let same = schema.has(number).then_some(number);
     for version in same.into_iter().chain(newest_first) {
-        let shown = view.archive.schema_revision(&schema.id, version)?;
-        if shown.is_some_and(|shown| shown.schema == *body) {
+        let stored_version = view.archive.schema_revision(&schema.id, version)?;
+        if stored_version.is_some_and(|stored_version| stored_version.schema == *body) {
             return Ok(Some(version));
         }
     }

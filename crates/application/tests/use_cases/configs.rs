@@ -61,7 +61,7 @@ async fn the_response_of_a_write_equals_a_later_read() {
     assert_eq!(read.item, written.document.item);
     let written = world.put_with("a", "{\"a\":2}", BindingChange::Keep, at(1)).await.expect("valid");
     let read = configs.version(&world.test.admin, &config("a"), Version(2), Freshness::STALE).await;
-    assert_eq!(read.expect("exists").item, written.document.item.shown);
+    assert_eq!(read.expect("exists").item, written.document.item.config);
     let written = world.rollback("a", 1, at(2)).await.expect("valid");
     let read = configs
         .get(&world.test.admin, &config("a"), Moment::Now, Freshness::LINEARIZABLE)
@@ -91,7 +91,7 @@ async fn a_put_is_checked_again_when_its_schema_changes_meanwhile() {
     let before = world.test.node.proposals();
     let written = world.put_with("a", "{\"a\":1}", follow("s"), Precondition::Absent).await.expect("valid");
     assert_eq!(world.test.node.proposals() - before, 2);
-    assert_eq!(written.document.item.shown.schema.map(|found| found.version), Some(SchemaVersion(2)));
+    assert_eq!(written.document.item.config.schema.map(|found| found.version), Some(SchemaVersion(2)));
     world.test.node.inject_before_next_proposal(rival_update(&world, "{\"required\":[\"b\"]}"));
     let request = put_request("b", "{\"a\":1}", follow("s"), Precondition::Absent);
     let refused = world.test.application.configs.put(&world.test.admin, request).await;
@@ -134,7 +134,7 @@ async fn a_rollback_is_checked_against_the_current_schema() {
     let refused = world.rollback("a", 1, at(2)).await;
     assert!(matches!(refused, Err(Error::ValidationFailed { .. })), "{refused:?}");
     world.update_schema("s", "{}").await.expect("a weaker schema");
-    let back = world.rollback("a", 1, at(2)).await.expect("valid again").document.item.shown;
+    let back = world.rollback("a", 1, at(2)).await.expect("valid again").document.item.config;
     assert_eq!((back.version, back.kind), (Version(3), ChangeKind::Rollback { from: Version(1) }));
     assert_eq!(back.content.as_ref().map(Content::as_str), Some("{\"v\":1}"));
     assert_eq!(back.schema.map(|found| found.version), Some(SchemaVersion(3)));

@@ -173,8 +173,8 @@ async fn a_change_of_a_base_is_an_event_above() {
             found.push(match watch.idle().await.expect("the watch continues") {
                 WatchPart::Bookmark(_) => return found,
                 WatchPart::Changed(change) => {
-                    let text = change.shown.content.as_ref().map(|text| text.as_str().to_owned());
-                    format!("{}@{}={text:?}", change.shown.id.key, change.place.revision)
+                    let text = change.config.content.as_ref().map(|text| text.as_str().to_owned());
+                    format!("{}@{}={text:?}", change.config.id.key, change.place.revision)
                 }
                 WatchPart::ResetBegins(at) => format!("reset {at}"),
                 WatchPart::ResetItems(items) => format!("{} items", items.len()),

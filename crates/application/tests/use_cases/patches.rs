@@ -129,7 +129,7 @@ async fn a_patched_document_must_satisfy_its_schema() {
     let refused = world.patch(r#"{"a":null}"#, at(1)).await;
     assert!(matches!(refused, Err(Error::ValidationFailed { .. })), "{refused:?}");
     let written = world.patch(r#"{"b":1}"#, at(1)).await.expect("valid");
-    assert_eq!(written.document.item.shown.schema.map(|schema| schema.name), Some(schema("s").name));
+    assert_eq!(written.document.item.config.schema.map(|schema| schema.name), Some(schema("s").name));
 }
 
 #[tokio::test]

@@ -281,7 +281,7 @@ async fn follow(world: &World, after: Option<Revision>, expected: &BTreeMap<Conf
             match watch.idle().await.expect("the watch continues") {
                 WatchPart::Bookmark(_) => break,
                 WatchPart::ResetItems(items) => items.iter().for_each(|shown| put(&mut found, shown)),
-                WatchPart::Changed(change) => put(&mut found, &change.shown),
+                WatchPart::Changed(change) => put(&mut found, &change.config),
                 WatchPart::ResetBegins(_) => found.clear(),
                 WatchPart::ResetEnds(_) => {}
             }
@@ -292,10 +292,10 @@ async fn follow(world: &World, after: Option<Revision>, expected: &BTreeMap<Conf
     }
 }
 
-fn put(found: &mut BTreeMap<ConfigId, Value>, shown: &ConfigRevision) {
-    match &shown.content {
-        Some(text) => drop(found.insert(shown.id.clone(), parsed(text))),
-        None => drop(found.remove(&shown.id)),
+fn put(found: &mut BTreeMap<ConfigId, Value>, config: &ConfigRevision) {
+    match &config.content {
+        Some(text) => drop(found.insert(config.id.clone(), parsed(text))),
+        None => drop(found.remove(&config.id)),
     }
 }
 

@@ -40,7 +40,7 @@ impl World {
 async fn documents_must_satisfy_referenced_schemas() {
     let world = with_base().await;
     let made = world.create_schema("s", USES_BASE).await.expect("base exists");
-    assert_eq!(made.shown.uses, [used("base", 1, true)]);
+    assert_eq!(made.version.uses, [used("base", 1, true)]);
     let refused = world.put_with("a", "{}", follow("s"), Precondition::Absent).await;
     assert!(matches!(refused, Err(Error::ValidationFailed { .. })), "{refused:?}");
     world.put_with("a", "{\"x\":1}", follow("s"), Precondition::Absent).await.expect("valid");
@@ -50,11 +50,11 @@ async fn documents_must_satisfy_referenced_schemas() {
     let refused = world.update_schema("s", USES_BASE).await;
     assert!(matches!(refused, Err(Error::SchemaBreaksDocuments(_))), "{refused:?}");
     let fixed = world.update_schema("s", "{\"$ref\":\"schema:base@1\"}").await.expect("valid");
-    assert_eq!(fixed.shown.uses, [used("base", 1, false)]);
+    assert_eq!(fixed.version.uses, [used("base", 1, false)]);
     let schemas = &world.test.application.schemas;
     let (id, version) = (schema("s"), Some(SchemaVersion(1)));
     let first = schemas.get(&world.test.admin, &id, version, Freshness::LINEARIZABLE);
-    assert_eq!(first.await.expect("retained").shown.uses, [used("base", 1, true)]);
+    assert_eq!(first.await.expect("retained").version.uses, [used("base", 1, true)]);
 }
 
 #[tokio::test]
@@ -62,7 +62,7 @@ async fn a_reference_without_a_version_resolves_at_the_commit() {
     let world = with_base().await;
     world.rival(next_version_of_base(&world, "{\"required\":[\"y\"]}"));
     let made = world.create_schema("s", USES_BASE).await.expect("the reference is resolved again");
-    assert_eq!(made.shown.uses, [used("base", 2, true)]);
+    assert_eq!(made.version.uses, [used("base", 2, true)]);
     world.put_with("a", "{\"y\":1,\"z\":1}", follow("s"), Precondition::Absent).await.expect("valid");
     // Documents are checked against the version that the reference finally resolves to.
     world.rival(next_version_of_base(&world, "{\"required\":[\"w\"]}"));
@@ -70,7 +70,7 @@ async fn a_reference_without_a_version_resolves_at_the_commit() {
     assert!(matches!(refused, Err(Error::SchemaBreaksDocuments(_))), "{refused:?}");
     world.update_schema("base", "{\"required\":[\"z\"]}").await.expect("no config is bound to base");
     let made = world.update_schema("s", USES_BASE).await.expect("the document has z");
-    assert_eq!(made.shown.uses, [used("base", 4, true)]);
+    assert_eq!(made.version.uses, [used("base", 4, true)]);
 }
 
 #[tokio::test]

@@ -68,7 +68,7 @@ async fn reads_at_lost_revisions_are_refused_and_history_continues() {
     assert_eq!(world.document_at(kept).await.expect("in the backup"), "2");
     let refused = world.document_at(lost).await;
     assert!(
-        matches!(refused, Err(Error::RevisionLost { kept: newest, .. }) if newest == kept),
+        matches!(refused, Err(Error::RevisionLost { backup_revision: newest, .. }) if newest == kept),
         "{refused:?}"
     );
     let newest = world.put("a", "3").await;

@@ -109,7 +109,7 @@ async fn a_recreated_schema_hides_its_earlier_versions() {
     let get = |version: Option<u64>| {
         schemas.get(&world.test.admin, &id, version.map(SchemaVersion), Freshness::LINEARIZABLE)
     };
-    assert_eq!(get(None).await.expect("exists").shown.version, SchemaVersion(3));
+    assert_eq!(get(None).await.expect("exists").version.version, SchemaVersion(3));
     for version in [1, 2, 4] {
         assert!(matches!(get(Some(version)).await, Err(Error::NotFound { .. })), "version {version}");
     }

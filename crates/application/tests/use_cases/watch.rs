@@ -16,7 +16,7 @@ use std::time::Duration;
 
 /// The short form of a part: `reset 5`, `a=1`, `.`, `a@7=1`, `-a@8`, `bookmark 9`.
 fn short(part: &WatchPart) -> String {
-    let text = |shown: &ConfigRevision| shown.content.as_ref().map(|content| content.as_str().to_owned());
+    let text = |config: &ConfigRevision| config.content.as_ref().map(|content| content.as_str().to_owned());
     match part {
         WatchPart::ResetBegins(at) => format!("reset {at}"),
         WatchPart::ResetItems(items) => {
@@ -25,9 +25,9 @@ fn short(part: &WatchPart) -> String {
             items.collect::<Vec<_>>().join(" ")
         }
         WatchPart::ResetEnds(_) => ".".to_owned(),
-        WatchPart::Changed(ConfigChange { place, shown, .. }) => match text(shown) {
-            Some(text) => format!("{}@{}={text}", shown.id.key, place.revision),
-            None => format!("-{}@{}", shown.id.key, place.revision),
+        WatchPart::Changed(ConfigChange { place, config, .. }) => match text(config) {
+            Some(text) => format!("{}@{}={text}", config.id.key, place.revision),
+            None => format!("-{}@{}", config.id.key, place.revision),
         },
         WatchPart::Bookmark(at) => format!("bookmark {at}"),
     }

@@ -139,7 +139,7 @@ impl ClientTls {
         let new = read.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))?;
         if new.digest != self.loaded().digest {
             tracing::info!(
-                expires_at = certificate::shown(new.not_after),
+                expires_at = certificate::format_time(new.not_after),
                 "certificate for clients replaced"
             );
             *self.loaded.write().unwrap_or_else(PoisonError::into_inner) = new;

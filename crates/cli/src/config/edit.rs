@@ -194,9 +194,9 @@ impl Draft {
     /// Saves the text in a file, so that no work is lost.
     fn keep(&self) {
         let file = tempfile::Builder::new().prefix("guardian-edit-").tempfile();
-        let kept =
+        let draft =
             file.and_then(|mut file| file.write_all(self.text.as_bytes()).and_then(|()| Ok(file.keep()?)));
-        if let Ok((_, path)) = kept {
+        if let Ok((_, path)) = draft {
             note(&format!("Your text is in {}.", path.display()));
         }
     }

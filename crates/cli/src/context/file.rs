@@ -89,13 +89,13 @@ impl ContextFile {
 
     /// Reads the file at a path. A missing file counts as empty.
     fn open(path: PathBuf) -> Result<Self> {
-        let shown = path.display();
+        let display_path = path.display();
         let content = match fs::read_to_string(&path) {
             Ok(text) => toml::from_str(&text).map_err(|error| {
-                Failure::usage(format!("{shown} is not valid: {}", error.to_string().trim_end()))
+                Failure::usage(format!("{display_path} is not valid: {}", error.to_string().trim_end()))
             })?,
             Err(error) if error.kind() == io::ErrorKind::NotFound => Contexts::default(),
-            Err(error) => return Err(Failure::usage(format!("cannot read {shown}: {error}"))),
+            Err(error) => return Err(Failure::usage(format!("cannot read {display_path}: {error}"))),
         };
         Ok(Self { path, content, _lock: None })
     }

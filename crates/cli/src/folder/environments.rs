@@ -26,15 +26,15 @@ impl EnvironmentDifference {
 
     /// Compares an environment with the one on the server; `None` if nothing differs.
     pub fn between(before: &EnvironmentBody, settings: &EnvironmentSettings) -> Option<Self> {
-        let is_kept = match &settings.base {
+        let is_same_base = match &settings.base {
             BaseField::Missing => true,
             BaseField::Null => before.base.is_none(),
             BaseField::Named(base) => before.base.as_ref() == Some(base),
         };
-        let base = if is_kept { BaseField::Missing } else { settings.base.clone() };
+        let base = if is_same_base { BaseField::Missing } else { settings.base.clone() };
         let was_abstract = before.is_abstract == Some(true);
         let is_abstract = (was_abstract != settings.is_abstract).then_some(settings.is_abstract);
-        let differs = !is_kept || is_abstract.is_some();
+        let differs = !is_same_base || is_abstract.is_some();
         differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract })
     }
 

@@ -48,13 +48,13 @@ pub async fn configs(
 ) -> Result<Option<ServerConfigs>> {
     let list = project.environment(environment).call(Method::GET, &["configs"]);
     let list = list.query("page_size", PAGE_SIZE_MAX).query("include", "content");
-    let shown = match list.clone().pages::<ConfigItem>().all().await {
+    let configs = match list.clone().pages::<ConfigItem>().all().await {
         Err(error) if error.code() == Some(Code::EnvironmentNotFound) => return Ok(None),
         items => items?,
     };
-    let mut inherited = bindings(project, &shown).await?;
-    let has_base = has_base || shown.iter().any(|item| item.meta.layers.is_some());
-    let items = if has_base { list.query("layer", "own").pages().all().await? } else { shown };
+    let mut inherited = bindings(project, &configs).await?;
+    let has_base = has_base || configs.iter().any(|item| item.meta.layers.is_some());
+    let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
     for item in items {
         let ConfigMeta { key, version, mode, .. } = item.meta;

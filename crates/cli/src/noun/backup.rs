@@ -100,7 +100,7 @@ async fn send(
     files: &BackupFiles,
     name: &BackupName,
 ) -> Result {
-    let to = files.shown(name).display().to_string();
+    let to = files.display_path(name).display().to_string();
     let mut upload = files.begin(name, "").await.map_err(|error| failed(&to, &error))?;
     if let Err(error) = copy(content, total, &mut upload, &to).await {
         upload.abort().await;

@@ -21,7 +21,7 @@ pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
 pub fn coloured(diff: &str) -> String {
     let mut out = String::new();
     for line in diff.lines() {
-        let shown = match line.as_bytes().first() {
+        let styled_line = match line.as_bytes().first() {
             _ if line.starts_with("+++") || line.starts_with("---") => style(line).bold(),
             Some(b'+') => style(line).green(),
             Some(b'-') => style(line).red(),
@@ -29,7 +29,7 @@ pub fn coloured(diff: &str) -> String {
             _ => style(line),
         };
         // Writing to a `String` does not fail.
-        let _ = writeln!(out, "{shown}");
+        let _ = writeln!(out, "{styled_line}");
     }
     out
 }

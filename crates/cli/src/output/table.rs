@@ -52,12 +52,12 @@ impl<T> ListTable<T> {
             })
             .collect();
         let limit = width.unwrap_or(usize::MAX);
-        let shown = fitting(&widths, limit);
+        let column_count = fitting(&widths, limit);
         let heading: Vec<String> = self.columns.iter().map(|(heading, _)| (*heading).to_owned()).collect();
-        let mut out = style(line(&heading[..shown], &widths, limit)).bold().to_string();
+        let mut out = style(line(&heading[..column_count], &widths, limit)).bold().to_string();
         for row in &rows {
             out.push('\n');
-            out.push_str(&line(&row[..shown], &widths, limit));
+            out.push_str(&line(&row[..column_count], &widths, limit));
         }
         out
     }

@@ -24,8 +24,8 @@ pub struct ApplyResult {
 impl State {
     /// Applies one command. Deterministic and infallible; a rejected command changes nothing.
     pub fn apply(&mut self, stamped: &Stamped<Command>) -> ApplyResult {
-        let kept = stamped.idempotency.and_then(|own| Some((own, self.answer(&own.key, stamped.at)?)));
-        if let Some((own, answer)) = kept {
+        let replay = stamped.idempotency.and_then(|own| Some((own, self.answer(&own.key, stamped.at)?)));
+        if let Some((own, answer)) = replay {
             let outcome = if let Err(denied) = identify(self, stamped.principal(), stamped.at) {
                 Outcome::Rejected { revision: self.revision(), rejection: Rejection::Denied(denied) }
             } else if own.request == answer.request {

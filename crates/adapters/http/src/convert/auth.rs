@@ -41,10 +41,10 @@ pub(crate) fn answer_challenge_request(body: SecondFactorBody) -> Result<AnswerC
 
 /// Contains the tokens, except for a browser, which gets them as cookies.
 pub(crate) fn signed_body(signed: &SessionTokens, browser: bool) -> SignInBody {
-    let shown = |secret: &SecretString| (!browser).then(|| secret.clone().into());
+    let for_body = |secret: &SecretString| (!browser).then(|| secret.clone().into());
     SignInBody {
-        access_token: shown(&signed.access),
-        refresh_token: shown(&signed.refresh),
+        access_token: for_body(&signed.access),
+        refresh_token: for_body(&signed.refresh),
         csrf_token: browser.then(|| csrf_token(signed.refresh.expose_secret()).into()),
         token_type: if browser { "Cookie" } else { "Bearer" }.to_owned(),
         expires_in: signed.expires_in_s,

@@ -101,34 +101,34 @@ pub(crate) fn schema_ref_body(schema: &SchemaRef) -> SchemaRefBody {
     SchemaRefBody { name: schema.name.as_str().to_owned(), version: schema.version.0 }
 }
 
-fn config_meta(shown: &ResolvedConfig) -> ConfigMeta {
+fn config_meta(config: &ResolvedConfig) -> ConfigMeta {
     ConfigMeta {
-        project: shown.id.project.as_str().to_owned(),
-        environment: shown.id.environment.as_str().to_owned(),
-        key: shown.id.key.as_str().to_owned(),
-        version: shown.version.0,
-        revision: shown.revision.0,
-        schema: shown.schema.as_ref().map(schema_ref_body),
-        message: shown.message.as_str().to_owned(),
-        created_at: rfc3339(shown.created_at),
-        updated_at: rfc3339(shown.at),
-        updated_by: shown.by.to_string(),
-        layers: shown.layers.as_ref().map(|layers| layers.iter().map(layer_body).collect()),
-        inherited: shown.is_inherited().then_some(true),
-        mode: Some(shown.mode)
-            .filter(|mode| shown.layers.is_none() && *mode != LayerMode::Replace)
+        project: config.id.project.as_str().to_owned(),
+        environment: config.id.environment.as_str().to_owned(),
+        key: config.id.key.as_str().to_owned(),
+        version: config.version.0,
+        revision: config.revision.0,
+        schema: config.schema.as_ref().map(schema_ref_body),
+        message: config.message.as_str().to_owned(),
+        created_at: rfc3339(config.created_at),
+        updated_at: rfc3339(config.at),
+        updated_by: config.by.to_string(),
+        layers: config.layers.as_ref().map(|layers| layers.iter().map(layer_body).collect()),
+        inherited: config.is_inherited().then_some(true),
+        mode: Some(config.mode)
+            .filter(|mode| config.layers.is_none() && *mode != LayerMode::Replace)
             .map(layer_mode_body),
     }
 }
 
 /// The body of a config with its document; fails if there is no document.
-pub(crate) fn config_body(shown: &ResolvedConfig) -> Result<ConfigBody, Problem> {
-    let content = match &shown.content {
+pub(crate) fn config_body(config: &ResolvedConfig) -> Result<ConfigBody, Problem> {
+    let content = match &config.content {
         Some(content) => document(content),
-        None if shown.mode == LayerMode::Hide => Document::from_checked("null".into()),
+        None if config.mode == LayerMode::Hide => Document::from_checked("null".into()),
         None => return Err(Problem::internal("a config without document")),
     };
-    Ok(ConfigBody { meta: config_meta(shown), content, unchanged: None })
+    Ok(ConfigBody { meta: config_meta(config), content, unchanged: None })
 }
 
 /// The body of the response to a change.
@@ -138,8 +138,8 @@ pub(crate) fn written_body(written: &WrittenConfig) -> Result<ConfigBody, Proble
 }
 
 /// A list item, with or without its document.
-pub(crate) fn config_item(shown: &ResolvedConfig, with_content: bool) -> ConfigItem {
-    let content = shown.content.as_ref().filter(|_| with_content).map(document);
-    let deleted = (shown.kind == ChangeKind::Delete).then_some(true);
-    ConfigItem { meta: config_meta(shown), content, deleted }
+pub(crate) fn config_item(config: &ResolvedConfig, with_content: bool) -> ConfigItem {
+    let content = config.content.as_ref().filter(|_| with_content).map(document);
+    let deleted = (config.kind == ChangeKind::Delete).then_some(true);
+    ConfigItem { meta: config_meta(config), content, deleted }
 }

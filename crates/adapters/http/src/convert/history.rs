@@ -7,8 +7,8 @@ use application::EffectiveChange;
 use domain::{ChangeKind, ConfigRevision, LayerMode};
 use guardian_api::{HistoryItem, HistoryVersion};
 
-pub(crate) fn history_item(shown: &ConfigRevision) -> HistoryItem {
-    let (kind, from_version) = match &shown.kind {
+pub(crate) fn history_item(config: &ConfigRevision) -> HistoryItem {
+    let (kind, from_version) = match &config.kind {
         ChangeKind::Create => ("create", None),
         ChangeKind::Update => ("update", None),
         ChangeKind::Rollback { from } | ChangeKind::Undelete { from } => ("rollback", Some(from.0)),
@@ -18,21 +18,21 @@ pub(crate) fn history_item(shown: &ConfigRevision) -> HistoryItem {
         ChangeKind::Promote { from, .. } => ("promote", Some(from.0)),
     };
     HistoryItem {
-        version: shown.version.0,
-        revision: shown.revision.0,
+        version: config.version.0,
+        revision: config.revision.0,
         kind: kind.to_owned(),
-        schema: shown.schema.as_ref().map(schema_ref_body),
-        message: shown.message.as_str().to_owned(),
-        created_at: rfc3339(shown.at),
-        created_by: shown.by.to_string(),
+        schema: config.schema.as_ref().map(schema_ref_body),
+        message: config.message.as_str().to_owned(),
+        created_at: rfc3339(config.at),
+        created_by: config.by.to_string(),
         created_by_email: None,
-        content_sha256: (shown.kind != ChangeKind::Delete).then(|| shown.digest.to_string()),
+        content_sha256: (config.kind != ChangeKind::Delete).then(|| config.digest.to_string()),
         from_version,
-        from_environment: match &shown.kind {
+        from_environment: match &config.kind {
             ChangeKind::Promote { environment, .. } => Some(environment.to_string()),
             _ => None,
         },
-        mode: (shown.mode != LayerMode::Replace).then(|| layer_mode_body(shown.mode)),
+        mode: (config.mode != LayerMode::Replace).then(|| layer_mode_body(config.mode)),
         environment: None,
     }
 }
@@ -61,6 +61,6 @@ pub(crate) fn effective_item(change: &EffectiveChange) -> HistoryItem {
     }
 }
 
-pub(crate) fn history_version(shown: &ConfigRevision) -> HistoryVersion {
-    HistoryVersion { item: history_item(shown), content: shown.content.as_ref().map(document) }
+pub(crate) fn history_version(config: &ConfigRevision) -> HistoryVersion {
+    HistoryVersion { item: history_item(config), content: config.content.as_ref().map(document) }
 }

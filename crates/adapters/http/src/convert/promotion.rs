@@ -24,7 +24,7 @@ pub(crate) fn difference_body(
     names: [&EnvironmentName; 2],
 ) -> Result<ConfigDifferenceBody, Problem> {
     let title = |name: &EnvironmentName| format!("{name} {}", config.key);
-    let content = |shown: &Option<ResolvedConfig>| shown.as_ref().and_then(|shown| shown.content.clone());
+    let content = |side: &Option<ResolvedConfig>| side.as_ref().and_then(|side| side.content.clone());
     let (from, to) = (content(&config.from), content(&config.to));
     let found = difference_between(
         ComparedDocument { title: title(names[0]), content: from.as_ref() },
@@ -45,12 +45,12 @@ pub(crate) fn difference_body(
     })
 }
 
-fn compared_body(shown: &ResolvedConfig) -> ComparedConfigBody {
-    let layers = shown.layers.as_ref();
+fn compared_body(config: &ResolvedConfig) -> ComparedConfigBody {
+    let layers = config.layers.as_ref();
     ComparedConfigBody {
-        version: shown.version.0,
+        version: config.version.0,
         layers: layers.map(|layers| layers.iter().map(layer_body).collect()),
-        mode: (layers.is_none() && shown.mode != LayerMode::Replace).then(|| layer_mode_body(shown.mode)),
+        mode: (layers.is_none() && config.mode != LayerMode::Replace).then(|| layer_mode_body(config.mode)),
     }
 }
 

@@ -13,20 +13,20 @@ pub(crate) fn schema_item(detail: &SchemaDetail) -> SchemaItem {
     SchemaItem {
         project: detail.schema.id.project.to_string(),
         name: detail.schema.id.name.to_string(),
-        version: detail.shown.version.0,
-        dialect: dialect_uri(detail.shown.dialect).to_owned(),
+        version: detail.version.version.0,
+        dialect: dialect_uri(detail.version.dialect).to_owned(),
         mode: mode_body(detail.schema.mode),
         bound_documents: detail.bound_documents,
-        created_at: rfc3339(detail.shown.at),
-        created_by: detail.shown.by.to_string(),
+        created_at: rfc3339(detail.version.at),
+        created_by: detail.version.by.to_string(),
         created_by_email: None,
-        revision: detail.shown.revision.0,
+        revision: detail.version.revision.0,
     }
 }
 
 pub(crate) fn schema_body(detail: &SchemaDetail) -> SchemaVersionBody {
-    let uses = detail.shown.uses.iter().map(schema_use_body).collect();
-    SchemaVersionBody { item: schema_item(detail), uses, schema: document(&detail.shown.schema) }
+    let uses = detail.version.uses.iter().map(schema_use_body).collect();
+    SchemaVersionBody { item: schema_item(detail), uses, schema: document(&detail.version.schema) }
 }
 
 pub(crate) fn updated_body(updated: &UpdatedSchema) -> UpdatedSchemaBody {

@@ -210,14 +210,14 @@ fn absent(headers: &HeaderMap) -> Result<bool, Problem> {
 fn single<'a>(
     headers: &'a HeaderMap,
     name: &HeaderName,
-    shown: &'static str,
+    display_name: &'static str,
 ) -> Result<Option<&'a str>, Problem> {
     let mut values = headers.get_all(name).iter();
     let Some(first) = values.next() else { return Ok(None) };
     if values.next().is_some() {
-        return Err(invalid(shown, "must appear only once"));
+        return Err(invalid(display_name, "must appear only once"));
     }
-    first.to_str().map(str::trim).map(Some).map_err(|_| invalid(shown, "must be ASCII"))
+    first.to_str().map(str::trim).map(Some).map_err(|_| invalid(display_name, "must be ASCII"))
 }
 
 /// Parses a tag such as `"7"`. Tags are compared as text, so `"07"` is not a version.

@@ -238,9 +238,9 @@ pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(
     let mut seen = BTreeSet::new();
     for (name, _) in pairs {
         let Some((_, repeats)) = operation.parameters.iter().find(|(known, _)| *known == name) else {
-            let shown: String = name.chars().take(64).collect();
-            let detail = format!("the operation has no parameter {shown:?}");
-            return Err(Problem::new(Code::UnknownParameter, detail).with("parameter", shown));
+            let display_name: String = name.chars().take(64).collect();
+            let detail = format!("the operation has no parameter {display_name:?}");
+            return Err(Problem::new(Code::UnknownParameter, detail).with("parameter", display_name));
         };
         if !repeats && seen.contains(&name) {
             return Err(invalid(&name, "must appear only once"));

@@ -88,10 +88,10 @@ impl Problem {
         self
     }
 
-    /// The problem for nesting in another problem: code, detail and the members in `kept`.
-    pub(crate) fn within(&self, kept: &[&str]) -> Map<String, Value> {
+    /// The problem for nesting in another problem: code, detail and the members in `names`.
+    pub(crate) fn within(&self, names: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();
-        members.retain(|name, _| kept.contains(&name.as_str()));
+        members.retain(|name, _| names.contains(&name.as_str()));
         members.insert("code".to_owned(), self.code.as_str().into());
         members.insert("detail".to_owned(), self.detail.clone().into());
         members

@@ -87,7 +87,7 @@ async fn get_config_content(
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
     let mut document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
-    let reply = match (unchanged(&document, &if_none_match), document.item.shown.content.take()) {
+    let reply = match (unchanged(&document, &if_none_match), document.item.config.content.take()) {
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
         (None, None) if document.item.mode == LayerMode::Hide => Reply::json_text(Body::from("null")),
@@ -197,11 +197,11 @@ async fn delete_config(
 /// The response to a config change.
 pub(super) fn written(changed: &ChangeResult<WrittenConfig>) -> Result<Response, Problem> {
     let written = &changed.item;
-    let shown = &written.document.item;
+    let config = &written.document.item;
     let status = if written.created { StatusCode::CREATED } else { StatusCode::OK };
-    let mut reply = Reply::changed(status, &written_body(written)?, changed)?.etag(shown.tag());
+    let mut reply = Reply::changed(status, &written_body(written)?, changed)?.etag(config.tag());
     if written.created {
-        let ConfigId { project, environment, key } = &shown.id;
+        let ConfigId { project, environment, key } = &config.id;
         let key = segment(key.as_str());
         reply =
             reply.location(format!("/api/v1/projects/{project}/environments/{environment}/configs/{key}"));

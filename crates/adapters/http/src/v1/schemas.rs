@@ -100,7 +100,7 @@ async fn create_schema(
     let location = format!("/api/v1/projects/{project}/schemas/{name}");
     Ok(Reply::changed(StatusCode::CREATED, &schema_body(detail), &changed)?
         .location(location)
-        .etag(detail.shown.version.0)
+        .etag(detail.version.version.0)
         .done())
 }
 
@@ -120,7 +120,7 @@ async fn get_schema(
 ) -> Result<Response, Problem> {
     let freshness = read.freshness();
     let detail = api.app.schemas.get(&ctx, &path.id(), None, freshness).await?;
-    shown(&detail, &if_none_match, freshness)
+    version_reply(&detail, &if_none_match, freshness)
 }
 
 /// Read one version of a schema
@@ -139,7 +139,7 @@ async fn get_schema_version(
 ) -> Result<Response, Problem> {
     let (freshness, version) = (read.freshness(), path.version);
     let detail = api.app.schemas.get(&ctx, &path.id(), Some(version), freshness).await?;
-    shown(&detail, &if_none_match, freshness)
+    version_reply(&detail, &if_none_match, freshness)
 }
 
 /// List the versions of a schema
@@ -213,7 +213,7 @@ async fn update_schema(
     let request = UpdateSchema { id: path.id(), schema, mode: body.mode.map(schema_mode), expected };
     let changed = api.app.schemas.update(&change.with(&bytes), request).await?;
     Ok(Reply::changed(StatusCode::OK, &updated_body(&changed.item), &changed)?
-        .etag(changed.item.detail.shown.version.0)
+        .etag(changed.item.detail.version.version.0)
         .done())
 }
 
@@ -269,12 +269,12 @@ async fn delete_schema(
     Ok(Reply::gone(&api.app.schemas.delete(&change.alone(), path.id(), expected).await?)?.done())
 }
 
-fn shown(
+fn version_reply(
     detail: &SchemaDetail,
     if_none_match: &IfNoneMatch,
     freshness: Freshness,
 ) -> Result<Response, Problem> {
-    let version = detail.shown.version.0;
+    let version = detail.version.version.0;
     let reply = if if_none_match.has(version) {
         Reply::empty(StatusCode::NOT_MODIFIED)
     } else {

@@ -165,7 +165,7 @@ impl Events {
             }
             WatchPart::Changed(change) => {
                 self.inside = !change.last_of_revision;
-                self.watching.sent(if change.shown.content.is_some() { "put" } else { "delete" });
+                self.watching.sent(if change.config.content.is_some() { "put" } else { "delete" });
                 self.api.watchers.text(&change)?
             }
             WatchPart::Bookmark(revision) => {
@@ -178,8 +178,8 @@ impl Events {
     /// Events of a snapshot. They have no ids, so an aborted snapshot starts again on resume.
     fn puts(&self, configs: &[ConfigRevision]) -> Result<Bytes, Problem> {
         let mut text = Vec::new();
-        for shown in configs {
-            let (event, data) = changed(shown)?;
+        for config in configs {
+            let (event, data) = changed(config)?;
             text.extend_from_slice(&event_text(event, None, &data));
             self.watching.sent(event);
         }
@@ -188,11 +188,11 @@ impl Events {
 
     fn reset_items(&mut self, configs: &[ConfigRevision]) -> Result<Bytes, Problem> {
         let mut text = Vec::new();
-        for shown in configs {
+        for config in configs {
             if self.items > 0 {
                 text.push(b',');
             }
-            text.extend_from_slice(&changed(shown)?.1);
+            text.extend_from_slice(&changed(config)?.1);
             self.items += 1;
         }
         Ok(Bytes::from(text))

@@ -43,7 +43,7 @@ impl SnapshotFile {
     }
 
     /// A file with another owner, who may replace it.
-    pub fn kept(path: PathBuf, bytes: u64, open: File) -> Self {
+    pub fn borrowed(path: PathBuf, bytes: u64, open: File) -> Self {
         Self { path, bytes, owned: false, open: Some(open), write: None, transfers: TaskTracker::new() }
     }
 

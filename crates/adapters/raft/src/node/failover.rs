@@ -48,7 +48,7 @@ pub(super) async fn replace_crashed_leader(
             let Some(vote) = followed_vote(&shared, node) else { continue };
             if has_ended(&shared, node).await {
                 tracing::warn!(
-                    leader = shared.shown(node),
+                    leader = shared.display_name(node),
                     "the leader's process has exited; starting an election"
                 );
                 elect(&shared, node, vote).await;

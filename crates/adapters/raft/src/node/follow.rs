@@ -160,7 +160,7 @@ fn leave(shared: &NodeState, who: NodeId) {
     shared.raft.runtime_config().elect(false);
     tracing::error!(
         node_id = shared.node_id,
-        reported_by = shared.shown(who),
+        reported_by = shared.display_name(who),
         "this node was removed from the cluster and no longer participates: stop it; to add the machine again, give \
          it a new node id and an empty data folder"
     );

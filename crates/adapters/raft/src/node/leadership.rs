@@ -39,9 +39,9 @@ pub(super) async fn transfer_to(shared: &NodeState, target: NodeId) -> Option<No
     };
     let leader = timeout(HAND_OVER_TIMEOUT, moved).await.ok().flatten();
     if let Some(leader) = leader {
-        tracing::info!(leader = shared.shown(leader), "leadership transferred");
+        tracing::info!(leader = shared.display_name(leader), "leadership transferred");
     } else {
-        tracing::warn!(to = shared.shown(target), "leadership transfer timed out");
+        tracing::warn!(to = shared.display_name(target), "leadership transfer timed out");
     }
     leader
 }

@@ -311,7 +311,7 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
         if let Some(new) = leader.filter(|new| known != Some(*new)) {
             known = leader;
             shared.observer.leader_changed();
-            tracing::info!(leader = shared.shown(new), "leader changed");
+            tracing::info!(leader = shared.display_name(new), "leader changed");
         }
         tokio::select! {
             () = stop.cancelled() => return,

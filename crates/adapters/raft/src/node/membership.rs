@@ -80,7 +80,8 @@ impl NodeState {
                     tracing::debug!(leader, error = %why, "membership change refused");
                 }
                 Err(ChangeError::Unknown(why)) => {
-                    tracing::warn!(leader = self.shown(leader), error = %why, "membership change outcome unknown");
+                    let leader = self.display_name(leader);
+                    tracing::warn!(leader, error = %why, "membership change outcome unknown");
                     return Err(ConsensusError::OutcomeUnknown.into());
                 }
                 Err(ChangeError::Refused(refusal)) => return Err(refusal.into()),

@@ -103,7 +103,7 @@ impl NodeState {
             #[cfg(feature = "simulation")]
             Err(ForwardError::Unknown { .. }) if is(Fault::UnknownAsRefused) => Err(ConsensusError::NoLeader),
             Err(error @ ForwardError::Unknown { .. }) => {
-                let leader = self.shown(leader);
+                let leader = self.display_name(leader);
                 tracing::warn!(leader, %error, "proposal outcome unknown: the leader did not respond");
                 Err(ConsensusError::OutcomeUnknown)
             }

@@ -225,7 +225,7 @@ impl NodeState {
     }
 
     /// A node's label in log messages: the member name, or the node id if the name is unknown.
-    pub(super) fn shown(&self, node: NodeId) -> String {
+    pub(super) fn display_name(&self, node: NodeId) -> String {
         self.member_name(node).unwrap_or_else(|| node.to_string())
     }
 

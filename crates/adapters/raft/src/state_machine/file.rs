@@ -76,10 +76,10 @@ impl StateMachine {
         if start.is_some() {
             // No other member can use a delta. Its space is free when the transfer closes the file.
             remove(&building)?;
-            return Ok(SnapshotFile::kept(PathBuf::new(), written.bytes, file));
+            return Ok(SnapshotFile::borrowed(PathBuf::new(), written.bytes, file));
         }
         let _covered = self.covered();
         replace(&building, &current, &self.dir)?;
-        Ok(SnapshotFile::kept(current, written.bytes, file))
+        Ok(SnapshotFile::borrowed(current, written.bytes, file))
     }
 }

@@ -72,8 +72,8 @@ impl LiveArchive {
         let mut go_on = true;
         self.0.engine.view()?.scan(Table::Changes, range, false, &mut |key, value| {
             let ChangeRow { id, version } = row::decode(value)?;
-            let shown = || Ok::<_, io::Error>(self.read_config(&id, version)?.map(Arc::new));
-            go_on = selection.offer(change_place(key)?, &id, shown)?;
+            let load = || Ok::<_, io::Error>(self.read_config(&id, version)?.map(Arc::new));
+            go_on = selection.offer(change_place(key)?, &id, load)?;
             Ok(go_on)
         })?;
         // A later checkpoint may have written some of these changes to disk.
@@ -81,8 +81,8 @@ impl LiveArchive {
             if !go_on {
                 break;
             }
-            for (place, shown) in backlog.read().changes_after(selection.at()) {
-                go_on = selection.offer(*place, &shown.id, || Ok::<_, io::Error>(Some(shown.clone())))?;
+            for (place, config) in backlog.read().changes_after(selection.at()) {
+                go_on = selection.offer(*place, &config.id, || Ok::<_, io::Error>(Some(config.clone())))?;
                 if !go_on {
                     break;
                 }

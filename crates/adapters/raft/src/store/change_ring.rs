@@ -36,15 +36,15 @@ impl ChangeRing {
     /// Adds the next changes, in order.
     pub(super) fn add(&self, changes: impl Iterator<Item = (ChangePosition, Arc<ConfigRevision>)>) {
         let mut ring = self.write();
-        for (place, shown) in changes {
+        for (place, config) in changes {
             #[cfg(feature = "simulation")]
             if crate::planted_faults::is(crate::planted_faults::Fault::DropEvent)
                 && place.revision.0.is_multiple_of(13)
             {
                 continue;
             }
-            ring.bytes += bytes(&shown);
-            ring.changes.push_back((place, shown));
+            ring.bytes += bytes(&config);
+            ring.changes.push_back((place, config));
         }
         ring.shrink();
     }
@@ -57,9 +57,9 @@ impl ChangeRing {
         }
         let mut selection = ChangeSelector::new(wanted);
         let first = ring.changes.partition_point(|(place, _)| *place <= wanted.after);
-        for (place, shown) in ring.changes.range(first..) {
-            let found = || Ok::<_, Infallible>(Some(shown.clone()));
-            if !matches!(selection.offer(*place, &shown.id, found), Ok(true)) {
+        for (place, config) in ring.changes.range(first..) {
+            let found = || Ok::<_, Infallible>(Some(config.clone()));
+            if !matches!(selection.offer(*place, &config.id, found), Ok(true)) {
                 break;
             }
         }
@@ -80,14 +80,14 @@ impl Ring {
             if oldest == newest.0.revision {
                 return;
             }
-            while let Some((_, shown)) = self.changes.pop_front_if(|(place, _)| place.revision == oldest) {
-                self.bytes -= bytes(&shown);
+            while let Some((_, config)) = self.changes.pop_front_if(|(place, _)| place.revision == oldest) {
+                self.bytes -= bytes(&config);
             }
             self.complete_after = oldest;
         }
     }
 }
 
-fn bytes(shown: &ConfigRevision) -> usize {
-    shown.content.as_ref().map_or(0, |content| content.as_str().len())
+fn bytes(config: &ConfigRevision) -> usize {
+    config.content.as_ref().map_or(0, |content| content.as_str().len())
 }

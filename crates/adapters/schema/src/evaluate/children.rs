@@ -102,14 +102,14 @@ impl<'a> Evaluation<'a> {
     }
 
     fn unexpected(&mut self, node: usize, keyword: &str, kind: &str, names: &[&str]) {
-        let shown = names.iter().take(NAMED_MAX).map(|name| format!("'{}'", crate::violation::cut(name)));
-        let shown = shown.collect::<Vec<_>>().join(", ");
+        let list = names.iter().take(NAMED_MAX).map(|name| format!("'{}'", crate::violation::cut(name)));
+        let list = list.collect::<Vec<_>>().join(", ");
         let more = if names.len() > NAMED_MAX { ", …" } else { "" };
         let were = if names.len() == 1 { "was" } else { "were" };
         self.report(
             node,
             keyword,
-            format_args!("{kind} properties are not allowed ({shown}{more} {were} unexpected)"),
+            format_args!("{kind} properties are not allowed ({list}{more} {were} unexpected)"),
         );
     }
 

@@ -33,8 +33,8 @@ impl<'a> Evaluation<'a> {
                     _ => self.is_one_of(value, all)?,
                 };
                 if !valid {
-                    let shown = Json::Array(all.iter().take(16).cloned().collect());
-                    self.report(node, keyword, format_args!("{value} is not one of {shown}"));
+                    let choices = Json::Array(all.iter().take(16).cloned().collect());
+                    self.report(node, keyword, format_args!("{value} is not one of {choices}"));
                 }
                 Ok(valid)
             }

@@ -118,13 +118,13 @@ impl PasswordHasher for BcryptHasher {
     async fn check(
         &self,
         password: &SecretString,
-        kept: Option<&PasswordHash>,
+        stored_hash: Option<&PasswordHash>,
     ) -> Result<PasswordVerdict, PasswordError> {
         let (password, peppers, cost) = (password.clone(), self.peppers.clone(), self.cost);
-        let kept = kept.cloned();
+        let stored_hash = stored_hash.cloned();
         self.run(move || {
-            let kept = kept.as_ref().map(|kept| kept.0.as_str());
-            verdict(&peppers, cost, password.expose_secret(), kept).0
+            let stored_hash = stored_hash.as_ref().map(|hash| hash.0.as_str());
+            verdict(&peppers, cost, password.expose_secret(), stored_hash).0
         })
         .await
     }
@@ -132,10 +132,15 @@ impl PasswordHasher for BcryptHasher {
 
 /// Verifies a password. Also returns the rounds of bcrypt: 2^`cost`, unless the stored hash has a higher
 /// cost.
-fn verdict(peppers: &Peppers, cost: u32, password: &str, kept: Option<&str>) -> (PasswordVerdict, u64) {
+fn verdict(
+    peppers: &Peppers,
+    cost: u32,
+    password: &str,
+    stored_hash: Option<&str>,
+) -> (PasswordVerdict, u64) {
     let newest = peppers.newest();
     let mut work = Work::default();
-    let known = kept.and_then(|text| {
+    let known = stored_hash.and_then(|text| {
         let envelope = Envelope::parse(text);
         let pepper = envelope.as_ref().and_then(|envelope| peppers.get(envelope.pepper));
         if pepper.is_none() {

@@ -28,8 +28,8 @@ impl SignIn {
         let attempt =
             throttling.sign_in_attempt(request.email.as_str(), user, &caller.origin.address).await?;
         throttling.begin_attempt(&attempt).await?;
-        let kept = found.as_ref().and_then(|(_, kept)| kept.as_ref());
-        let verdict = match self.passwords.check(&request.password, kept).await {
+        let stored_hash = found.as_ref().and_then(|(_, stored_hash)| stored_hash.as_ref());
+        let verdict = match self.passwords.check(&request.password, stored_hash).await {
             Ok(verdict) => verdict,
             Err(busy) => {
                 throttling.withdraw_attempt(&attempt).await?;
@@ -38,8 +38,8 @@ impl SignIn {
         };
         let user = found.as_ref().map(|(user, _)| user);
         let active = user.filter(|user| user.status == UserStatus::Active);
-        let right = active.zip(kept).filter(|_| verdict != PasswordVerdict::Wrong);
-        let Some((user, kept)) = right else {
+        let right = active.zip(stored_hash).filter(|_| verdict != PasswordVerdict::Wrong);
+        let Some((user, stored_hash)) = right else {
             throttling.fail_attempt(&attempt).await;
             let act = AuditedAction::failed(
                 AuditAction::AuthLogin,
@@ -49,12 +49,12 @@ impl SignIn {
             return Err(Error::SignInFailed);
         };
         throttling.succeed_attempt(&attempt).await?;
-        let kept = match verdict {
-            PasswordVerdict::RightButOld => self.passwords.rehash(user, &request.password, kept).await,
-            PasswordVerdict::Right | PasswordVerdict::Wrong => kept.clone(),
+        let stored_hash = match verdict {
+            PasswordVerdict::RightButOld => self.passwords.rehash(user, &request.password, stored_hash).await,
+            PasswordVerdict::Right | PasswordVerdict::Wrong => stored_hash.clone(),
         };
         let step = FirstStep { method: "password".to_owned(), device: request.device };
-        self.steps.after_first_step(caller, user, Some(kept), step).await
+        self.steps.after_first_step(caller, user, Some(stored_hash), step).await
     }
 
     /// The second step: the second factor. A challenge allows five attempts and one success.
@@ -85,8 +85,8 @@ impl SignIn {
         let FirstStep { method, device } = pending.first;
         let method = format!("{method}+{how}");
         throttling.succeed_attempt(&attempt).await?;
-        let shown = PresentedCredentials { password, second_factor: true };
-        self.steps.sessions.open(caller, &user, shown, FirstStep { method, device }).await
+        let credentials = PresentedCredentials { password, second_factor: true };
+        self.steps.sessions.open(caller, &user, credentials, FirstStep { method, device }).await
     }
 
     async fn factor_failed(
@@ -112,18 +112,18 @@ impl SignInSteps {
     ) -> Result<SignInResult, Error> {
         let step = FirstStep { device: cut(&step.device).to_owned(), ..step };
         if let Some(factor) = self.factors.factors.get(&user.id).await?.filter(|factor| factor.confirmed) {
-            let kept = match password {
+            let stored_hash = match password {
                 Some(checked) => Some(checked),
                 None => self.challenges.users.password(&user.id).await?,
             };
-            let challenge = self.challenges.challenge(user, kept.as_ref(), &factor, step);
+            let challenge = self.challenges.challenge(user, stored_hash.as_ref(), &factor, step);
             return Ok(SignInResult::Challenge(Challenge {
                 challenge,
                 expires_in_s: CHALLENGE_VALIDITY.as_secs(),
             }));
         }
-        let shown = PresentedCredentials { password, second_factor: false };
-        let signed = self.sessions.open(caller, user, shown, step).await?;
+        let credentials = PresentedCredentials { password, second_factor: false };
+        let signed = self.sessions.open(caller, user, credentials, step).await?;
         Ok(SignInResult::Session(Box::new(signed)))
     }
 }

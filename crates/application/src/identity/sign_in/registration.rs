@@ -16,8 +16,8 @@ impl SignIn {
     pub async fn bootstrap(&self, caller: &AnonymousCaller, request: Bootstrap) -> Result<User, Error> {
         let attempt = self.guard.throttling.bootstrap_attempt(&caller.origin.address);
         self.guard.throttling.begin_attempt(&attempt).await?;
-        let shown = Digest::of(&[request.token.expose_secret().as_bytes()]);
-        if self.bootstrap != Some(shown) || !self.registrations.admissions.is_empty().await? {
+        let token_digest = Digest::of(&[request.token.expose_secret().as_bytes()]);
+        if self.bootstrap != Some(token_digest) || !self.registrations.admissions.is_empty().await? {
             self.guard.throttling.fail_attempt(&attempt).await;
             self.guard
                 .audit_failure(caller, None, AuditedAction::failed(AuditAction::AuthBootstrap, "platform"))

@@ -38,7 +38,7 @@ impl SessionIssuer {
         &self,
         caller: &AnonymousCaller,
         user: &User,
-        shown: PresentedCredentials,
+        credentials: PresentedCredentials,
         FirstStep { method, device }: FirstStep,
     ) -> Result<SessionTokens, Error> {
         let now = self.tokens.core.env.clock.now();
@@ -57,8 +57,13 @@ impl SessionIssuer {
         let sessions_max = self.rules.sessions_max;
         let networks = networks_of(&caller.origin.address);
         let refresh_digest = refresh.digest;
-        let new =
-            NewSession { session: session.clone(), shown, refresh: refresh_digest, sessions_max, networks };
+        let new = NewSession {
+            session: session.clone(),
+            credentials,
+            refresh: refresh_digest,
+            sessions_max,
+            networks,
+        };
         let ended = match self.store.open(&new).await {
             // The user was deactivated, or the checked credentials have changed since.
             Err(IdentityError::Missing(ResourceKind::User) | IdentityError::StaleCredentials) => {
@@ -100,9 +105,9 @@ impl SessionIssuer {
         caller: &AnonymousCaller,
         token: &SecretString,
     ) -> Result<(Rotation, SecretString), Error> {
-        let (opaque, shown) = (&self.opaque, token.expose_secret());
-        let presented = opaque.digest(TokenKind::Refresh, shown).ok_or(Error::SessionOver)?;
-        let next = opaque.successor(shown).ok_or(Error::SessionOver)?;
+        let (opaque, secret) = (&self.opaque, token.expose_secret());
+        let presented = opaque.digest(TokenKind::Refresh, secret).ok_or(Error::SessionOver)?;
+        let next = opaque.successor(secret).ok_or(Error::SessionOver)?;
         let at = self.tokens.core.env.clock.now();
         let rotate = Rotate {
             presented,

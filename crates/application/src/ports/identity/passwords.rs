@@ -44,7 +44,7 @@ pub trait PasswordHasher: Send + Sync {
     async fn check(
         &self,
         password: &SecretString,
-        kept: Option<&PasswordHash>,
+        stored_hash: Option<&PasswordHash>,
     ) -> Result<PasswordVerdict, PasswordError>;
 }
 

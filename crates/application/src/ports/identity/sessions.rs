@@ -51,7 +51,7 @@ pub const NETWORKS_MAX: u32 = 64;
 pub struct NewSession {
     pub session: Session,
     /// The presented credentials.
-    pub shown: PresentedCredentials,
+    pub credentials: PresentedCredentials,
     /// The digest of the first refresh token.
     pub refresh: Digest,
     /// Maximum number of sessions of the user. The least recently used ones end to make room.

@@ -51,13 +51,13 @@ impl PasswordHasher for PlainPasswords {
     async fn check(
         &self,
         password: &SecretString,
-        kept: Option<&PasswordHash>,
+        stored_hash: Option<&PasswordHash>,
     ) -> Result<PasswordVerdict, PasswordError> {
         self.room()?;
         self.checks.fetch_add(1, Ordering::SeqCst);
         drop(self.gate.lock().await);
-        let kept = kept.and_then(|kept| kept.0.split_once(':'));
-        Ok(match kept {
+        let stored_hash = stored_hash.and_then(|hash| hash.0.split_once(':'));
+        Ok(match stored_hash {
             Some(("new", text)) if text == password.expose_secret() => PasswordVerdict::Right,
             Some(("old", text)) if text == password.expose_secret() => PasswordVerdict::RightButOld,
             _ => PasswordVerdict::Wrong,

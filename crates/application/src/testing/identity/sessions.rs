@@ -45,9 +45,10 @@ impl SessionStore for MemoryIdentityStore {
                 return Err(IdentityError::Missing(ResourceKind::User));
             }
             let kept = tables.users.get(user).and_then(|(_, password)| password.as_ref());
-            let other_password = new.shown.password.is_some() && new.shown.password.as_ref() != kept;
+            let other_password =
+                new.credentials.password.is_some() && new.credentials.password.as_ref() != kept;
             let has_factor = tables.factors.get(user).is_some_and(|(factor, _)| factor.confirmed);
-            if other_password || (has_factor && !new.shown.second_factor) {
+            if other_password || (has_factor && !new.credentials.second_factor) {
                 return Err(IdentityError::StaleCredentials);
             }
             let live = tables.sessions.values().filter(|kept| kept.is_live(at) && kept.session.user == *user);

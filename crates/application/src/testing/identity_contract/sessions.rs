@@ -38,7 +38,7 @@ pub(super) fn new_session(name: &str, user: &str, ms: i64) -> NewSession {
             idle_at: at(ms + IDLE_MS),
             ends_at: at(ms + LIFE_MS),
         },
-        shown: PresentedCredentials::default(),
+        credentials: PresentedCredentials::default(),
         refresh: digest(&format!("{name}-0")),
         sessions_max: 3,
         networks: Vec::new(),
@@ -126,27 +126,31 @@ async fn check_concurrent_sign_ins_stay_within_the_limit(stores: &Stores) {
 }
 
 /// A session `name` of `ada`, opened with the stored password hash `password`.
-fn shown(name: &str, password: &str, second_factor: bool) -> NewSession {
-    let shown = PresentedCredentials { password: Some(hash(password)), second_factor };
-    NewSession { shown, ..new_session(name, "ada", 0) }
+fn session_with(name: &str, password: &str, second_factor: bool) -> NewSession {
+    let credentials = PresentedCredentials { password: Some(hash(password)), second_factor };
+    NewSession { credentials, ..new_session(name, "ada", 0) }
 }
 
 async fn check_presented_credentials_must_be_current(stores: &Stores) {
     let ada = stores.new_user("ada").await;
-    stores.sessions.open(&shown("s1", "ada", false)).await.expect("the stored password");
-    let other = stores.sessions.open(&shown("s2", "other", false)).await;
+    stores.sessions.open(&session_with("s1", "ada", false)).await.expect("the stored password");
+    let other = stores.sessions.open(&session_with("s2", "other", false)).await;
     assert_eq!(refusal(other), "stale credentials", "another password is stored");
     stores.factors.begin(&ada, b"sealed", at(0)).await.expect("begun");
-    stores.sessions.open(&shown("s3", "ada", false)).await.expect("the second factor is not confirmed yet");
+    stores
+        .sessions
+        .open(&session_with("s3", "ada", false))
+        .await
+        .expect("the second factor is not confirmed yet");
     assert!(stores.factors.confirm(&ada, 1, &[], None).await.expect("confirmed"));
-    let without = stores.sessions.open(&shown("s4", "ada", false)).await;
+    let without = stores.sessions.open(&session_with("s4", "ada", false)).await;
     assert_eq!(refusal(without), "stale credentials", "the second factor was not presented");
     let external = stores.sessions.open(&new_session("s5", "ada", 0)).await;
     assert_eq!(refusal(external), "stale credentials", "also after a sign-in without a password");
-    let other = stores.sessions.open(&shown("s6", "other", true)).await;
+    let other = stores.sessions.open(&session_with("s6", "other", true)).await;
     assert_eq!(refusal(other), "stale credentials", "the second factor does not replace the password");
     assert!(ids(stores, 1).await.is_empty(), "nothing was opened");
-    stores.sessions.open(&shown("s7", "ada", true)).await.expect("both were presented");
+    stores.sessions.open(&session_with("s7", "ada", true)).await.expect("both were presented");
 }
 
 async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores) {
@@ -156,7 +160,7 @@ async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores
         stores.factors.begin(&ada, b"sealed", at(0)).await.expect("begun");
         let (old, new) = (hash("ada"), hash("new"));
         let opened = together((0..3).map(|n| {
-            let new = shown(&format!("s{n}"), "ada", false);
+            let new = session_with(&format!("s{n}"), "ada", false);
             async move { stores.sessions.open(&new).await }
         }));
         let changed = async {

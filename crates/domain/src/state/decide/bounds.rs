@@ -74,12 +74,12 @@ impl Decision<'_> {
             if !growth.writes {
                 continue;
             }
-            let kept = |limit: Limit, max: u64, used: u64, more: i64| {
+            let check_quota = |limit: Limit, max: u64, used: u64, more: i64| {
                 if used.saturating_add_signed(more) > max { exceeded(name, limit, max, used) } else { Ok(()) }
             };
             let (history, versions) = (used.history, growth.history_versions);
-            kept(Limit::HistoryVersions, quotas.history_versions(), history.versions, versions)?;
-            kept(Limit::HistoryBytes, quotas.history_bytes(), history.bytes, growth.history_bytes)?;
+            check_quota(Limit::HistoryVersions, quotas.history_versions(), history.versions, versions)?;
+            check_quota(Limit::HistoryBytes, quotas.history_bytes(), history.bytes, growth.history_bytes)?;
         }
         Ok(())
     }

@@ -85,12 +85,12 @@ async fn finish_provider_sign_in(
         external.audit_refused_return(&visitor, Some(&path.provider), why).await;
         Problem::new(Code::ProviderRefused, why)
     };
-    let kept = cookie::get(&headers, cookie::STATE).unwrap_or_default();
+    let state_cookie = cookie::get(&headers, cookie::STATE).unwrap_or_default();
     let Some(state) = query.state else { return Err(refused("the state parameter is missing").await) };
     let digest = state_digest(state.expose_secret());
-    let browser = match kept {
-        kept if kept == format!("{BROWSER}{digest}") => true,
-        kept if kept == format!("{PLAIN}{digest}") => false,
+    let browser = match state_cookie {
+        value if value == format!("{BROWSER}{digest}") => true,
+        value if value == format!("{PLAIN}{digest}") => false,
         _ => return Err(refused("the sign-in was started in another browser, or too long ago").await),
     };
     let finish = async || {

@@ -17,8 +17,8 @@ fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
         let Changes::Retained { changes, up_to } = archive.config_changes(&wanted).expect("readable") else {
             return None;
         };
-        assert!(changes.iter().all(|change| change.shown.content.is_some() && change.last_of_revision));
-        found.extend(changes.iter().map(|change| (change.place.revision.0, change.shown.version.0)));
+        assert!(changes.iter().all(|change| change.config.content.is_some() && change.last_of_revision));
+        found.extend(changes.iter().map(|change| (change.place.revision.0, change.config.version.0)));
         after = up_to;
     }
     Some(found)
