@@ -157,7 +157,8 @@ async fn a_watch_needs_the_permission_to_read_its_keys() {
     writer.get(&project.watched("")).send().await.refused(403, "forbidden");
 }
 
-/// Opens a watch with such a key on every node, runs `end`, and expects every stream to end.
+/// Creates an API key from `body`, and opens a watch with it on every node. Then runs `end`, and expects every stream
+/// to end.
 async fn ends_after(body: Value, end: impl AsyncFnOnce(&Project, &Value)) {
     let project = project().await;
     let (made, client) = project.create_key(&body).await;

@@ -66,9 +66,9 @@ pub struct ProblemBody {
     /// of lines that an import refused (`import_refused`), or of conflicts (`promotion_conflicts`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub total: Option<u64>,
-    /// The first 100 documents that would violate their schemas; in a dry run of a schema version the first 10,000,
-    /// each with at most 3 errors (`schema_breaks_documents`, `change_breaks_documents`). Only documents that the
-    /// caller may read.
+    /// The first 100 documents that would violate their schemas (`schema_breaks_documents`, `change_breaks_documents`).
+    /// A dry run of a schema version lists the first 10,000, each with at most 3 errors. Only documents that the caller
+    /// may read are listed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failures: Option<Vec<DocumentFailureBody>>,
     /// The first 100 values that both environments changed (`promotion_conflicts`).

@@ -329,7 +329,10 @@ impl Error {
         Self::not_found(ResourceKind::Environment, format!("{} of project {}", id.name, id.project))
     }
 
-    #[expect(clippy::needless_pass_by_value, reason = "names and borrowed names alike, in error paths only")]
+    #[expect(
+        clippy::needless_pass_by_value,
+        reason = "accepts both owned and borrowed names; only for errors"
+    )]
     pub(crate) fn not_found(what: ResourceKind, name: impl ToString) -> Self {
         Self::NotFound { what, name: name.to_string() }
     }

@@ -13,7 +13,7 @@ use std::sync::Arc;
 pub const FAILURES_LISTED_MAX: usize = 100;
 /// Maximum number of failing documents that a dry run lists. The total counts all failures.
 pub const PLAN_FAILURES_LISTED_MAX: usize = 10_000;
-/// Maximum number of violations of each document that a dry run and the list of failing documents contain.
+/// Maximum number of violations reported per document, in a dry run and in the list of failing documents.
 pub const PLAN_VIOLATIONS_MAX: usize = 3;
 /// Number of documents that are checked in one batch.
 const BATCH_DOCUMENTS: usize = 512;
@@ -47,7 +47,7 @@ pub(crate) struct Survey<'a> {
     pub(crate) merged: &'a Arc<MergeCache>,
 }
 
-/// A document that follows the schema, with the version of the environment's own layer, 0 without one.
+/// A document that follows the schema, and the version of its environment's own layer (0 if there is none).
 type Follower = (ConfigId, Version);
 
 /// The result of checking some of the followers.
@@ -61,8 +61,8 @@ pub(crate) struct Stretch {
 }
 
 impl Survey<'_> {
-    /// Counts the failing documents that changed after `since`, and lists the first failures. With `None`, checks all
-    /// documents that follow the schema, sorted by id.
+    /// Counts the failing documents that changed after `since`, and lists the first failures. If `since` is `None`,
+    /// checks all documents that follow the schema, sorted by id.
     pub(crate) async fn failing(
         &self,
         since: Option<Revision>,
@@ -71,8 +71,8 @@ impl Survey<'_> {
         self.count(self.followers(None, since).await, bounds).await
     }
 
-    /// The followers after `after` that changed after `since`, sorted by id. Without layers and with `since`, they are
-    /// sorted by change instead.
+    /// The followers whose id is greater than `after` and that changed after the revision `since`, sorted by id. If
+    /// `since` is given and there are no layers, they are in the order of their changes instead.
     async fn followers<'a>(
         &'a self,
         after: Option<&'a ConfigId>,
@@ -143,7 +143,8 @@ impl Survey<'_> {
         }
     }
 
-    /// Checks about `most` followers after `after`; stops once `size` failures are listed.
+    /// Checks the followers whose id is greater than `after`, in batches. Stops when `size` failures are listed, or
+    /// when at least `most` followers are checked.
     pub(crate) async fn stretch(
         &self,
         after: Option<&ConfigId>,

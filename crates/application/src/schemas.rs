@@ -320,7 +320,7 @@ impl Schemas {
         Ok(self.core.commit(ctx, Command::DeleteSchema { id, expected }).await?.done())
     }
 
-    /// A version of a schema; with `None` the newest.
+    /// A version of a schema; the newest if `version` is `None`.
     pub async fn get(
         &self,
         ctx: &RequestContext,

@@ -51,7 +51,7 @@ pub enum Step {
         id: ConfigId,
         /// The document; empty to hide the config of the base.
         content: Content,
-        /// How the document combines with the base's document; `None` as in a single write.
+        /// How the document combines with the base's document. `None` selects the same default as in a single write.
         mode: Option<LayerMode>,
         /// The change to its binding.
         binding: BindingChange,
@@ -152,7 +152,7 @@ impl Transactions {
             return results(&request.steps, earlier);
         }
         let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }));
-        // Checks alone change nothing, so they are not committed.
+        // A transaction that has only checks changes nothing, so it is not committed.
         let asked = ctx;
         let ctx = RequestContext { dry_run: asked.dry_run || !writes, ..asked.clone() };
         let mut attempts = Attempts::stale_first(&self.core, &ctx);
@@ -202,7 +202,7 @@ impl Transactions {
         }
     }
 
-    /// The result of a rollback from its receipt.
+    /// Rebuilds the result of a rollback that an earlier request made.
     async fn restored_before(
         &self,
         id: &EnvironmentId,

@@ -55,8 +55,8 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
 
 fn contents(survivor: &Survivor, name: &str) -> String {
     format!(
-        "The data of {name} ends at revision {}, with a change of {}.\nIt has {} log entries that may not have \
-         reached a majority. A recovery commits them too.",
+        "The data of {name} ends at revision {}. Its newest change was made at {}.\nIt has {} log entries that \
+         may not have reached a majority. A recovery commits them too.",
         survivor.revision(),
         format_time(survivor.newest_change()),
         survivor.unconfirmed()

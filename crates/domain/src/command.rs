@@ -324,7 +324,7 @@ pub enum Command {
     /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes it,
     /// to enforce the retention of each project.
     PruneHistory { pruned: Vec<PruneRange> },
-    /// Creates an API key of a project; with `None`, of the platform.
+    /// Creates an API key of a project, or of the platform if `project` is `None`.
     CreateApiKey { project: Option<ProjectName>, key: NewApiKey },
     /// Permanently revokes an API key.
     RevokeApiKey { key: KeyRef },

@@ -66,7 +66,8 @@ impl Environment {
         self.links.last().is_some_and(|link| link.is_abstract)
     }
 
-    /// The environment without its earlier bases. Receipts are stored, and each environment may have many bases.
+    /// The environment without its earlier bases. This keeps stored receipts small: an environment may have had many
+    /// bases.
     pub(crate) fn without_past(&self) -> Self {
         Self { links: self.links.last().cloned().into_iter().collect(), ..self.clone() }
     }

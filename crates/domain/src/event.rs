@@ -62,8 +62,8 @@ pub enum Event {
     ApiKeyCreated { key: ApiKey },
     /// An API key was revoked.
     ApiKeyRevoked { key: KeyRef },
-    /// The secret of an API key was rotated. The previous secret is valid until `previous_until`; with `None`
-    /// it ended at once.
+    /// The secret of an API key was rotated. The previous secret is valid until `previous_until`; `None` means that it
+    /// became invalid at once.
     ApiKeyRotated {
         key: KeyRef,
         hash: Digest,

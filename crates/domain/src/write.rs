@@ -26,7 +26,7 @@ pub struct ConfigWrite {
     /// Whether to create no version if the document and the binding are unchanged.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keep_same: bool,
-    /// How the document combines with the base's document. To hide a config, the document is empty.
+    /// How the document combines with the base's document. A write that hides a config has an empty document.
     #[serde(default, skip_serializing_if = "LayerMode::is_replace")]
     pub mode: LayerMode,
 }

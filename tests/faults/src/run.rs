@@ -1,4 +1,4 @@
-//! Runs one scenario, from an empty folder to its row.
+//! Runs one scenario in an empty folder, and returns its row of the fault matrix.
 
 use crate::cluster::{Cluster, Location};
 use crate::load::Load;
@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 /// Number of acknowledged changes before the first injection.
 const WARM: u64 = 40;
 const WARM_WITHIN: Duration = Duration::from_secs(30);
-/// Maximum number of lines shown of the history or of the violations.
+/// Maximum number of printed lines of the history, or of the violations.
 const SHOWN_MAX: usize = 8;
 
 /// The conditions that all scenarios of a run share.

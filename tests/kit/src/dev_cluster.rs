@@ -11,7 +11,7 @@ use std::time::Duration;
 const READY_WITHIN: Duration = Duration::from_mins(1);
 /// Maximum number of attempts. An attempt fails when another process takes one of its ports.
 const ATTEMPTS_MAX: usize = 6;
-/// Number of nodes. They use consecutive ports, and for peers the same ports plus 1000.
+/// Number of nodes. Their API ports are consecutive; the peer port of a node is its API port plus 1000.
 const NODES: usize = 3;
 
 /// A running `guardian dev`. It ends with the test program.

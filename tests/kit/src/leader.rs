@@ -13,7 +13,7 @@ pub fn agreed_leader(views: &[Option<Value>]) -> Option<usize> {
     majority.then_some(leader)
 }
 
-/// The term in such a response.
+/// The Raft term in a node's view of the cluster.
 pub fn term(view: &Value) -> u64 {
     view["term"].as_u64().or_else(|| view["term"].as_str()?.parse().ok()).unwrap_or_default()
 }

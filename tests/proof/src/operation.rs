@@ -42,7 +42,7 @@ pub struct Document {
     pub serial: u64,
     /// The serial number of the version in the precondition, as far as the writer knows it.
     pub prev: Option<u64>,
-    /// The value that schemas limit.
+    /// The member `limit` of the document. Schemas set a maximum for it.
     pub limit: Option<u64>,
     /// SHA-256 of its compact text, in hexadecimal.
     pub digest: String,
@@ -99,7 +99,7 @@ pub enum Operation {
         guard: Option<u64>,
         /// The serial number of the change.
         serial: u64,
-        /// The maximum of `limit`.
+        /// The highest `limit` that the schema allows in a document.
         maximum: u64,
         /// SHA-256 of its compact text, in hexadecimal.
         digest: String,
@@ -140,7 +140,7 @@ pub enum Operation {
     },
     /// Lists the configs with a prefix, page by page.
     List {
-        /// The prefix, with the environment as in keys.
+        /// The key prefix. Like a key, it may begin with an environment: `other:many.`.
         prefix: String,
         page_size: usize,
         /// Whether the items contain documents.

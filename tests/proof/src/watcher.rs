@@ -11,7 +11,7 @@ use serde_json::Value;
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Watcher {
     pub number: usize,
-    /// The prefix of the watched keys, with the environment as in keys.
+    /// The prefix of the watched keys. Like a key, it may begin with an environment: `other:many.`.
     pub prefix: String,
     /// The events, in order.
     pub records: Vec<WatchRecord>,

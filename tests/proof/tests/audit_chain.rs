@@ -23,7 +23,8 @@ fn first(run: &mut Run, is_so: impl Fn(&Event) -> bool) -> &mut Event {
     run.events.iter_mut().find(|event| is_so(event)).expect("a matching event")
 }
 
-/// Whether the event is an acknowledged transaction with parts of both kinds.
+/// Whether the event is an acknowledged transaction with at least one check, at least two changes, and no idempotency
+/// key.
 fn done(event: &Event) -> bool {
     let Operation::Transact { parts, .. } = &event.operation else { return false };
     let checks = parts.iter().filter(|part| matches!(part, Part::Check { .. })).count();

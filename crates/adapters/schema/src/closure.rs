@@ -13,7 +13,7 @@ pub(crate) struct ClosureSchema {
     /// Name and version; `None` for the root schema.
     pub is: Option<(SchemaName, SchemaVersion)>,
     pub text: Content,
-    /// The versions that references without a version resolve to in this document.
+    /// For each reference in this document that names no version: the version that it resolves to.
     pub newest: BTreeMap<SchemaName, SchemaVersion>,
     /// JSON Pointer to the reference in the root schema that led to this document.
     pub entry: String,

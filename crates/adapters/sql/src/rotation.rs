@@ -65,8 +65,8 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
     Ok(Rotation::Reused(session))
 }
 
-/// Whether the previous token was presented again within the grace period by the client that used it, and the
-/// current token is the successor that this client would get again.
+/// Whether this use repeats the last rotation: the same client presents the previous token again within the grace
+/// period, and the successor of that token is still the current token.
 fn within_grace(row: &Row, session: &Session, rotate: &Rotate) -> Result<bool, SqlError> {
     let previous: Option<Vec<u8>> = row.get("previous")?;
     let address: Option<String> = row.get("rotated_address")?;

@@ -151,8 +151,8 @@ impl Database {
         }
     }
 
-    /// Ends a pending attempt. Deletes all failures of the key `forgotten`. For other keys deletes this
-    /// attempt, or counts it as a failure if it `failed`.
+    /// Ends a pending attempt. For the key `forgotten`, deletes all failures. For every other key, deletes the attempt,
+    /// and records a failure if `failed` is true.
     async fn end(
         &self,
         attempt: &ThrottledAttempt,

@@ -1,4 +1,4 @@
-//! Attempts that wait for pending attempts on the same key, limited per key and in total.
+//! Limits how many throttled attempts may wait for a pending attempt on the same key, per key and in total.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -36,7 +36,8 @@ impl Disk {
             low: gauge("guardian_disk_low", "1 while this node has less free space than the limit.")?,
             refusing: gauge(
                 "guardian_disk_full",
-                "1 while this node, or on the leader any member, has less free space than the limit, so that changes are refused with 507 disk_full.",
+                "1 while changes are refused with 507 disk_full, because this node has less free space than the limit. \
+                 On the leader, a shortage on any member counts.",
             )?,
         })
     }

@@ -79,7 +79,7 @@ impl Configs {
         let id = &request.id;
         let binding = resulting_binding(view, id, &request.binding);
         let mode = layer_mode(view, id, request.mode)?;
-        // In a layered environment, the effective documents are checked instead, below.
+        // In a layered environment, a later step checks the effective documents instead.
         let is_layered = view.state.is_layered(&id.environment_id());
         let schema = if is_layered {
             view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)?

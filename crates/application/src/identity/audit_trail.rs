@@ -21,7 +21,7 @@ pub(super) struct AuditedAction {
 }
 
 impl AuditedAction {
-    #[expect(clippy::needless_pass_by_value, reason = "names and borrowed names alike")]
+    #[expect(clippy::needless_pass_by_value, reason = "accepts both owned and borrowed names")]
     pub(super) fn done(action: AuditAction, resource: impl ToString) -> Self {
         let (resource, outcome) = (resource.to_string(), AuditOutcome::Success);
         Self { action, resource, project: None, outcome, detail: Vec::new() }
@@ -36,7 +36,7 @@ impl AuditedAction {
         self
     }
 
-    #[expect(clippy::needless_pass_by_value, reason = "names and borrowed names alike")]
+    #[expect(clippy::needless_pass_by_value, reason = "accepts both owned and borrowed names")]
     pub(super) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
         self.detail.push((name, value.to_string()));
         self

@@ -1,4 +1,4 @@
-//! The hash chain of audit records: each head covers the previous head and the record.
+//! The hash chain of audit records: each head is a hash of the previous head and the record.
 
 use crate::ports::identity::{
     AuditLog, AuditOutcome, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
@@ -76,7 +76,7 @@ pub struct ChainVerification {
 }
 
 /// Verifies the chain from its oldest record to its end. Concurrent writes and pruning are allowed. With an anchor, the
-/// log must contain all records from the anchor's cut to the anchor's end.
+/// log must contain every record after `anchor.cut`, up to `anchor.end`.
 pub async fn verify_audit(
     log: &dyn AuditLog,
     anchor: Option<&AuditAnchor>,
@@ -113,7 +113,8 @@ pub async fn verify_audit(
     }
 }
 
-/// The first record that is missing at the start or differs, although the anchor says that it must exist.
+/// Compares the start of the log with the anchor. Returns the number of the first record that was pruned too early, or
+/// whose head differs from the anchor.
 fn missing(anchor: &AuditAnchor, forgotten: ChainPosition) -> Option<u64> {
     if forgotten.number > anchor.cut.number {
         return Some(anchor.cut.number + 1);

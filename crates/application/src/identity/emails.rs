@@ -19,8 +19,8 @@ pub struct Emails {
 debug_by_name!(Emails);
 
 impl Emails {
-    /// The visible e-mail addresses of actors in a response on `project`, or on the platform with `None`. The
-    /// keys are the given actor names (`user:<id>`).
+    /// The visible e-mail addresses of actors in a response for `project`, or for the platform if `project` is `None`.
+    /// The keys are the given actor names (`user:<id>`).
     ///
     /// - `actors` is at most one page.
     /// - Never fails: addresses that cannot be read are left out.
@@ -69,8 +69,8 @@ impl Emails {
 }
 
 impl Callers {
-    /// The users whose e-mail addresses the caller may see in a response for `project`, or on the platform with `None`.
-    /// An address is visible only if another operation also returns it to the caller:
+    /// The users whose e-mail addresses the caller may see in a response for `project`, or for the platform if
+    /// `project` is `None`. An address is visible only if another operation also returns it to the caller:
     ///
     /// | Caller | sees the address of | as in |
     /// |---|---|---|

@@ -67,8 +67,8 @@ struct ProviderGroups<'a> {
 pub struct ProviderRedirect {
     /// The URL to redirect the user to.
     pub location: String,
-    /// The state that the redirect returns. The browser keeps it and compares it, so that nobody can complete
-    /// another user's sign-in.
+    /// The `state` that the provider sends back in its redirect. It must match a cookie of the browser, so that nobody
+    /// can complete another user's sign-in.
     pub state: SecretString,
 }
 

@@ -121,7 +121,7 @@ impl Refusals {
         }
     }
 
-    /// Removes and returns the records of groups whose window has ended, or of all groups with `None`.
+    /// Removes and returns the records of groups whose window has ended, or of all groups if `now` is `None`.
     pub(super) fn take(&self, now: Option<Timestamp>) -> Vec<NewAuditRecord> {
         let mut taken = Vec::new();
         for groups in [&self.principals, &self.anonymous] {

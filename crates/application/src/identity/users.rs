@@ -161,7 +161,7 @@ impl Users {
         Ok(self.sessions.list(user, self.callers.now()).await?)
     }
 
-    /// Ends a session of a user, or all with `None`. Returns the number.
+    /// Ends one session of a user, or all of them if `session` is `None`. Returns the number of ended sessions.
     pub async fn revoke_sessions(
         &self,
         ctx: &RequestContext,

@@ -70,7 +70,7 @@ async fn list_layered(
     Ok(page)
 }
 
-/// The keys of all layers in the chain of the environment, about `max` at most.
+/// The keys of the layers in the chain of the environment. Reads at most `max` keys from each environment.
 fn candidates(
     view: &View,
     environment: &EnvironmentId,
@@ -108,7 +108,7 @@ pub(crate) fn fingerprint_layered(
         let Some(from) = range.start(None) else { continue };
         for key in view.state.layer_keys(&chain, from.as_ref()).take_while(|key| range.covers(key)) {
             if count > size {
-                // The rest of the environment may have a million keys.
+                // Stop after the page: the environment may have a million more keys.
                 return Digest::of(&[&text]);
             }
             let Some(tag) = view.state.layer_tag(&environment.config(key)) else { continue };

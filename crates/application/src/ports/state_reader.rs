@@ -84,7 +84,7 @@ pub trait Archive: Send + Sync {
         version: Version,
     ) -> Result<Option<ConfigRevision>, ArchiveError>;
 
-    /// The versions of a config before `before`, or all with `None`; the newest first, at most `limit`.
+    /// At most `limit` versions of a config, the newest first. If `before` is given, only versions older than it.
     fn config_history(
         &self,
         id: &ConfigId,

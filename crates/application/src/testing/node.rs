@@ -59,7 +59,7 @@ impl SingleNode {
         Self::default()
     }
 
-    /// Refuses every membership change with this kind; `None` stops that.
+    /// Makes every membership change fail with this fault; `None` clears the fault.
     pub fn refuse_members(&self, fault: Option<MemberFault>) {
         self.inner().refusal = fault;
     }
@@ -90,8 +90,7 @@ impl SingleNode {
         self.inner().fault = fault;
     }
 
-    /// Applies `command` directly before the next proposal. Several commands are applied one for each
-    /// proposal.
+    /// Applies `command` directly before the next proposal. If several commands are injected, each proposal takes one.
     pub fn inject_before_next_proposal(&self, command: Stamped<Command>) {
         self.inner().injected.push_back(command);
     }

@@ -25,7 +25,7 @@ pub const IMPORT_WINDOW_BYTES_MAX: usize = 16 * 1024 * 1024;
 pub const IMPORT_PLANNED_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Maximum number of schema versions in one import.
 pub const IMPORT_SCHEMA_VERSIONS_MAX: usize = 100_000;
-/// Maximum number of configs in an import that deletes all others.
+/// Maximum number of configs in an import with the mode `Replace`.
 pub const IMPORT_KEPT_MAX: usize = 200_000;
 /// The size of a record in addition to its document, in bytes.
 const RECORD_BYTES: usize = 512;
@@ -197,8 +197,8 @@ impl Import {
         self.report.stopped.is_some()
     }
 
-    /// Ends the import. `end` has the line number and the totals of the last line of a complete file; without `end`,
-    /// nothing is deleted.
+    /// Ends the import. `end` is the last line of a complete file: its line number, and the totals that it states.
+    /// Without `end`, nothing is deleted.
     pub async fn finish(mut self, end: Option<(u64, Totals)>) -> ImportReport {
         if let Some((line, schema)) = self.pending.take() {
             let newest = schema.newest.unwrap_or(true);
@@ -318,8 +318,8 @@ impl Import {
         Ok(())
     }
 
-    /// Fails if the config occurred before in the file. Stores eight bytes of a digest for each config, which
-    /// clients cannot choose.
+    /// Fails if the config occurred before in the file. Stores only eight bytes of a digest for each config; clients
+    /// cannot choose these bytes.
     fn first(&mut self, id: &ConfigId) -> Result<(), Error> {
         let name = [id.environment.as_str().as_bytes(), b"/", id.key.as_str().as_bytes()];
         let digest = Digest::of(&name);

@@ -70,8 +70,8 @@ impl Office {
         Self { world, counted, identity, names, callers: AtomicU64::default() }
     }
 
-    /// The users whose addresses the caller sees in a response on a project (or, with `None`, the platform),
-    /// and the number of reads of the store.
+    /// The users whose addresses the caller sees in a response for a project, and the number of reads of the store.
+    /// Without a project, the response is for the platform.
     async fn shown(&self, ctx: &RequestContext, project_name: Option<&str>) -> (Vec<&'static str>, u64) {
         let actors =
             self.names.keys().map(String::as_str).chain(["system", "api-key:k", "anonymous", "user:"]);

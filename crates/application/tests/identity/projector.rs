@@ -1,4 +1,4 @@
-//! The projector writes each change to the replicated state to the audit once.
+//! The projector audits each change to the replicated state exactly once.
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;

@@ -121,7 +121,8 @@ async fn a_config_can_be_read_at_a_time() {
     assert!(matches!(future, Err(Error::FutureTime { .. })), "{future:?}");
 }
 
-/// The clocks of leaders differ; recorded times never decrease, so the newest version at a time is found.
+/// The clocks of leaders may differ, but recorded times never decrease. A read by time therefore finds the version that
+/// was the newest at that time.
 #[tokio::test]
 async fn reads_by_time_work_after_a_clock_was_set_back() {
     let world = World::new().await;

@@ -317,7 +317,7 @@ fn reads_are_bounded_and_may_split_a_revision() {
     assert_eq!(pieces.iter().map(Vec::len).collect::<Vec<_>>(), [CHANGES_READ_MAX, 5]);
     let lasts: Vec<bool> = pieces.iter().flatten().map(|(.., last)| *last).collect();
     assert!(lasts.iter().rev().skip(1).all(|last| !last) && lasts[lasts.len() - 1], "{lasts:?}");
-    // Unwanted changes after a full piece, in the same revision, do not affect its last flag.
+    // The last change of a full piece still ends its revision if only changes to unwatched keys follow in it.
     let mut full: Vec<(u64, &str, usize)> = (0..CHANGES_READ_MAX).map(|_| (1, "w", 1)).collect();
     full.extend([(1, "x", 1), (2, "w", 1)]);
     let pieces = read_all(&full, 2);

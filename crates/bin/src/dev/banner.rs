@@ -37,7 +37,7 @@ pub(super) fn text(folder: &Folder, pids: &Pids, leader: &str) -> anyhow::Result
         writeln!(text, "kill -9 {pid}; {guardian} set web '{{\"port\": 9090}}'\n")?;
     }
     if let Some(admin) = &folder.admin {
-        writeln!(text, "To sign in as a user, an administrator, with the password {}:\n", admin.password)?;
+        writeln!(text, "To sign in as the administrator, whose password is {}:\n", admin.password)?;
         writeln!(text, "{guardian} login --email {}\n", admin.email)?;
     }
     write!(text, "Press Ctrl-C to stop all nodes. The data is kept.")?;

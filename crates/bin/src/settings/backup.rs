@@ -1,4 +1,5 @@
-//! The settings in `[backup]`, declared as in [`super::sections`], and the schedule from them.
+//! The settings in `[backup]`, and the backup schedule that they define. They are declared like those in
+//! [`super::sections`].
 
 use super::fault::Faults;
 use super::formats::{PATH, PLACE};
@@ -38,8 +39,8 @@ pub struct BackupSection {
     #[default = 7]
     #[schemars(range(min = 1, max = 10_000))]
     pub keep: usize,
-    /// A file with keys, to encrypt backups. `guardian backup new-key` and `age-keygen` create one. It needs a secret
-    /// key, because a new leader reads the backups of the earlier one.
+    /// A file with keys, to encrypt backups. `guardian backup new-key` and `age-keygen` create one. The file must
+    /// contain a secret key, because a new leader reads the backups that the previous leader wrote.
     #[schemars(extend("format" = PATH))]
     pub key_file: String,
 }

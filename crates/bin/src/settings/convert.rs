@@ -6,8 +6,8 @@ use adapter_http::{EdgeRules, LimitRules, NodeLog, RateLimit, ResponseBudgetRule
 use std::time::Duration;
 
 const MIB: usize = 1024 * 1024;
-/// Maximum number of in-flight requests per CPU core. A request takes 0.1 to 0.3 ms of CPU time, so an accepted request
-/// waits for up to 80 ms. Writes reach their peak throughput below this limit.
+/// Maximum number of in-flight requests per CPU core. A request takes 0.1 to 0.3 ms of CPU time, so at this limit a new
+/// request waits up to 80 ms for the others. Writes reach their peak throughput below this limit.
 const REQUESTS_PER_CORE_MAX: usize = 256;
 
 impl Settings {

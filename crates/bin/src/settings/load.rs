@@ -44,7 +44,7 @@ pub fn load_with(
         Ok(settings) if faults.is_empty() => Ok(settings),
         Ok(_) => Err(SettingsError::Faults(faults)),
         Err(others) => {
-            // A removed invalid setting is not reported again as missing.
+            // Invalid settings were removed above. They must not be reported a second time, as missing.
             let is_new = |fault: &Fault| faults.iter().all(|one| one.key != fault.key);
             let others: Vec<Fault> = others.into_iter().filter(is_new).collect();
             faults.extend(others);

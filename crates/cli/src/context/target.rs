@@ -10,13 +10,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Variables that hold an API key or access token, or the path of a file that contains the credential.
+/// The environment variables for the credential: an API key or an access token, or the path of a file with one.
 const TOKEN: &str = "GUARDIAN_TOKEN";
 const TOKEN_FILE: &str = "GUARDIAN_TOKEN_FILE";
 /// Time limit for the response of a node that may be dead, in seconds.
 const NODE_TIMEOUT_SECONDS: u32 = 5;
 
-/// The target of a command: options, and the context that they complete.
+/// The target of a command: its options, and the context that supplies the missing values.
 #[derive(Debug)]
 pub struct Target {
     options: Options,
@@ -66,7 +66,7 @@ impl Target {
         name.map(String::as_str).ok_or_else(missing)
     }
 
-    /// The name of the environment. A project without other settings has `default`.
+    /// The name of the environment; `default` if neither the options nor the context name one.
     pub fn environment_name(&self) -> &str {
         self.options
             .environment

@@ -52,8 +52,8 @@ fn check_link_in(path: &Path, root: &Path) -> Result {
     Err(Failure::usage(format!("{} is a symbolic link out of {}", path.display(), root.display())))
 }
 
-/// Finds the documents below a folder by name. Hidden files and files of other types are ignored. Fails if the folder
-/// is a link to another place.
+/// Finds the documents below a folder, and maps their names to their paths. Hidden files and files of other types are
+/// ignored. Fails if the folder is a link to another place.
 pub fn find(folder: &Path) -> Result<BTreeMap<String, PathBuf>> {
     check_link(folder)?;
     find_by(folder, |path| Syntax::of(path).is_some())
@@ -69,7 +69,7 @@ pub fn find_by(folder: &Path, is_document: fn(&Path) -> bool) -> Result<BTreeMap
     Ok(found)
 }
 
-/// Reads the documents below a folder by name.
+/// Reads the documents below a folder into a map keyed by name.
 pub fn read(folder: &Path) -> Result<BTreeMap<String, DocumentFile>> {
     read_mode(folder, LayerModeBody::Replace)
 }

@@ -126,7 +126,7 @@ pub async fn logout(invocation: &Invocation) -> Result {
     let ended = client.call(Method::POST, &["auth", "logout"]).send().await;
     session.remove()?;
     match ended.map_err(Failure::from) {
-        // The session had already ended.
+        // `FORBIDDEN` counts as success: it means that the session had already ended.
         Err(failure) if failure.status != exit::FORBIDDEN => {
             Err(failure
                 .advise("your tokens were deleted here; revoke the session with: guardian session revoke"))

@@ -82,7 +82,7 @@ impl Output {
         })
     }
 
-    /// Prints text that ends with one line break.
+    /// Prints text, and ends it with exactly one line break.
     pub fn text(&self, text: &str) -> Result {
         let mut text = text.trim_end_matches('\n').to_owned();
         text.push('\n');
@@ -137,8 +137,8 @@ impl Output {
         self.bytes(text.as_bytes())
     }
 
-    /// Prints a document: readable on a terminal, its exact bytes and a line break in a pipe, and only the
-    /// bytes with `-o raw`.
+    /// Prints a document. By default, a terminal gets it formatted, and a pipe gets its exact bytes and a line break.
+    /// `-o raw` prints only the bytes.
     pub fn document(&self, document: &Document) -> Result {
         match self.format {
             Some(Format::Raw) => self.bytes(document.as_str().as_bytes()),

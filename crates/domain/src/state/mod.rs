@@ -367,7 +367,7 @@ impl State {
         self.answers.get(key).filter(|answer| answer.at.0.saturating_add(RECEIPT_LIFETIME_MS) > at.0)
     }
 
-    /// The API keys of a project, or of the platform with `None`, sorted by id.
+    /// The API keys of a project, or of the platform if `project` is `None`, sorted by id.
     pub fn api_keys<'a>(&'a self, project: Option<&'a ProjectName>) -> impl Iterator<Item = &'a ApiKey> + 'a {
         let first = crate::ApiKeyId::min();
         let start = KeyRef { project: project.cloned(), id: first };

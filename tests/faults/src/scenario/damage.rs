@@ -26,7 +26,7 @@ const CUTS_MIN: usize = 4;
 const DOCUMENT_BYTES: usize = 2000;
 /// Maximum number of attempts to kill a node while it has unflushed data.
 const TRIES_MAX: usize = 200;
-/// Duration of a flush while something must stay unflushed.
+/// Duration of a slowed flush, so that a kill leaves unflushed data.
 const SLOW: Duration = Duration::from_millis(500);
 
 /// The newest log file of a node at the time when it was killed.
@@ -112,7 +112,7 @@ pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
         stage.calm().await.context("the node did not catch up")?;
         stage.load.hold(false);
     }
-    stage.note(format!("{refusals} of them a zeroed sector inside a record, which was refused"));
+    stage.note(format!("{refusals} starts were refused because of a zeroed sector inside a record"));
     Ok(())
 }
 

@@ -1,4 +1,4 @@
-//! Assigns the changes of the truth to the operations of the clients.
+//! Matches each change in the [`Truth`](crate::Truth) with the client operation that made it.
 //!
 //! - Writes, rollbacks, transactions and schema versions carry a serial number.
 //! - A single deletion carries none: it is identified by the revision in its acknowledgement. An
@@ -141,9 +141,9 @@ impl<'a> Commits<'a> {
         }
     }
 
-    /// Every unacknowledged deletion must be assignable to a deletion with an unknown outcome. A deletion
-    /// that named a version can only be the successor of that version. The others are assigned in the order
-    /// of revisions, which finds an assignment if one exists. The assignment is not unique.
+    /// Every deletion in the history that was not acknowledged must match a delete request with an unknown outcome. A
+    /// request that named a version can only match the successor of that version. The others are matched in the order
+    /// of revisions. This finds an assignment if one exists, although there may be several.
     pub(super) fn check_orphans(
         &self,
         events: &[Event],
@@ -203,7 +203,7 @@ fn first<'a>(place: Entry<'_, u64, &'a Event>, event: &'a Event) -> Option<&'a E
     }
 }
 
-/// Every acknowledged change is in the history as acknowledged.
+/// Every acknowledged change is in the history, and matches its acknowledgement.
 pub(super) fn check_acknowledged(events: &[Event], world: &World<'_>, findings: &mut Findings) {
     for event in events {
         let wrong = match (&event.operation, &event.outcome) {

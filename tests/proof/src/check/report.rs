@@ -25,7 +25,7 @@ pub struct Violation {
 /// The rules that every history must satisfy.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Rule {
-    /// An acknowledged change is in the history as acknowledged.
+    /// An acknowledged change is in the history, and matches its acknowledgement.
     Acknowledged,
     /// No change is applied twice.
     Once,
@@ -61,9 +61,9 @@ pub enum Rule {
     List,
     /// A read is not older than the requested revision.
     MinRevision,
-    /// The revisions returned to one client with a floor never decrease.
+    /// A read with `min_revision` never returns a lower revision than its client has already received.
     Session,
-    /// Some state that the change may have observed explains its refusal.
+    /// A refusal is correct for at least one state that the change may have observed.
     Refusal,
     /// At every revision every bound document satisfies its schema.
     Schema,
@@ -91,7 +91,7 @@ impl fmt::Display for Report {
 pub(super) struct Findings(Vec<Violation>);
 
 impl Findings {
-    /// Adds a violation of the truth alone.
+    /// Adds a violation that involves no event: it was found in the [`Truth`](crate::Truth) itself.
     pub(super) fn add(&mut self, rule: Rule, text: String) {
         self.0.push(Violation { rule, events: Vec::new(), text });
     }

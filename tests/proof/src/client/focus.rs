@@ -1,4 +1,4 @@
-//! Races that random choice rarely produces: all clients run the same workload while the driver requests it.
+//! Races that random choice rarely produces. While the driver sets a focus, all clients run its workload.
 
 use super::choose::{Choice, Intent, bodiless};
 use crate::document::{MAXIMA, MAXIMUM_EVER, digest, document, schema_body};

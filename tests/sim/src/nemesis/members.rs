@@ -34,7 +34,7 @@ impl Nemesis {
         (0..self.machines.len()).filter(is_active).collect()
     }
 
-    /// Processes the operator's results, and starts due machines with empty disks.
+    /// Processes the operator's results, and restarts wiped machines on an empty disk when their time has come.
     pub(super) fn follow_members(&mut self, sim: &mut Sim<'_>, trace: &mut Trace) {
         for (order, status) in self.operator_log.take_done() {
             match order {

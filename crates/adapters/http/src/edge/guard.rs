@@ -201,7 +201,7 @@ fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem
     };
     match count_address(api, info, class) {
         Err(problem) if info.handling() == Handling::Login => {
-            // The handler applies the refusal, except to users who signed in from this address recently.
+            // The handler refuses the request later, unless the user signed in from this address recently.
             let _ = info.over_limit.set(problem);
             Ok(())
         }
@@ -218,7 +218,8 @@ fn count_address(api: &Api, info: &RequestInfo, class: Class) -> Result<(), Prob
     Ok(())
 }
 
-/// Refuses a browser request (with cookies, or a sign-in) from a page without TLS if clients use TLS.
+/// If clients use TLS, refuses browser requests that come from a page without TLS. Sign-ins and requests with cookies
+/// count as browser requests.
 fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let headers = request.headers();
     let by_browser = info.class == Class::SignIn || headers.contains_key(COOKIE);

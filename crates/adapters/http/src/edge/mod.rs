@@ -135,8 +135,8 @@ fn request_id(api: &Api, headers: &HeaderMap) -> RequestId {
     sent.and_then(|text| RequestId::parse(text).ok()).unwrap_or_else(|| api.ports.ids.request_id())
 }
 
-/// Counts the bytes of the response until the client has read them. Over the limit a read is refused, but a change gets
-/// its response, because the change was already applied.
+/// Charges the response to the response budget until the client has read it. If the budget is exhausted, a read is
+/// refused. A change still gets its response, because it was already applied.
 async fn bounded(api: &Api, info: &RequestInfo, read_only: bool, mut response: Response) -> Response {
     let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
     let (Some(actor), Some(bytes)) = (info.actor.get(), bytes) else { return response };

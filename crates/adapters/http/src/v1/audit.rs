@@ -85,7 +85,7 @@ async fn search_project_audit(
 
 /// Verify the hash chain of the audit
 ///
-/// Starts at the oldest record. Each head covers its record and the head before it.
+/// Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`.
 #[utoipa::path(get, path = "/api/v1/audit/verification", tag = "audit",
     responses((status = 200, description = "The result", body = AuditVerificationBody), VerifyRefusals))]
 async fn verify_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {

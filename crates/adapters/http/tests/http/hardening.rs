@@ -94,7 +94,7 @@ async fn anonymous_requests_are_limited_by_address() {
     let server = Server::behind(limits(|rules| rules.anonymous = Some(limit))).await;
     let ask = async |headers: &[(&str, &str)]| server.raw("GET", PROJECT, headers, Body::empty()).await;
     ask(&[("x-forwarded-for", "192.0.2.1")]).await.is_problem(401, "unauthenticated");
-    // Neither forwarding entries sent by the client nor an invalid key change its address.
+    // A client cannot evade the limit of its address with its own `X-Forwarded-For` entries, or with an invalid key.
     let more = ask(&[("x-forwarded-for", "9.9.9.9, 192.0.2.1")]).await;
     more.is_problem(429, "rate_limited");
     assert_eq!(more.header("ratelimit-policy"), "\"anonymous\";q=1;w=60");

@@ -102,7 +102,7 @@ impl PeerHandler for Echo {
         Some(name(node))
     }
 
-    /// Only one member has such a name.
+    /// Resolves only the name `node-3`.
     fn member_id(&self, name: &str) -> Option<NodeId> {
         (name == "node-3").then_some(30)
     }

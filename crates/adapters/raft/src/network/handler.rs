@@ -1,4 +1,4 @@
-//! Requests of peers other than Raft messages; implemented by the node.
+//! The peer requests that are not Raft messages. The node implements their handler.
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -55,7 +55,7 @@ pub struct NodeStatus {
     pub release: String,
 }
 
-/// Handles requests of peers other than Raft messages.
+/// Handles the peer requests that are not Raft messages.
 #[async_trait]
 pub trait PeerHandler: Send + Sync + 'static {
     /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward it.

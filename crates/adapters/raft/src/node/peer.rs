@@ -1,4 +1,4 @@
-//! The responses of this node to its peers, other than Raft messages.
+//! The responses of this node to those peer requests that are not Raft messages.
 
 use super::propose::{LocalError, propose_here};
 use super::upgrade::RELEASE;

@@ -15,9 +15,9 @@ use std::io::{self, BufWriter};
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
-/// The format. The head is the marker.
+/// The format of a whole snapshot. The head of the file contains the [`Marker`].
 static FORMAT: Format = Format { magic: b"GDNSNAP1", name: "snapshot" };
-/// The format of a delta. The head is its start, then the marker.
+/// The format of a delta. The head of the file contains the [`DeltaStart`], then the [`Marker`].
 static DELTA_FORMAT: Format = Format { magic: b"GDNDELT1", name: "snapshot" };
 
 /// Bytes written between two calls of `proceed`.
@@ -138,14 +138,15 @@ pub(super) fn verify_start(path: &Path, view: &dyn EngineView) -> io::Result<()>
     }
 }
 
-/// Installs the file in the engine, whose state is `before`, durably. Changes nothing if the file is damaged.
+/// Durably installs the file in the engine. `before` is the engine's current state. Changes nothing if the file is
+/// damaged.
 pub(super) fn restore(path: &Path, engine: &dyn Engine, before: &State) -> io::Result<()> {
     let (reader, summary) = open(path)?;
     load(reader, &summary.marker, engine, summary.start.map(|_| before))
 }
 
-/// Writes a marker and the records of a file to the engine, durably. They replace everything, unless they are a delta
-/// to the state `delta_to`.
+/// Durably writes a marker and the records of a file to the engine. If `delta_to` is given, the records are a delta to
+/// that state. Otherwise they replace everything.
 pub(super) fn load(
     mut reader: FrameReader,
     marker: &Marker,

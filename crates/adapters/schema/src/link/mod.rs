@@ -1,4 +1,4 @@
-//! Links JSON schemas to a program: finds every sub-schema and its URI, and refuses external references.
+//! Links JSON schemas into a program: finds every sub-schema and its URI, and refuses external references.
 //!
 //! The evaluation uses the linked program and never reads `$id` or `$ref` again. The cost bound of a program
 //! therefore holds for its checks.

@@ -65,7 +65,7 @@ async fn check_dialect(uri: &str, dialect: Dialect, rule: &str, good: &str, bad:
     }
 }
 
-/// One rule for each dialect that other dialects interpret differently.
+/// For each dialect, tests one rule that the other dialects interpret differently.
 #[tokio::test]
 async fn every_dialect_has_its_own_rules() {
     let draft = |number: u8| format!("http://json-schema.org/draft-0{number}/schema");
@@ -176,7 +176,8 @@ async fn data_is_not_interpreted_as_a_schema() {
     check(named, "{\"$ref\":1}", false).await;
 }
 
-/// Committed versions are read from the archive, compiled once, and cached while the archive fails.
+/// A committed version is read from the archive and compiled once. The cached version stays usable if the archive
+/// fails.
 #[tokio::test]
 async fn committed_versions_are_cached() {
     let node = SingleNode::new();

@@ -11,8 +11,8 @@ pub trait KeyUseStore: Send + Sync {
     /// Saves uses, at most one for each key, in one transaction. An earlier use never replaces a later one.
     async fn save(&self, uses: &[(KeyRef, Timestamp)]) -> Result<(), IdentityError>;
 
-    /// The last uses of the keys of a project, or of the platform with `None`, with ids from `first` to
-    /// `last`, sorted by id.
+    /// The last uses of the API keys with ids from `first` to `last`, sorted by id. The keys are those of `project`, or
+    /// of the platform if `project` is `None`.
     async fn last(
         &self,
         project: Option<&ProjectName>,

@@ -142,7 +142,7 @@ fn a_change_of_the_base_changes_the_tag() {
     assert_eq!(tag(&state), LayerTag { revision, ..before });
 }
 
-/// Thousands of receipts are stored, and an environment may have had a thousand bases.
+/// Receipts must stay small: thousands are stored, and an environment may have had a thousand bases.
 #[test]
 fn a_receipt_contains_only_the_current_base() {
     let mut state = tree();
@@ -158,7 +158,7 @@ fn a_receipt_contains_only_the_current_base() {
     assert_eq!((stored.links.len(), stored.base()), (3, found.base()));
 }
 
-/// Without the base of `prod`, `top` has nothing to merge with, although no layer changed.
+/// When `prod` loses its base, `top` has nothing to merge with. Its document changes, although no layer changed.
 #[test]
 fn removing_a_base_below_changes_the_tag() {
     let mut state = tree();
@@ -173,7 +173,7 @@ fn removing_a_base_below_changes_the_tag() {
     assert_ne!(state.layer_tag(&config("p", "top", "a")), before);
 }
 
-/// Every change that the check of a layer depends on makes the check outdated; others do not.
+/// The check of a layer becomes outdated when something that it depends on changes, and only then.
 #[test]
 fn only_relevant_changes_outdate_a_check() {
     let follow = || BindingChange::Set(Some(Binding { schema: schema("p", "s0").name, pinned: None }));
@@ -209,7 +209,7 @@ fn only_relevant_changes_outdate_a_check() {
     }
 }
 
-/// A change to a layer above or below outdates the check of a schema that documents near it follow.
+/// The check of a new schema version becomes outdated when a document that inherits the binding changes or appears.
 #[test]
 fn a_schema_is_checked_against_inherited_documents() {
     let follow = || BindingChange::Set(Some(Binding { schema: schema("p", "s0").name, pinned: None }));
@@ -351,7 +351,7 @@ proptest! {
         });
     }
 
-    /// A change in a layered environment is accepted only if everything near it is as it was at the check.
+    /// A change in a layered environment is accepted only if nothing above or below it has changed since its check.
     #[test]
     fn accepted_layers_were_checked_on_fresh_data(steps in layered_steps()) {
         run(&steps, |before, stamped, _, accepted| {

@@ -13,7 +13,7 @@ use std::sync::Arc;
 const SEGMENTS: TableDefinition<'_, u32, (u8, u64, u64)> = TableDefinition::new("segments");
 /// Blocks are collected up to this size before they are written, in bytes.
 const BUFFER_BYTES: usize = 256 * 1024;
-/// A segment is compacted only if this frees at least this fraction of a full segment.
+/// A segment is compacted only if that frees at least the size of a full segment divided by this number.
 const UNUSED_FRACTION_MIN: u64 = 64;
 
 #[derive(Clone)]

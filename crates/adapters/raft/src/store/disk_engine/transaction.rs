@@ -31,7 +31,7 @@ impl DiskTransaction {
         self.index.delete_table(table.definition()).map(drop).map_err(other)
     }
 
-    /// Writes a batch. Without `to_segments`, new rows of all tables are in redb.
+    /// Writes a batch. If `to_segments` is false, all new rows are stored in redb, whatever the layout of their table.
     pub(super) fn write(&mut self, batch: &Batch, to_segments: bool) -> io::Result<()> {
         for changes in batch.changes.chunk_by(|(one, ..), (next, ..)| one == next) {
             let table = changes[0].0;
