@@ -73,7 +73,7 @@ paths:
     get:
       tags: [audit]
       summary: Verify the hash chain of the audit
-      description: Starts at the oldest record. Each head covers its record and the head before it.
+      description: Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`.
       operationId: verify_audit
       responses:
         '200':
@@ -112,7 +112,7 @@ paths:
       tags: [auth]
       summary: Sign out
       description: |-
-        Ends the caller's session, immediately and on every node. A browser session with an expired access token is found by
+        Revokes the caller's session, immediately and on every node. A browser session with an expired access token is found by
         its refresh cookie. The cookies are removed in any case.
       operationId: logout
       responses:
@@ -133,7 +133,7 @@ paths:
     post:
       tags: [auth]
       summary: Change the caller's password
-      description: Ends all other sessions of the user. The current session must be refreshed.
+      description: Revokes all other sessions of the user. The current session must be refreshed.
       operationId: change_password
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Password'}}}, required: true}
       responses:
@@ -143,7 +143,7 @@ paths:
     post:
       tags: [auth]
       summary: Set a password with a reset token
-      description: The token, from an administrator, works once. Ends all sessions of the user.
+      description: The token, from an administrator, works once. Revokes all sessions of the user.
       operationId: reset_password
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/PasswordReset'}}}, required: true}
       responses:
@@ -204,7 +204,7 @@ paths:
       tags: [auth]
       summary: Refresh a session
       description: |-
-        A refresh token works once. Using it again ends the session, except within 10 seconds by the same client,
+        A refresh token works once. Using it again revokes the session, except within 10 seconds by the same client,
         which receives the same response again. A browser sends an empty object and its cookie.
       operationId: refresh
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Refresh'}}}, required: true}
@@ -241,7 +241,7 @@ paths:
       tags: [auth]
       summary: Confirm a second factor
       description: |-
-        Proves that the device has the secret. From then on, sign-ins need the second factor. Ends all other
+        Proves that the device has the secret. From then on, sign-ins need the second factor. Revokes all other
         sessions of the user.
       operationId: confirm_second_factor
       requestBody:
@@ -3177,7 +3177,6 @@ components:
       description: One version of a config, without its document.
       required: [version, revision, kind, schema, message, created_at, created_by, content_sha256]
       properties:
-        actor_email: {type: string, description: 'The email address of the actor, if the caller may see it.'}
         content_sha256:
           type: [string, 'null']
           description: SHA-256 of the document's compact text, in hexadecimal; `null` for a deletion.
@@ -3185,6 +3184,7 @@ components:
           minLength: 64
         created_at: {type: string, format: date-time, description: When the version was made.}
         created_by: {type: string, description: The actor that made the version.}
+        created_by_email: {type: string, description: 'The email address of the actor, if the caller may see it.'}
         environment:
           type: string
           description: |-
@@ -3839,9 +3839,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/DocumentFailure'}
           description: |-
-            The first 100 documents that would violate their schemas; in a dry run of a schema version the first 10,000,
-            each with at most 3 errors (`schema_breaks_documents`, `change_breaks_documents`). Only documents that the
-            caller may read.
+            The first 100 documents that would violate their schemas (`schema_breaks_documents`, `change_breaks_documents`).
+            A dry run of a schema version lists the first 10,000, each with at most 3 errors. Only documents that the caller
+            may read are listed.
         field:
           type: string
           description: |-
@@ -4321,9 +4321,6 @@ components:
       description: The metadata of a schema version.
       required: [project, name, version, dialect, mode, bound_documents, created_at, created_by, revision]
       properties:
-        actor_email:
-          type: string
-          description: The email address of the actor; in lists of versions, if the caller may see it.
         bound_documents:
           type: integer
           format: int64
@@ -4333,6 +4330,9 @@ components:
           minimum: 0
         created_at: {type: string, format: date-time, description: When the version was created.}
         created_by: {type: string, description: The actor that created the version.}
+        created_by_email:
+          type: string
+          description: The email address of the actor; in lists of versions, if the caller may see it.
         dialect:
           type: string
           description: The URI of the JSON Schema dialect.
