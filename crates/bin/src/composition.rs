@@ -174,7 +174,8 @@ fn upkeep(node: Arc<RaftNode>, app: &Application, values: &Settings) -> impl Fut
 
 impl RunningServer {
     /// The bound address for clients, with the actual port if the settings have port 0.
-    pub fn http_addr(&self) -> SocketAddr {
+    #[cfg(test)]
+    fn http_addr(&self) -> SocketAddr {
         self.http.addr()
     }
 
@@ -286,7 +287,7 @@ mod tests {
         let settings = load_with(&files.join("a").join(SETTINGS_FILE), Some(BTreeMap::new()), &overrides);
         let settings = settings.expect("settings");
         let (peer_tls, own) = (settings.peer_tls.clone(), settings.members[0].clone());
-        let server = start(settings, Arc::new(|error| panic!("{error}"))).await.expect("a server");
+        let server = Box::pin(start(settings, Arc::new(|error| panic!("{error}")))).await.expect("a server");
         let url = format!("http://{}/readyz", server.http_addr());
         let ready = async {
             while !reqwest::get(&url).await.is_ok_and(|answer| answer.status().is_success()) {

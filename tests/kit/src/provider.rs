@@ -112,7 +112,7 @@ fn installed() -> Option<PathBuf> {
         npm.args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--silent", PACKAGE]);
         let output = npm.current_dir(&target).output().expect("npm runs");
         if !output.status.success() {
-            print(&format!("npm could not install {PACKAGE}: {}", String::from_utf8_lossy(&output.stderr)));
+            print(format!("npm could not install {PACKAGE}: {}", String::from_utf8_lossy(&output.stderr)));
             return None;
         }
     }

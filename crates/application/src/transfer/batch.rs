@@ -78,7 +78,7 @@ impl Import {
         let SchemaRecord { name, version, mode, schema, newest: _ } = record;
         let (revision, made) = if new {
             let made = self.tools.schemas.create(&self.ctx, CreateSchema { id, schema, mode }).await?;
-            (made.revision, made.item.config.version)
+            (made.revision, made.item.version.version)
         } else {
             let request = UpdateSchema { id, schema, mode: Some(mode), expected: None };
             let made = self.tools.schemas.update(&self.ctx, request).await?;

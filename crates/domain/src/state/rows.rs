@@ -238,7 +238,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
                 keys.push(RowKey::ApiKey(key.clone()));
             }
             Event::ReceiptStored { key, .. } | Event::ReceiptExpired { key } => {
-                keys.push(RowKey::Answer(*key))
+                keys.push(RowKey::Answer(*key));
             }
             Event::MemberRetired { id } => keys.push(RowKey::RetiredMember(*id)),
             Event::EpochRaised { user, .. } => keys.push(RowKey::Epoch(user.clone())),

@@ -86,7 +86,7 @@ impl<'v> Linker<'v> {
             }
         }
         if matches!(member(members, "$recursiveAnchor"), Some(Json::Bool(true)))
-            && self.parts[part].root == *place
+            && self.parts[part].root == *location
         {
             self.parts[part].recursive = true;
         }
