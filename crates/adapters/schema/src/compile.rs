@@ -1,7 +1,7 @@
 //! Checks a schema against all limits and compiles it to a program.
 
 use crate::closure::{ClosureSchema, UnloadedSchema};
-use crate::evaluate::{CheckResult, Stop, evaluate};
+use crate::evaluate::{CheckResult, Stop, evaluate, passes_short_check};
 use crate::link::{LinkedProgram, link};
 use crate::program::Program;
 use crate::value::{Json, JsonFault};
@@ -76,7 +76,17 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
     })))
 }
 
+/// Maximum size of a document for a short check, in bytes.
+const SHORT_BYTES_MAX: usize = 2048;
+
 impl CompiledProgram {
+    /// Whether a small document is valid, if a check finds this out in microseconds. `false` means invalid or unknown.
+    pub(crate) fn passes_short_check(&self, document: &Content) -> bool {
+        let text = document.as_str();
+        text.len() <= SHORT_BYTES_MAX
+            && Json::read(text).is_ok_and(|value| passes_short_check(&self.program, &value))
+    }
+
     /// Validates a document.
     pub(crate) fn check(&self, document: &Content, cancelled: &AtomicBool) -> Result<CheckResult, Stop> {
         let unreadable = |violation| Ok(CheckResult { violations: vec![violation], steps: 0 });

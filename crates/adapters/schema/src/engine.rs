@@ -1,4 +1,5 @@
-//! The schema engine: compiles schemas, caches them, and validates documents on the threads of the pool.
+//! The schema engine: compiles schemas, caches them, and validates documents. All but short checks run on the threads
+//! of the pool.
 
 use crate::closure::{ClosureSchema, Source};
 use crate::compile::{CompileStep, CompiledProgram, compile};
@@ -141,6 +142,11 @@ struct CachedValidator {
 #[async_trait]
 impl Validator for CachedValidator {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault> {
+        // Most checks cost less than the switch to another thread.
+        if self.compiled.passes_short_check(document) {
+            tokio::task::consume_budget().await;
+            return Ok(Vec::new());
+        }
         let (compiled, document) = (self.compiled.clone(), document.clone());
         let work = move |cancelled: &AtomicBool| compiled.check(&document, cancelled);
         match self.pool.run(&self.project, work).await? {

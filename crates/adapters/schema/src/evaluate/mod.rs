@@ -21,6 +21,10 @@ pub const CHECK_STEPS_MAX: u64 = 20_000_000;
 const STEPS_PER_CHECK: u64 = 16 * 1024;
 /// Maximum nesting of sub-schemas over the whole depth of a document.
 const DEPTH_MAX: usize = (NESTING_MAX + 2) * IN_PLACE_DEPTH_MAX;
+/// Maximum number of steps of a short check: about as much work as the rest of a request.
+const SHORT_STEPS_MAX: u64 = 2000;
+/// Maximum nesting of sub-schemas in a short check.
+const SHORT_DEPTH_MAX: usize = 24;
 /// Bytes of text read in one step.
 const TEXT_BYTES_PER_STEP: u64 = 64;
 
@@ -47,18 +51,7 @@ pub(crate) fn evaluate(
     document: &Json,
     cancelled: &AtomicBool,
 ) -> Result<CheckResult, Stop> {
-    let mut evaluation = Evaluation {
-        program,
-        document,
-        cancelled,
-        left: CHECK_STEPS_MAX,
-        next_check: CHECK_STEPS_MAX,
-        path: Vec::new(),
-        scope: Vec::new(),
-        depth: 0,
-        muted: 0,
-        found: Vec::new(),
-    };
+    let mut evaluation = Evaluation::new(program, document, cancelled);
     let valid = evaluation.apply(0, document, None)?;
     if !valid && evaluation.found.is_empty() {
         evaluation.report(0, "", format_args!("the document does not satisfy the schema"));
@@ -67,7 +60,17 @@ pub(crate) fn evaluate(
     Ok(CheckResult { violations: evaluation.found, steps })
 }
 
+/// Whether a short check, which may run on any thread, finds the document valid. `false` means invalid or unknown.
+pub(crate) fn passes_short_check(program: &Program, document: &Json) -> bool {
+    let cancelled = AtomicBool::new(false);
+    let full = Evaluation::new(program, document, &cancelled);
+    let mut short = Evaluation { is_short: true, left: SHORT_STEPS_MAX, muted: 1, ..full };
+    short.apply(0, document, None) == Ok(true)
+}
+
 struct Evaluation<'a> {
+    /// Whether this is a short check. It charges the worst case of every keyword, and uses little stack.
+    is_short: bool,
     program: &'a Program,
     document: &'a Json,
     cancelled: &'a AtomicBool,
@@ -89,6 +92,22 @@ struct Evaluation<'a> {
 type EvaluatedItems = Vec<bool>;
 
 impl<'a> Evaluation<'a> {
+    fn new(program: &'a Program, document: &'a Json, cancelled: &'a AtomicBool) -> Self {
+        Self {
+            is_short: false,
+            program,
+            document,
+            cancelled,
+            left: CHECK_STEPS_MAX,
+            next_check: CHECK_STEPS_MAX,
+            path: Vec::new(),
+            scope: Vec::new(),
+            depth: 0,
+            muted: 0,
+            found: Vec::new(),
+        }
+    }
+
     /// Deducts steps. Fails if none are left or the check is cancelled.
     fn spend(&mut self, steps: u64) -> Result<(), Stop> {
         self.left = self.left.checked_sub(steps).ok_or(Stop::TooExpensive)?;
@@ -165,7 +184,7 @@ impl<'a> Evaluation<'a> {
         };
         self.spend(1 + rules.len() as u64)?;
         self.depth += 1;
-        if self.depth > DEPTH_MAX {
+        if self.depth > if self.is_short { SHORT_DEPTH_MAX } else { DEPTH_MAX } {
             return Err(Stop::TooExpensive);
         }
         let enters = self.scope.last() != Some(resource);

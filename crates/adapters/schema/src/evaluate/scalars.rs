@@ -72,6 +72,10 @@ impl<'a> Evaluation<'a> {
             }
             KeywordCheck::Format(format) => {
                 let Json::String(text) = value else { return Ok(true) };
+                if self.is_short {
+                    // The steps of a library are only an estimate.
+                    return Err(Stop::TooExpensive);
+                }
                 self.spend(1 + text.len() as u64)?;
                 let valid = format.holds(text);
                 if !valid {
@@ -84,6 +88,9 @@ impl<'a> Evaluation<'a> {
     }
 
     pub(super) fn matches(&mut self, pattern: &Pattern, text: &str) -> Result<bool, Stop> {
+        if self.is_short {
+            self.spend(pattern.steps_max(text))?;
+        }
         let mut stop = Stop::TooExpensive;
         let found = pattern.is_match(text, &mut |steps| match self.spend(steps) {
             Ok(()) => true,

@@ -73,6 +73,12 @@ impl Pattern {
         self.slow.get_nfa().memory_usage()
     }
 
+    /// The steps of a match that visits every state for every byte.
+    pub(crate) fn steps_max(&self, text: &str) -> u64 {
+        let states = self.slow.get_nfa().states().len() as u64;
+        (text.len() as u64 + 1).saturating_mul(1 + states / STATES_PER_STEP)
+    }
+
     /// Whether the pattern matches anywhere in the text; `None` if `charge` refuses the steps.
     pub(crate) fn is_match(&self, text: &str, charge: &mut impl FnMut(u64) -> bool) -> Option<bool> {
         let length = text.len() as u64;
@@ -85,8 +91,7 @@ impl Pattern {
         if let Ok(found) = self.fast.try_search_fwd(fast, &input) {
             return Some(found.is_some());
         }
-        let states = self.slow.get_nfa().states().len() as u64;
-        if !charge(length.saturating_mul(1 + states / STATES_PER_STEP)) {
+        if !charge(self.steps_max(text)) {
             return None;
         }
         Some(self.slow.is_match(slow, input))

@@ -196,3 +196,25 @@ async fn committed_versions_are_cached() {
     let first = engine.committed(&id, domain::SchemaVersion(1), &**node.archive()).await;
     assert!(matches!(first, Err(SchemaFault::Archive(_))));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_short_checks_run_on_the_thread_of_the_request() {
+    let numbers = |count| format!("[{}0]", "0,".repeat(count));
+    let nested = format!("{}{}", "[".repeat(40), "]".repeat(40));
+    for (schema, document, is_short) in [
+        (r#"{"items": {"minimum": 0}}"#, numbers(10), true),
+        (r#"{"pattern": "^a+$"}"#, r#""aaa""#.to_owned(), true),
+        ("true", numbers(2000), false),
+        (r#"{"items": {"minimum": 0, "maximum": 9}}"#, numbers(900), false),
+        (r##"{"items": {"$ref": "#"}}"##, nested, false),
+        (r#"{"pattern": "[a-z]{1,900}"}"#, format!("\"{}\"", "a".repeat(50)), false),
+        (r#"{"format": "regex"}"#, r#""a""#.to_owned(), false),
+    ] {
+        let documents = [crate::closure::ClosureSchema::first(content(schema), &[])];
+        let Ok(crate::compile::CompileStep::Done(compiled)) = crate::compile::compile(&documents) else {
+            panic!("{schema} does not compile");
+        };
+        assert_eq!(compiled.passes_short_check(&content(&document)), is_short, "{schema}");
+        check(schema, &document, true).await;
+    }
+}
