@@ -373,5 +373,8 @@ pub struct IdentitySection {
     #[schemars(range(min = 1, max = 3_650))]
     pub audit_retention_days: u64,
     /// The identity providers.
+    // An empty list in a generated file would conflict with an added `[[identity.providers]]`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("default" = []))]
     pub providers: Vec<ProviderEntry>,
 }
