@@ -1,5 +1,6 @@
 //! The requests of one tenant. In an open loop they are due at fixed times, whether or not earlier ones are answered.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -20,8 +21,11 @@ use crate::guardian::{Guardian, text};
 
 /// Number of configs of a tenant.
 const CONFIGS: usize = 100;
-/// Load before the measurement.
-const WARM_UP: Duration = Duration::from_secs(2);
+/// Load before the measurement. Longer than a node delays a refusal.
+const WARM_UP: Duration = Duration::from_secs(5);
+/// The elements of a costly document, and the rules that its schema has for each. A check takes about 20 ms.
+const COSTLY_ELEMENTS: usize = 1000;
+const COSTLY_RULES: usize = 400;
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 60_000_000;
 /// A request that is this late is not sent, because the connection is still busy.
@@ -31,16 +35,25 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 /// Pause before a lost connection is opened again.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
 
+/// Makes all documents differ. Guardian does not commit a write that changes nothing.
+static NEXT_VALUE: AtomicU64 = AtomicU64::new(0);
+
 /// A project with an API key of its own.
 #[derive(Debug, Clone)]
 pub struct Tenant {
     configs: String,
     authorization: String,
+    /// The elements of each document after the first.
+    padding: String,
 }
 
 impl Tenant {
-    /// Creates the project, its API key and its configs.
-    pub async fn create(guardian: &Guardian, name: &str) -> Result<Self> {
+    pub fn is_costly(&self) -> bool {
+        !self.padding.is_empty()
+    }
+
+    /// Creates the project, its API key and its configs. `is_costly`: whether the schema check of a write is slow.
+    pub async fn create(guardian: &Guardian, name: &str, is_costly: bool) -> Result<Self> {
         let mut admin = guardian.connect(0).await?;
         let headers = admin.headers.body.clone();
         let mut post = async |path: String, body: Value| {
@@ -50,6 +63,9 @@ impl Tenant {
             anyhow::Ok(serde_json::from_slice::<Value>(&answer)?)
         };
         post("/api/v1/projects".to_owned(), json!({ "name": name })).await?;
+        let (rules, elements) = if is_costly { (COSTLY_RULES, COSTLY_ELEMENTS) } else { (1, 0) };
+        let schema = json!({ "items": { "allOf": vec![json!({ "minimum": 0 }); rules] } });
+        post(format!("/api/v1/projects/{name}/schemas"), json!({ "name": "s", "schema": schema })).await?;
         let permissions = ["project:environment:read", "config:document:read", "config:document:write"];
         let key = json!({ "name": "bench", "permissions": permissions });
         let key = post(format!("/api/v1/projects/{name}/api-keys"), key).await?;
@@ -58,10 +74,12 @@ impl Tenant {
         for config in 0..CONFIGS {
             let create = admin.headers.create.clone();
             let path = format!("{configs}/c{config}").parse()?;
-            let (status, answer) = admin.send(Method::PUT, path, create, r#"{"content":0}"#.into()).await?;
+            let (status, answer) = admin
+                .send(Method::PUT, path, create, r#"{"content":[],"schema":{"name":"s"}}"#.into())
+                .await?;
             ensure!(status == StatusCode::CREATED, "create a config: {status} {}", text(&answer));
         }
-        Ok(Self { configs, authorization: format!("Bearer {key}") })
+        Ok(Self { configs, authorization: format!("Bearer {key}"), padding: ",1".repeat(elements) })
     }
 }
 
@@ -102,9 +120,20 @@ pub struct Sample {
 }
 
 impl Sample {
-    fn new() -> Result<Self> {
+    pub fn new() -> Result<Self> {
         let latency_us = Histogram::new_with_bounds(1, LONGEST_US, 3)?;
         Ok(Self { offered: 0, good: 0, refused: 0, unannounced: 0, failed: 0, failure: None, latency_us })
+    }
+
+    /// Adds another turn.
+    pub fn add(&mut self, other: Self) -> Result<()> {
+        self.offered += other.offered;
+        self.good += other.good;
+        self.refused += other.refused;
+        self.unannounced += other.unannounced;
+        self.failed += other.failed;
+        self.failure = self.failure.take().or(other.failure);
+        Ok(self.latency_us.add(other.latency_us)?)
     }
 
     /// Adds the response to a request that was due at this time.
@@ -238,7 +267,11 @@ impl TenantClient {
         let request = if number.is_multiple_of(2) {
             let write =
                 request.method(Method::PUT).header(IF_MATCH, "*").header(CONTENT_TYPE, "application/json");
-            write.body(Full::from(format!("{{\"content\":{number}}}")))?
+            write.body(Full::from(format!(
+                "{{\"content\":[{}{}]}}",
+                NEXT_VALUE.fetch_add(1, Ordering::Relaxed),
+                self.tenant.padding
+            )))?
         } else {
             request.body(Full::default())?
         };

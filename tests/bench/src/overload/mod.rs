@@ -1,7 +1,8 @@
 //! Measures a cluster under a load of many times its capacity.
 //!
 //! A busy tenant sends writes and reads in an open loop, and a second tenant sends a few requests per second. The
-//! generator shares the cores with the nodes, so it may not reach the offered rate.
+//! generator shares the cores with the nodes. It cannot send ten times as many cheap writes as the nodes can answer, so
+//! most of them wait for their connection. With costly writes, the whole load reaches the nodes.
 
 mod load;
 mod settings;
@@ -26,60 +27,50 @@ const NAIVE_RETRIES: u32 = 3;
 const GOOD_MIN: f64 = 0.8;
 /// The factor by which the p99 of the other tenant may grow.
 const P99_GROWTH_MAX: u64 = 5;
+/// Maximum number of connections if writes are costly.
+const COSTLY_CONNECTIONS_MAX: usize = 18_000;
+/// The fraction of the intended load that must reach the nodes if writes are costly.
+const OFFERED_MIN: f64 = 0.9;
+/// The time between two requests of one connection if writes are costly, in seconds. Longer than a node delays a
+/// refusal, so that no request waits for its connection.
+const COSTLY_INTERVAL_SECONDS: f64 = 5.0;
 
 /// Measures and prints one line for each load. Fails if a limit is exceeded.
 pub async fn run(settings: &Settings) -> Result<()> {
     ensure!(settings.factor > 0.0 && settings.seconds > 0.0, "--factor and --seconds: more than 0");
-    ensure!(settings.connections > 0 && settings.clients > 0, "--connections and --clients: at least 1");
+    let counts = [settings.connections, settings.clients, settings.turns];
+    ensure!(!counts.contains(&0), "--connections, --clients and --turns: at least 1");
     print_header(settings)?;
     let guardian = Guardian::open(&settings.guardian)?;
     guardian.wait_ready().await?;
-    let (busy, other) = (Tenant::create(&guardian, "busy").await?, Tenant::create(&guardian, "other").await?);
-    let measured = Duration::from_secs_f64(settings.seconds);
-    let few = Pace { connections: OTHER_CONNECTIONS, rate: Some(OTHER_RATE), retries: 0, measured };
-    let closed = Pace { connections: settings.clients, rate: None, retries: 0, measured };
-    println!(
-        "{:<28} {:>9} {:>10} {:>8} {:>12} {:>16} {:>10}",
-        "load of the busy tenant",
-        "good/s",
-        "refused/s",
-        "failed",
-        "other's p99",
-        "other's refused",
-        "memory"
-    );
-
-    let alone = send(&guardian, &other, few).await?;
-    print_row("none", None, Some(&alone), &guardian, settings)?;
-    let peak = send(&guardian, &busy, closed).await?;
-    print_row("as much as possible", Some(&peak), None, &guardian, settings)?;
-    ensure!(peak.good > 0 && peak.failed == 0, "the highest throughput: {:?}", peak.failure);
-
+    let other = Tenant::create(&guardian, "other", false).await?;
     let (before, mut exceeded) = (leadership(&guardian).await?, Vec::new());
-    let rate = Some(float(peak.good) / settings.seconds * settings.factor);
-    for (name, retries) in [("open loop", 0), ("open loop, naive retries", NAIVE_RETRIES)] {
-        let flood = Pace { connections: settings.connections, rate, retries, measured };
-        let (flood, beside) = tokio::join!(send(&guardian, &busy, flood), send(&guardian, &other, few));
-        let (flood, beside) = (flood?, beside?);
-        print_row(name, Some(&flood), Some(&beside), &guardian, settings)?;
-        let reached = float(flood.offered) / float(peak.good);
-        println!("  offered {reached:.1} times the highest throughput, of {} intended", settings.factor);
-        if beside.refused > 0 || beside.good == 0 {
-            let Sample { good, refused, .. } = &beside;
-            exceeded.push(format!("{name}: the other tenant had {refused} refusals and {good} successes"));
+    for (name, is_costly) in [("cheap", false), ("costly", true)] {
+        let busy = Tenant::create(&guardian, name, is_costly).await?;
+        let results = Results::measure(&guardian, &busy, &other, settings).await?;
+        println!(
+            "\n{:<28} {:>9} {:>10} {:>8} {:>12} {:>16} {:>10}",
+            format!("{name} writes"),
+            "good/s",
+            "refused/s",
+            "failed",
+            "other's p99",
+            "other's refused",
+            "memory"
+        );
+        print_row("none", None, Some(&results.alone), &guardian, settings)?;
+        print_row("as much as possible", Some(&results.peak), None, &guardian, settings)?;
+        for flood in &results.floods {
+            print_row(flood.name, Some(&flood.busy), Some(&flood.other), &guardian, settings)?;
+            let reached = float(flood.busy.offered) / float(results.peak.good);
+            println!("  {reached:.1} times the highest throughput reached the nodes");
+            let mut faults = results.faults(flood);
+            // A naive client is still busy with its retries when its next request is due.
+            if is_costly && flood.retries == 0 && reached < OFFERED_MIN * settings.factor {
+                faults.push("too few requests reached the nodes".to_owned());
+            }
+            exceeded.extend(faults.iter().map(|fault| format!("{name} writes, {}: {fault}", flood.name)));
         }
-        if float(flood.good) < GOOD_MIN * float(peak.good) {
-            exceeded.push(format!("{name}: the throughput is below {GOOD_MIN} of the highest"));
-        }
-        if p99(&beside) > P99_GROWTH_MAX * p99(&alone) {
-            exceeded
-                .push(format!("{name}: the other tenant's p99 is more than {P99_GROWTH_MAX} times as long"));
-        }
-        if flood.unannounced > 0 {
-            exceeded.push(format!("{name}: {} refusals without Retry-After", flood.unannounced));
-        }
-        let failures = [&flood, &beside].map(|sample| sample.failure.clone());
-        exceeded.extend(failures.into_iter().flatten().map(|failure| format!("{name}: {failure}")));
     }
     if leadership(&guardian).await? != before {
         exceeded.push("another leader was elected".to_owned());
@@ -89,6 +80,82 @@ pub async fn run(settings: &Settings) -> Result<()> {
     }
     ensure!(exceeded.is_empty(), "over the limit: {}", exceeded.join(", "));
     Ok(())
+}
+
+/// The sums of all turns.
+struct Results {
+    /// The other tenant without any load.
+    alone: Sample,
+    /// The busy tenant in a closed loop.
+    peak: Sample,
+    floods: Vec<Flood>,
+}
+
+/// Both tenants while the busy one sends in an open loop.
+struct Flood {
+    name: &'static str,
+    retries: u32,
+    busy: Sample,
+    other: Sample,
+}
+
+impl Results {
+    /// Applies the loads in turns, because the speed of a shared machine changes.
+    async fn measure(
+        guardian: &Guardian,
+        busy: &Tenant,
+        other: &Tenant,
+        settings: &Settings,
+    ) -> Result<Self> {
+        let measured = Duration::from_secs_f64(settings.seconds);
+        let few = Pace { connections: OTHER_CONNECTIONS, rate: Some(OTHER_RATE), retries: 0, measured };
+        let closed = Pace { connections: settings.clients, rate: None, retries: 0, measured };
+        let mut results = Self { alone: Sample::new()?, peak: Sample::new()?, floods: Vec::new() };
+        for (name, retries) in [("open loop", 0), ("open loop, naive retries", NAIVE_RETRIES)] {
+            results.floods.push(Flood { name, retries, busy: Sample::new()?, other: Sample::new()? });
+        }
+        for _ in 0..settings.turns {
+            results.alone.add(send(guardian, other, few).await?)?;
+            let peak = send(guardian, busy, closed).await?;
+            ensure!(peak.good > 0 && peak.failed == 0, "the highest throughput: {:?}", peak.failure);
+            let rate = float(peak.good) / settings.seconds * settings.factor;
+            results.peak.add(peak)?;
+            let needed = Duration::from_secs_f64(rate * COSTLY_INTERVAL_SECONDS).as_secs();
+            let connections = usize::try_from(needed)?.min(if busy.is_costly() {
+                COSTLY_CONNECTIONS_MAX
+            } else {
+                settings.connections
+            });
+            for flood in &mut results.floods {
+                let open = Pace { connections, rate: Some(rate), retries: flood.retries, measured };
+                let (own, beside) = tokio::join!(send(guardian, busy, open), send(guardian, other, few));
+                flood.busy.add(own?)?;
+                flood.other.add(beside?)?;
+            }
+        }
+        Ok(results)
+    }
+
+    /// The limits that were exceeded during a flood.
+    fn faults(&self, Flood { busy, other, .. }: &Flood) -> Vec<String> {
+        let mut faults: Vec<String> = [busy, other].iter().filter_map(|one| one.failure.clone()).collect();
+        if other.refused > 0 || other.good == 0 {
+            faults.push(format!(
+                "the other tenant had {} refusals and {} successes",
+                other.refused, other.good
+            ));
+        }
+        if float(busy.good) < GOOD_MIN * float(self.peak.good) {
+            faults.push(format!("the throughput is below {GOOD_MIN} of the highest"));
+        }
+        if p99(other) > P99_GROWTH_MAX * p99(&self.alone) {
+            faults.push(format!("the other tenant's p99 is more than {P99_GROWTH_MAX} times as long"));
+        }
+        if busy.unannounced > 0 {
+            faults.push(format!("{} refusals without Retry-After", busy.unannounced));
+        }
+        faults
+    }
 }
 
 fn print_header(settings: &Settings) -> Result<()> {
@@ -101,9 +168,8 @@ fn print_header(settings: &Settings) -> Result<()> {
         "load       a write, then a linearizable read; the open loop offers {} times as much as",
         settings.factor
     );
-    println!("           possible through {} connections", settings.connections);
+    println!("           possible; {} turns of {} s", settings.turns, settings.seconds);
     println!("units      milliseconds from when a request was due; peak resident MB of the largest node");
-    println!();
     Ok(())
 }
 
@@ -114,8 +180,9 @@ fn print_row(
     guardian: &Guardian,
     settings: &Settings,
 ) -> Result<()> {
+    let seconds = settings.seconds * float(settings.turns as u64);
     let rate = |count: fn(&Sample) -> u64| {
-        busy.map(|sample| format!("{:.0}", float(count(sample)) / settings.seconds)).unwrap_or_default()
+        busy.map(|sample| format!("{:.0}", float(count(sample)) / seconds)).unwrap_or_default()
     };
     let failed = busy.map(|sample| sample.failed.to_string()).unwrap_or_default();
     let latency = other.map(|sample| format!("{:.1}", float(p99(sample)) / 1000.0)).unwrap_or_default();

@@ -10,14 +10,17 @@ pub struct Settings {
     /// The offered load, as a multiple of the highest throughput.
     #[arg(long, default_value_t = 10.0)]
     pub factor: f64,
-    /// Connections of the busy tenant, over all nodes. Each has at most one request in flight.
+    /// Connections of the busy tenant for cheap writes, over all nodes. Each has at most one request in flight.
     #[arg(long, default_value_t = 3000)]
     pub connections: usize,
     /// Connections that measure the highest throughput, one request after the other.
     #[arg(long, default_value_t = 128)]
     pub clients: usize,
-    /// Measured seconds of each line.
-    #[arg(long, default_value_t = 10.0)]
+    /// How often each load is applied.
+    #[arg(long, default_value_t = 3)]
+    pub turns: usize,
+    /// Measured seconds of each load in a turn.
+    #[arg(long, default_value_t = 5.0)]
     pub seconds: f64,
     /// Limit of the peak resident memory of a node, in MB.
     #[arg(long, default_value_t = 1024)]
