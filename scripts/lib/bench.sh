@@ -1,6 +1,9 @@
 # Functions of the scripts that start servers. Sourced; the caller defines `say` and `fail`. `root` is the folder of
 # the run, and `pids` has the processes to stop at its end.
 
+# The measured program.
+program=${GUARDIAN_BIN:-$PWD/target/release/guardian}
+
 # Installs Debian's etcd.
 install_etcd() { install_server etcd-server; }
 
@@ -42,7 +45,7 @@ start_guardian() {
     base=$(free_port 24000 0 1 2 1000 1001 1002)
     # All clients come from one address.
     GUARDIAN__HTTP__CONNECTIONS_PER_ADDRESS=0 GUARDIAN__LOG__ACCESS_EVERY=0 \
-    target/release/guardian dev --nodes 3 --data-dir "$root/guardian" --port "$base" >"$root/guardian.log" 2>&1 &
+    "$program" dev --nodes 3 --data-dir "$root/guardian" --port "$base" >"$root/guardian.log" 2>&1 &
     dev=$!
     pids+=("$dev")
     for _ in $(seq 300); do

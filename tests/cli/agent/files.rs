@@ -62,7 +62,8 @@ async fn files_folders_and_templates_follow_their_configs() {
 #[tokio::test]
 async fn a_folder_stays_if_its_environment_is_emptied_by_mistake() {
     let mut machine = Machine::new("[[tree]]\nprefix = \"app/\"\npath = \"app\"\nformat = \"raw\"\n").await;
-    let project = machine.shell.run(&["project", "get", machine.shell.variable("GUARDIAN_PROJECT"), "-o", "json"]).ok();
+    let project =
+        machine.shell.run(&["project", "get", machine.shell.variable("GUARDIAN_PROJECT"), "-o", "json"]).ok();
     let empty = serde_json::from_str::<serde_json::Value>(&project).expect("JSON")["revision"].to_string();
     for key in ["app/a", "app/b"] {
         machine.shell.run(&["set", key, "\"old\""]).ok();

@@ -27,6 +27,7 @@ impl Watchable for Guardian {
         ensure!(head.starts_with(b"HTTP/1.1 200"), "{}", String::from_utf8_lossy(&head));
         let first = events.until(b"\n\n").await?;
         ensure!(contains(&first, b"event: reset"), "{}", String::from_utf8_lossy(&first));
+        while !contains(&events.until(b"\n\n").await?, b"event: synced") {}
         Ok(events)
     }
 }
