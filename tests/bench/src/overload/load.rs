@@ -23,9 +23,9 @@ use crate::guardian::{Guardian, text};
 const CONFIGS: usize = 100;
 /// Load before the measurement. Longer than a node delays a refusal.
 const WARM_UP: Duration = Duration::from_secs(5);
-/// The elements of a costly document, and the rules that its schema has for each. A check takes about 20 ms.
+/// The elements of a costly document, and the rules that its schema has for each. A check takes tens of milliseconds.
 const COSTLY_ELEMENTS: usize = 1000;
-const COSTLY_RULES: usize = 400;
+const COSTLY_RULES: usize = 1000;
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 60_000_000;
 /// A request that is this late is not sent, because the connection is still busy.
@@ -158,6 +158,23 @@ impl Sample {
 
 /// Sends the requests of a tenant: writes and linearizable reads in turns.
 pub async fn send(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sample> {
+    send_to(nodes(guardian)?, tenant.clone(), pace).await
+}
+
+/// As [`send`], on a separate thread, so that the latencies contain no waiting for the requests of another tenant in
+/// this process.
+pub async fn send_apart(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sample> {
+    let sending = send_to(nodes(guardian)?, tenant.clone(), pace);
+    let thread =
+        move || tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(sending);
+    tokio::task::spawn_blocking(thread).await?
+}
+
+fn nodes(guardian: &Guardian) -> Result<Vec<String>> {
+    (0..guardian.nodes()).map(|node| Ok(guardian.authority(node)?.to_owned())).collect()
+}
+
+async fn send_to(nodes: Vec<String>, tenant: Tenant, pace: Pace) -> Result<Sample> {
     let from = Instant::now() + WARM_UP;
     let connections = float(pace.connections as u64);
     let plan = Plan {
@@ -169,7 +186,7 @@ pub async fn send(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sa
     let sample = Arc::new(Mutex::new(Sample::new()?));
     let mut workers = JoinSet::new();
     for number in 0..pace.connections {
-        let node = guardian.authority(number % guardian.nodes())?.to_owned();
+        let node = nodes[number % nodes.len()].clone();
         let client = TenantClient { node, tenant: tenant.clone(), sender: None };
         // The connections take turns, so that the requests are due at equal intervals.
         let turn = plan.interval.mul_f64(float(number as u64) / connections);

@@ -15,11 +15,11 @@ use serde_json::Value;
 use crate::cluster::Cluster as _;
 use crate::guardian::Guardian;
 use crate::machine::Machine;
-use load::{Pace, Sample, Tenant, float, send};
+use load::{Pace, Sample, Tenant, float, send, send_apart};
 pub use settings::Settings;
 
 /// The load of the other tenant: connections, and requests per second.
-const OTHER_CONNECTIONS: usize = 6;
+const OTHER_CONNECTIONS: usize = 30;
 const OTHER_RATE: f64 = 60.0;
 /// How many times a naive client retries a refused request.
 const NAIVE_RETRIES: u32 = 3;
@@ -115,7 +115,7 @@ impl Results {
             results.floods.push(Flood { name, retries, busy: Sample::new()?, other: Sample::new()? });
         }
         for _ in 0..settings.turns {
-            results.alone.add(send(guardian, other, few).await?)?;
+            results.alone.add(send_apart(guardian, other, few).await?)?;
             let peak = send(guardian, busy, closed).await?;
             ensure!(peak.good > 0 && peak.failed == 0, "the highest throughput: {:?}", peak.failure);
             let rate = float(peak.good) / settings.seconds * settings.factor;
@@ -128,7 +128,8 @@ impl Results {
             });
             for flood in &mut results.floods {
                 let open = Pace { connections, rate: Some(rate), retries: flood.retries, measured };
-                let (own, beside) = tokio::join!(send(guardian, busy, open), send(guardian, other, few));
+                let (own, beside) =
+                    tokio::join!(send(guardian, busy, open), send_apart(guardian, other, few));
                 flood.busy.add(own?)?;
                 flood.other.add(beside?)?;
             }
