@@ -4,10 +4,13 @@
 use serde_json::json;
 use std::time::Duration;
 use testkit::{Project, TestCluster, until};
+use tokio::time::Instant;
 
 /// The message that a follower logs before it starts such an election.
 const STARTED: &str = "the leader's process has exited";
 const DEADLINE: Duration = Duration::from_secs(30);
+/// The time after which a node reports an unknown outcome in any case.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn elections(cluster: &TestCluster) -> usize {
     (0..cluster.size()).map(|at| cluster.node(at).log_text().matches(STARTED).count()).sum()
@@ -45,4 +48,19 @@ async fn a_killed_leader_is_replaced_at_once() {
     cluster.restart(next).await;
     let config = project.through(cluster.client(survivor)).read("a").await;
     assert_eq!(config["content"], json!(1));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn requests_do_not_wait_for_a_vanished_leader_after_the_election() {
+    let cluster = TestCluster::start().await;
+    let leader = cluster.leader().await;
+    let project = Project::create(cluster.client((leader + 1) % cluster.size())).await;
+    project.create_config("a", &json!(0)).await;
+    cluster.pause(leader);
+    let (config, began) = (project.config("a"), Instant::now());
+    let write = project.client.put(&config).if_match(1).json(&json!({ "content": 1 })).send();
+    let (read, write) = tokio::join!(project.client.get(&config).send(), write);
+    assert_eq!(read.status, 200, "the read is repeated at the new leader");
+    assert!(matches!(write.status, 200 | 504), "{}", write.status);
+    assert!(began.elapsed() < WRITE_TIMEOUT, "the write waited for its timeout");
 }

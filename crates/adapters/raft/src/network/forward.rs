@@ -2,12 +2,12 @@
 //! was sent on a broken stream has an unknown outcome and is never sent again.
 
 use std::collections::HashMap;
+use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use tokio::sync::{Semaphore, mpsc, oneshot};
-use tokio::time::{Instant, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
@@ -47,21 +47,22 @@ impl ForwardClient {
         }
     }
 
-    /// Sends a proposal with its trace context, and waits for its outcome.
+    /// Sends a proposal with its trace context, and waits for its outcome until `give_up` completes.
     pub(super) async fn forward(
         &self,
         payload: Bytes,
         trace_parent: String,
-        deadline: Instant,
+        give_up: impl Future<Output = ()>,
     ) -> ForwardResult {
-        let prepared = timeout_at(deadline, async {
+        let mut give_up = pin!(give_up);
+        let prepared = until(&mut give_up, async {
             let permit =
                 self.permits.acquire().await.map_err(|closed| {
                     ForwardError::not_sent("forwarding has stopped", Some(closed.into()))
                 })?;
             Ok((permit, self.stream().await?))
         });
-        let Ok(prepared) = prepared.await else {
+        let Some(prepared) = prepared.await else {
             return Err(ForwardError::not_sent("no connection in time", None));
         };
         let (_permit, stream) = prepared?;
@@ -72,20 +73,20 @@ impl ForwardClient {
             return Err(ForwardError::not_sent("the connection broke before the proposal was sent", None));
         };
         let request = proto::ForwardRequest { id, payload, trace_parent };
-        match timeout_at(deadline, stream.requests.send(request)).await {
-            Ok(Ok(())) => {}
-            Ok(Err(_)) => {
+        match until(&mut give_up, stream.requests.send(request)).await {
+            Some(Ok(())) => {}
+            Some(Err(_)) => {
                 return Err(ForwardError::not_sent(
                     "the connection broke before the proposal was sent",
                     None,
                 ));
             }
-            Err(_) => return Err(ForwardError::not_sent("the connection is too slow", None)),
+            None => return Err(ForwardError::not_sent("the connection is too slow", None)),
         }
-        match timeout_at(deadline, answered).await {
-            Ok(Ok(answer)) => answer,
-            Ok(Err(_)) => Err(ForwardError::unknown("the connection broke", None)),
-            Err(_) => Err(ForwardError::unknown("no response in time", None)),
+        match until(&mut give_up, answered).await {
+            Some(Ok(answer)) => answer,
+            Some(Err(_)) => Err(ForwardError::unknown("the connection broke", None)),
+            None => Err(ForwardError::unknown("no response in time", None)),
         }
     }
 
@@ -140,6 +141,15 @@ impl Drop for PendingGuard {
         if let Some(waiting) = self.waiting.lock().as_mut() {
             waiting.remove(&self.id);
         }
+    }
+}
+
+/// The result of `work`; `None` if `give_up` completes first.
+async fn until<T>(give_up: impl Future<Output = ()>, work: impl Future<Output = T>) -> Option<T> {
+    tokio::select! {
+        biased;
+        done = work => Some(done),
+        () = give_up => None,
     }
 }
 

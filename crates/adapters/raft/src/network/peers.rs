@@ -102,17 +102,17 @@ impl Peers {
     }
 
     /// Forwards a proposal to `leader` and returns the encoded outcome. Never more than one hop: a node that
-    /// is not the leader answers `NotSent`.
+    /// is not the leader answers `NotSent`. Stops waiting when `give_up` completes.
     pub async fn forward(
         &self,
         leader: NodeId,
         payload: Bytes,
-        deadline: Instant,
+        give_up: impl Future<Output = ()>,
     ) -> Result<Bytes, ForwardError> {
         let peer = self.get(leader).map_err(|cause| {
             ForwardError::not_sent("no address of the leader is known", Some(cause.into()))
         })?;
-        peer.forward.forward(payload, self.shared.observer.trace_parent(), deadline).await
+        peer.forward.forward(payload, self.shared.observer.trace_parent(), give_up).await
     }
 
     /// Requests the log id that this node must have applied before it may serve a linearizable read that

@@ -184,7 +184,7 @@ async fn concurrent_forwards_each_get_their_own_response() {
         let payload = Bytes::from(format!("proposal {n}"));
         let peers = peers.clone();
         async move {
-            let answer = peers.forward(1, payload.clone(), soon()).await;
+            let answer = peers.forward(1, payload.clone(), tokio::time::sleep_until(soon())).await;
             assert_eq!(answer.expect("a response"), payload);
         }
     });
@@ -195,7 +195,11 @@ async fn concurrent_forwards_each_get_their_own_response() {
 async fn the_outcomes_of_a_forward_are_distinguished() {
     let (_ca, node, peers) = pair().await;
     let forward = |payload: &'static str, limit| {
-        peers.forward(1, payload.into(), Instant::now() + Duration::from_millis(limit))
+        peers.forward(
+            1,
+            payload.into(),
+            tokio::time::sleep_until(Instant::now() + Duration::from_millis(limit)),
+        )
     };
     let outcome = forward("follower", 5000).await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
@@ -223,10 +227,10 @@ async fn a_forward_to_an_unreachable_peer_was_not_sent() {
         PeerInfo { peer_addr: free.local_addr().expect("an address").to_string(), ..PeerInfo::default() };
     drop(free);
     let peers = Peers::new(Arc::new(Tcp), ca.tls(2));
-    let outcome = peers.forward(1, "x".into(), soon()).await;
+    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon())).await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
     peers.learn(1, &info);
-    let outcome = peers.forward(1, "x".into(), soon()).await;
+    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon())).await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
 }
 
@@ -235,10 +239,10 @@ async fn a_restarted_peer_is_reached_again() {
     let (ca, mut node, peers) = pair().await;
     for round in 0..3 {
         let deadline = soon();
-        let mut outcome = peers.forward(1, "x".into(), deadline).await;
+        let mut outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline)).await;
         while outcome.is_err() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(20)).await;
-            outcome = peers.forward(1, "x".into(), deadline).await;
+            outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline)).await;
         }
         assert!(outcome.is_ok(), "round {round}: {outcome:?}");
         assert!(peers.status(1, deadline).await.is_ok());

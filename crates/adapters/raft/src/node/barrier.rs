@@ -94,7 +94,12 @@ impl NodeState {
                 Err(_) => None,
             };
         }
-        match self.peers.read_barrier(leader, deadline).await {
+        let confirmed = tokio::select! {
+            biased;
+            confirmed = self.peers.read_barrier(leader, deadline) => confirmed,
+            () = self.leader_lost(leader, deadline) => return None,
+        };
+        match confirmed {
             Ok(log_id) => Some(log_id.index),
             Err(error) => {
                 tracing::debug!(leader, %error, "read barrier failed: the leader did not respond");

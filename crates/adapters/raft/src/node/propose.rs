@@ -3,7 +3,7 @@
 //! A command that may have reached a log is never sent again; the caller gets an unknown outcome.
 
 pub(super) use super::proposal_batches::LocalError;
-use super::timing::{LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUSE};
+use super::timing::{FORMER_LEADER_WAIT, LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUSE};
 use super::{NodeState, RaftNode};
 use crate::codec::command::{decode_outcome, encode_command, taken};
 use crate::network::ForwardError;
@@ -92,7 +92,7 @@ impl NodeState {
                 }
             };
         }
-        match self.peers.forward(leader, payload.clone(), deadline).await {
+        match self.peers.forward(leader, payload.clone(), self.leader_lost(leader, deadline)).await {
             Ok(reply) => Ok(Some(reply)),
             Err(ForwardError::NotSent { why, .. }) => {
                 tracing::debug!(leader, error = %why, "proposal not forwarded");
@@ -109,6 +109,18 @@ impl NodeState {
             }
             Err(ForwardError::DiskFull) => Err(ConsensusError::DiskFull),
             Err(error @ ForwardError::Refused { .. }) => Err(ConsensusError::Failed(error.into())),
+        }
+    }
+
+    /// Completes when a request that is sent to `leader` now should no longer wait: at `deadline`, or when `leader` was
+    /// replaced and has not responded. A machine that vanishes closes no connections.
+    pub(super) async fn leader_lost(&self, leader: NodeId, deadline: Instant) {
+        tokio::time::sleep_until(deadline.min(Instant::now() + FORMER_LEADER_WAIT)).await;
+        let mut metrics = self.raft.server_metrics();
+        while metrics.borrow_watched().current_leader == Some(leader) {
+            if !matches!(timeout_at(deadline, metrics.changed()).await, Ok(Ok(()))) {
+                return;
+            }
         }
     }
 

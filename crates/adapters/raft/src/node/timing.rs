@@ -5,6 +5,9 @@ use std::time::Duration;
 /// Time for which a write or a linearizable read waits for a leader. A fail-over takes up to 1 s if the leader's
 /// machine disappears silently.
 pub(super) const LEADER_WAIT: Duration = Duration::from_secs(3);
+/// Time for which a request waits for the response of a leader that is replaced meanwhile. After a leadership transfer,
+/// the former leader still responds.
+pub(super) const FORMER_LEADER_WAIT: Duration = Duration::from_millis(600);
 /// Time limit of a write, including the absence of a leader.
 pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time limit of a read for its barrier or its revision.
