@@ -23,6 +23,10 @@ const THREADS: (usize, usize) = (2, 8);
 /// Stack of each thread, in bytes: enough for the deepest accepted check.
 const STACK_BYTES: usize = 16 * 1024 * 1024;
 
+/// Lowers the priority of the threads, so that long checks do not delay requests and replication on busy cores.
+#[cfg(target_os = "linux")]
+const NICENESS: i32 = 5;
+
 type JobFn = Box<dyn FnOnce(&AtomicBool) + Send>;
 
 struct Job {
@@ -193,6 +197,9 @@ impl PoolState {
 
     /// The loop of one thread.
     fn work(&self, most: usize) {
+        // On Linux, this affects only the calling thread. If it fails, the thread keeps its priority.
+        #[cfg(target_os = "linux")]
+        let _ = rustix::process::nice(NICENESS);
         let mut queues = self.lock();
         while !queues.closed {
             let Some((project, job)) = queues.next(most) else {
@@ -298,6 +305,15 @@ mod tests {
             assert!(waiting.await.is_err());
             assert!(end.recv_timeout(Duration::from_secs(5)).is_ok());
         });
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn only_the_threads_of_the_pool_have_a_lower_priority() {
+        let priority = || rustix::process::getpriority_process(None).expect("a priority");
+        let before = priority();
+        let of_job = runtime().block_on(Pool::new().run(&project("a"), move |_| priority())).expect("runs");
+        assert_eq!((priority(), of_job), (before, (before + NICENESS).min(19)));
     }
 
     #[test]
