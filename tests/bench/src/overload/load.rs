@@ -220,12 +220,13 @@ async fn work(
     while due < plan.until {
         sleep_until(due).await;
         number += 1;
-        for attempt in 0..=plan.retries {
+        if (plan.from..plan.until).contains(&Instant::now()) {
+            sample.lock().unwrap_or_else(PoisonError::into_inner).offered += 1;
+        }
+        for _ in 0..=plan.retries {
             let answer = client.call(number).await;
             if (plan.from..plan.until).contains(&Instant::now()) {
-                let mut sample = sample.lock().unwrap_or_else(PoisonError::into_inner);
-                sample.offered += u64::from(attempt == 0);
-                sample.note(&answer, due);
+                sample.lock().unwrap_or_else(PoisonError::into_inner).note(&answer, due);
             }
             match answer {
                 Ok(Answer::Good) => break,

@@ -86,7 +86,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
 struct Results {
     /// The other tenant without any load.
     alone: Sample,
-    /// The busy tenant in a closed loop.
+    /// The busy tenant in a closed loop, beside the other tenant.
     peak: Sample,
     floods: Vec<Flood>,
 }
@@ -116,7 +116,7 @@ impl Results {
         }
         for _ in 0..settings.turns {
             results.alone.add(send_apart(guardian, other, few).await?)?;
-            let peak = send(guardian, busy, closed).await?;
+            let (peak, _) = tokio::try_join!(send(guardian, busy, closed), send_apart(guardian, other, few))?;
             ensure!(peak.good > 0 && peak.failed == 0, "the highest throughput: {:?}", peak.failure);
             let rate = float(peak.good) / settings.seconds * settings.factor;
             results.peak.add(peak)?;
