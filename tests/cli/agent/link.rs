@@ -47,6 +47,14 @@ impl Link {
     pub fn lead_to(&self, url: &str) {
         self.set(Network::Open(address(url)));
     }
+
+    /// Makes the port forward new connections to a URL. Open connections do not notice.
+    pub fn lead_only_new_to(&self, url: &str) {
+        self.network.send_if_modified(|network| {
+            *network = Network::Open(address(url));
+            false
+        });
+    }
 }
 
 fn address(url: &str) -> SocketAddr {

@@ -7,6 +7,7 @@ use crate::dev_cluster::cluster;
 use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
+use std::time::Duration;
 use testkit::until;
 
 const SETTINGS: &str = "configs = [\"web\"]\n[[file]]\nkey = \"web\"\npath = \"web.json\"\n";
@@ -103,9 +104,14 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
     machine.is_in("web.json", "applied", "").await;
     machine.shell.run(&["set", "web", "2"]).ok();
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
-    // This closes the old connection. The client's tests cover a silent connection, which takes over a minute.
-    machine.link.lead_to(cluster().await.url(0));
-    machine.has("web.json", "2\n").await;
+    // The agent needs over a minute to give up a silent connection, so only `scripts/prove` leaves it open.
+    if std::env::var_os("GUARDIAN_SILENT_NETWORK").is_some() {
+        machine.link.lead_only_new_to(cluster().await.url(0));
+    } else {
+        machine.link.lead_to(cluster().await.url(0));
+    }
+    let has_change = async || (machine.text("web.json") == "2\n").then_some(());
+    until("the file has the change", Duration::from_mins(2), has_change).await;
 }
 
 #[tokio::test]
