@@ -72,7 +72,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     // Only lists features; see its manifest.
     ("unify", &["application"]),
     // The load generator, and probes of single parts of the write path.
-    ("bench", &["adapter-telemetry"]),
+    ("bench", &["adapter-telemetry", "guardian-api"]),
     // The fuzzer is independent of the fuzzed code; its targets are tests.
     ("fuzz", &[]),
 ];

@@ -4,8 +4,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use guardian_api::{
+    BindingField, Document, ExpectedVersion, TransactionBody, TransactionOperationBody,
+    TransactionOperationKind,
+};
 use http::{Method, StatusCode};
-use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::Settings;
@@ -44,12 +47,20 @@ pub async fn measure(settings: &Settings, guardian: &Guardian) -> Result<Memory>
 
 /// Writes all configs in one transaction.
 async fn put(guardian: &Guardian, keys: &[String], number: u64) -> Result<()> {
-    let content: Value = serde_json::from_str(&document(number, BYTES))?;
-    let operations = keys.iter().map(|key| {
-        json!({"op": "put", "environment": guardian.environment(), "key": key, "expected_version": "any",
-            "content": content})
+    let content = Document::new(document(number, BYTES))?;
+    let operations = keys.iter().map(|key| TransactionOperationBody {
+        op: TransactionOperationKind::Put,
+        environment: guardian.environment().to_owned(),
+        key: key.clone(),
+        expected_version: ExpectedVersion::Any,
+        expected_etag: None,
+        content: Some(content.clone()),
+        schema: BindingField::default(),
+        mode: None,
+        inherit_schema: false,
     });
-    let body = json!({ "operations": operations.collect::<Vec<_>>() }).to_string().into();
+    let body =
+        serde_json::to_vec(&TransactionBody { operations: operations.collect(), message: None })?.into();
     let mut client = guardian.connect(0).await?;
     let uri = format!("{}/transactions", guardian.project_path()).parse()?;
     let headers = client.headers.body.clone();

@@ -13,12 +13,13 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
+use guardian_api::NewSchema;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HOST, HeaderMap, HeaderValue, IF_MATCH, IF_NONE_MATCH};
 use http::{Method, StatusCode, Uri};
 use hyper::client::conn::http1::handshake;
 use hyper_util::rt::TokioIo;
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::cluster::{Cluster, System, authority, dial};
 use crate::document::{KEYS, SCHEMA, key_name, schema};
@@ -91,7 +92,8 @@ impl Guardian {
     /// Registers a schema.
     pub async fn register(&self, name: &str, schema: &Value) -> Result<()> {
         let path = format!("{}/schemas", self.project_path()).parse()?;
-        let body = serde_json::to_vec(&json!({ "name": name, "schema": schema }))?;
+        let schema = guardian_api::Document::new(schema.to_string())?;
+        let body = serde_json::to_vec(&NewSchema { name: name.to_owned(), schema, mode: None })?;
         let mut client = self.connect(0).await?;
         let headers = client.headers.write.clone();
         let (status, answer) = client.send(Method::POST, path, headers, body.into()).await?;

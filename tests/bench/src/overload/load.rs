@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
+use guardian_api::{CreatedApiKeyBody, Document, NewApiKeyBody, NewProject, NewSchema};
 use hdrhistogram::Histogram;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HOST, IF_MATCH, RETRY_AFTER};
 use http::{Method, Request, StatusCode};
 use http_body_util::{BodyExt as _, Full};
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper_util::rt::TokioIo;
-use serde_json::{Value, json};
+use serde_json::{json, to_string};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
@@ -56,20 +57,30 @@ impl Tenant {
     pub async fn create(guardian: &Guardian, name: &str, is_costly: bool) -> Result<Self> {
         let mut admin = guardian.connect(0).await?;
         let headers = admin.headers.body.clone();
-        let mut post = async |path: String, body: Value| {
+        let mut post = async |path: String, body: String| {
             let (status, answer) =
-                admin.send(Method::POST, path.parse()?, headers.clone(), body.to_string().into()).await?;
+                admin.send(Method::POST, path.parse()?, headers.clone(), body.into()).await?;
             ensure!(status == StatusCode::CREATED, "POST {path}: {status} {}", text(&answer));
-            anyhow::Ok(serde_json::from_slice::<Value>(&answer)?)
+            anyhow::Ok(answer)
         };
-        post("/api/v1/projects".to_owned(), json!({ "name": name })).await?;
+        let project = NewProject { name: name.to_owned(), display_name: None };
+        post("/api/v1/projects".to_owned(), to_string(&project)?).await?;
         let (rules, elements) = if is_costly { (COSTLY_RULES, COSTLY_ELEMENTS) } else { (1, 0) };
         let schema = json!({ "items": { "allOf": vec![json!({ "minimum": 0 }); rules] } });
-        post(format!("/api/v1/projects/{name}/schemas"), json!({ "name": "s", "schema": schema })).await?;
+        let schema =
+            NewSchema { name: "s".to_owned(), schema: Document::new(schema.to_string())?, mode: None };
+        post(format!("/api/v1/projects/{name}/schemas"), to_string(&schema)?).await?;
         let permissions = ["project:environment:read", "config:document:read", "config:document:write"];
-        let key = json!({ "name": "bench", "permissions": permissions });
-        let key = post(format!("/api/v1/projects/{name}/api-keys"), key).await?;
-        let key = key["key"].as_str().context("the response has no secret")?;
+        let key = NewApiKeyBody {
+            name: "bench".to_owned(),
+            permissions: permissions.map(str::to_owned).into(),
+            environments: None,
+            key_prefixes: None,
+            expires_at: None,
+        };
+        let key = post(format!("/api/v1/projects/{name}/api-keys"), to_string(&key)?).await?;
+        let created: CreatedApiKeyBody = serde_json::from_slice(&key)?;
+        let key = created.key.expose();
         let configs = format!("/api/v1/projects/{name}/environments/default/configs");
         for config in 0..CONFIGS {
             let create = admin.headers.create.clone();

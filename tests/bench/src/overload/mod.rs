@@ -10,7 +10,7 @@ mod settings;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use serde_json::Value;
+use guardian_api::ClusterBody;
 
 use crate::cluster::Cluster as _;
 use crate::guardian::Guardian;
@@ -23,10 +23,6 @@ const OTHER_CONNECTIONS: usize = 30;
 const OTHER_RATE: f64 = 60.0;
 /// How many times a naive client retries a refused request.
 const NAIVE_RETRIES: u32 = 3;
-/// The fraction of the peak throughput that must remain under overload.
-const GOOD_MIN: f64 = 0.8;
-/// The factor by which the p99 of the other tenant may grow.
-const P99_GROWTH_MAX: u64 = 5;
 /// Maximum number of connections if writes are costly.
 const COSTLY_CONNECTIONS_MAX: usize = 18_000;
 /// The fraction of the intended load that must reach the nodes if writes are costly.
@@ -64,7 +60,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
             print_row(flood.name, Some(&flood.busy), Some(&flood.other), &guardian, settings)?;
             let reached = float(flood.busy.offered) / float(results.peak.good);
             println!("  {reached:.1} times the highest throughput reached the nodes");
-            let mut faults = results.faults(flood);
+            let mut faults = results.faults(flood, settings);
             // A naive client is still busy with its retries when its next request is due.
             if is_costly && flood.retries == 0 && reached < OFFERED_MIN * settings.factor {
                 faults.push("too few requests reached the nodes".to_owned());
@@ -138,7 +134,8 @@ impl Results {
     }
 
     /// The limits that were exceeded during a flood.
-    fn faults(&self, Flood { busy, other, .. }: &Flood) -> Vec<String> {
+    fn faults(&self, Flood { busy, other, .. }: &Flood, settings: &Settings) -> Vec<String> {
+        let Settings { good_min, p99_growth_max, .. } = *settings;
         let mut faults: Vec<String> = [busy, other].iter().filter_map(|one| one.failure.clone()).collect();
         if other.refused > 0 || other.good == 0 {
             faults.push(format!(
@@ -146,11 +143,11 @@ impl Results {
                 other.refused, other.good
             ));
         }
-        if float(busy.good) < GOOD_MIN * float(self.peak.good) {
-            faults.push(format!("the throughput is below {GOOD_MIN} of the highest"));
+        if float(busy.good) < good_min * float(self.peak.good) {
+            faults.push(format!("the throughput is below {good_min} of the highest"));
         }
-        if p99(other) > P99_GROWTH_MAX * p99(&self.alone) {
-            faults.push(format!("the other tenant's p99 is more than {P99_GROWTH_MAX} times as long"));
+        if p99(other) > p99_growth_max * p99(&self.alone) {
+            faults.push(format!("the other tenant's p99 is more than {p99_growth_max} times as long"));
         }
         if busy.unannounced > 0 {
             faults.push(format!("{} refusals without Retry-After", busy.unannounced));
@@ -214,10 +211,10 @@ fn p99(sample: &Sample) -> u64 {
 }
 
 /// The leader and its term.
-async fn leadership(guardian: &Guardian) -> Result<(Value, Value)> {
+async fn leadership(guardian: &Guardian) -> Result<(Option<String>, u64)> {
     let mut client = guardian.connect(0).await?;
     let (status, answer) = client.get("/api/v1/cluster".parse()?).await?;
     ensure!(status.is_success(), "read the cluster: {status}");
-    let cluster: Value = serde_json::from_slice(&answer)?;
-    Ok((cluster["leader_id"].clone(), cluster["term"].clone()))
+    let cluster: ClusterBody = serde_json::from_slice(&answer)?;
+    Ok((cluster.leader_id, cluster.term))
 }
