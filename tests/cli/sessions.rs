@@ -146,14 +146,17 @@ async fn a_user_signs_in_at_a_provider() {
     cluster.kill(0);
     cluster.restart(0).await;
 
-    let config = shell.path("config.toml").display().to_string();
-    let shell = shell.with("GUARDIAN_CONFIG", &config);
+    let config = shell.path("home").display().to_string();
+    let shell = shell.with("XDG_CONFIG_HOME", &config);
     let mut login =
         shell.command(guardian(), &["login", "--provider", "real", "--server", cluster.node(0).url()]);
     let login = login.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
     let mut login = login.spawn().expect("guardian can be run");
     let mut messages = BufReader::new(login.stderr.take().expect("piped")).lines().map_while(Result::ok);
-    let page = messages.find(|line| line.starts_with(issuer)).expect("the page of the provider");
+    let mut before = Vec::new();
+    let page =
+        messages.by_ref().inspect(|line| before.push(line.clone())).find(|line| line.starts_with(issuer));
+    let page = page.unwrap_or_else(|| panic!("no page of the provider in {before:?}"));
     writeln!(login.stdin.take().expect("piped"), "{}", provider.browse(&page).await).expect("written");
     assert!(login.wait().expect("it exits").success(), "{:?}", messages.collect::<Vec<_>>());
     assert!(shell.run(&["whoami"]).ok().starts_with("Ann Lee (ann@example.org)"));
