@@ -129,6 +129,20 @@ async fn deletions_are_promoted_on_request() {
 }
 
 #[tokio::test]
+async fn a_config_that_was_hidden_gets_the_binding_of_the_source() {
+    let world = World::staged().await;
+    world.create_schema("s", "{}").await.expect("created");
+    let (mode, expected) = (Some(LayerMode::Replace), Precondition::Any);
+    world.layer_with("staging", "db", mode, "{}", follow("s"), expected).await.expect("valid");
+    world.layer("prod", "db", LayerMode::Hide, "").await.expect("accepted");
+    let copy = Promote { strategy: Some(PromotionStrategy::Copy), ..promote(&["db"]) };
+    world.promoted(copy).await.expect("no conflict");
+    let state = world.test.node.state();
+    let binding = state.config(&of("prod", "db")).expect("exists").binding.clone();
+    assert_eq!(BindingChange::Set(binding), follow("s"));
+}
+
+#[tokio::test]
 async fn a_hidden_config_is_promoted_even_if_the_base_has_lost_it() {
     let world = World::staged().await;
     world.layer("staging", "db", LayerMode::Hide, "").await.expect("accepted");

@@ -67,7 +67,8 @@ impl PromotedLayer<'_> {
             id: self.to.clone(),
             content,
             mode: Some(mode),
-            binding: match target {
+            // A layer that hides the config has no binding to keep.
+            binding: match target.filter(|target| target.mode != LayerMode::Hide) {
                 Some(_) => BindingChange::Keep,
                 None if source.inherits_binding && is_based(self.view, &self.to.environment_id()) => {
                     BindingChange::Inherit
