@@ -33,7 +33,7 @@ pub struct LayerHistory {
     pub(super) forbids: BTreeMap<u64, bool>,
 }
 
-/// Reads the layers up to a revision. Call it after the clients have stopped.
+/// Reads the layers up to a revision. Call it after the clients have stopped. Fails if a layer has lost its binding.
 pub async fn layer_history<C: Caller>(caller: &C, revision: u64) -> Result<LayerHistory, String> {
     let (scene, mut layers) = (layer_scene(), BTreeMap::new());
     for environment in TREE {
@@ -44,8 +44,14 @@ pub async fn layer_history<C: Caller>(caller: &C, revision: u64) -> Result<Layer
             for item in items.iter().rev() {
                 let one = get(caller, &format!("{history}/{}", number(item, "version")?)).await?.body;
                 let made = number(&one, "revision")?;
+                let layer = layer(&one);
+                let needs_binding =
+                    BOUND.contains(&environment) && !matches!(layer, None | Some(Layer::Hide));
+                if needs_binding && one["schema"].is_null() {
+                    return Err(format!("revision {made} left {environment}/{key} without its binding"));
+                }
                 if made <= revision {
-                    versions.push((made, layer(&one)));
+                    versions.push((made, layer));
                 }
             }
             layers.insert((environment.to_owned(), key.to_owned()), versions);
