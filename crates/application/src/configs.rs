@@ -5,11 +5,13 @@ mod diff;
 mod diverged;
 mod patch;
 mod read;
+mod rollback;
 mod write;
 
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
 pub use diverged::DivergedConfig;
 pub use patch::{PATCH_OPERATIONS_MAX, Patch, PatchConfig};
+pub use rollback::Rollback;
 pub(crate) use write::layer_mode;
 
 use crate::ResourceKind;
@@ -17,14 +19,14 @@ use crate::attempts::Attempts;
 use crate::core::require_environment;
 use crate::debug::debug_by_name;
 use crate::history::{self, Instant};
-use crate::layers::{LayerChecks, base_at, is_based, past};
+use crate::layers::{LayerChecks, base_at, past};
 use crate::ports::{Freshness, SchemaEngine, View};
 use crate::{
     AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig,
 };
 use domain::{
-    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, LayerMode, Message,
-    Permission, Precondition, Receipt, Resource, Revision, Version,
+    BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, LayerMode, Message, Permission,
+    Precondition, Receipt, Resource, Revision, Version,
 };
 use std::sync::Arc;
 
@@ -61,19 +63,6 @@ pub struct PutConfig {
 pub struct DeleteConfig {
     /// The config.
     pub id: ConfigId,
-    /// The precondition.
-    pub expected: Precondition,
-    /// The change message.
-    pub message: Message,
-}
-
-/// A rollback to an earlier version.
-#[derive(Clone, Debug)]
-pub struct Rollback {
-    /// The config.
-    pub id: ConfigId,
-    /// The version whose document to write again.
-    pub to_version: Version,
     /// The precondition.
     pub expected: Precondition,
     /// The change message.
@@ -135,57 +124,7 @@ impl Configs {
             self.may_see_unchanged(ctx, &request.id, &earlier).await?;
             return self.read_back(ctx, request.expected, earlier).await;
         }
-        self.commit_checked(ctx, request, ChangeKind::Update).await
-    }
-
-    /// Writes the document of an earlier version again, as a new version that satisfies the current schema. A
-    /// deleted config is created again if the precondition is that it is absent.
-    pub async fn rollback(
-        &self,
-        ctx: &RequestContext,
-        request: Rollback,
-    ) -> Result<ChangeResult<WrittenConfig>, Error> {
-        let id = &request.id;
-        if let Some(earlier) = self.core.replayed(ctx).await? {
-            self.may_see(ctx, id).await?;
-            return self.read_back(ctx, request.expected, earlier).await;
-        }
-        let resource = Resource::Config(id);
-        let view = self
-            .core
-            .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::DocumentWrite, resource)
-            .await?;
-        // The response contains the earlier document.
-        ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
-        require_environment(&view, &id.environment_id())?;
-        let lives = view.state.config(id).is_some();
-        // In an environment with a base, the precondition counts inherited configs.
-        if !lives && !is_based(&view, &id.environment_id()) && request.expected != Precondition::Absent {
-            history::newest(&view, id)?;
-            return Err(Error::ConfigDeleted(id.clone()));
-        }
-        let earlier = Self::read_version(&view, id, request.to_version)?.item;
-        if earlier.kind == ChangeKind::Delete {
-            let message = format!("version {} is a deletion and has no document", request.to_version);
-            return Err(Error::Invalid { field: "to_version", message });
-        }
-        let from = request.to_version;
-        // A config that is created again follows the newest version of the schema that it was bound to.
-        let bound = earlier.schema.map(|schema| Binding { schema: schema.name, pinned: None });
-        // A layer that hides the config has no binding to keep.
-        let keeps = view.state.config(id).is_some_and(|layer| layer.mode != LayerMode::Hide);
-        let binding = if keeps {
-            BindingChange::Keep
-        } else if earlier.inherits_binding {
-            BindingChange::Inherit
-        } else {
-            BindingChange::Set(bound)
-        };
-        let kind = if lives { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
-        let (expected, message) = (request.expected, request.message);
-        let (mode, content) = (Some(earlier.mode), earlier.content.unwrap_or_else(Content::empty));
-        let put = PutConfig { id: request.id, content, mode, binding, expected, message };
-        self.commit_checked(ctx, put, kind).await
+        self.commit_checked(ctx, request).await
     }
 
     /// Deletes a config; its history stays. Returns the version of the deletion.

@@ -1,14 +1,15 @@
 //! The configs of an environment that differ from an earlier revision.
 
 use super::Configs;
+use super::rollback::restored_binding;
 use crate::core::require_environment;
 use crate::document::DocumentFault;
 use crate::history::{self, as_of};
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, Error, Moment, RequestContext, yield_now};
 use domain::{
-    Binding, BindingChange, Config, ConfigId, ConfigRevision, EnvironmentId, LayerMode, Permission,
-    Precondition, Resource, Revision,
+    BindingChange, Config, ConfigId, ConfigRevision, EnvironmentId, Permission, Precondition, Resource,
+    Revision,
 };
 
 /// Maximum total size of the documents in one rollback, in bytes. The same as for a transaction.
@@ -32,17 +33,9 @@ impl DivergedConfig {
         self.current.as_ref().map_or(Precondition::Absent, |config| Precondition::Version(config.version))
     }
 
-    /// The change to the binding. A live config keeps its binding. A config that was deleted or hidden follows the
-    /// newest version of its earlier schema.
+    /// The change to the binding, as in the rollback of one config.
     pub fn binding(&self) -> BindingChange {
-        if self.current.as_ref().is_some_and(|layer| layer.mode != LayerMode::Hide) {
-            return BindingChange::Keep;
-        }
-        if self.wanted.as_ref().is_some_and(|wanted| wanted.inherits_binding) {
-            return BindingChange::Inherit;
-        }
-        let schema = self.wanted.as_ref().and_then(|wanted| wanted.schema.as_ref());
-        BindingChange::Set(schema.map(|schema| Binding { schema: schema.name.clone(), pinned: None }))
+        restored_binding(self.current.as_ref(), self.wanted.as_ref())
     }
 }
 

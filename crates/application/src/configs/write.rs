@@ -39,12 +39,11 @@ impl Configs {
         &self,
         ctx: &RequestContext,
         request: PutConfig,
-        kind: ChangeKind,
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
         let mut attempts = Attempts::stale_first(&self.core, ctx);
         loop {
             let freshness = attempts.start()?;
-            let prepared = self.prepare(ctx, &request, &kind, freshness).await;
+            let prepared = self.prepare(ctx, &request, freshness).await;
             let Some(put) = attempts.prepared(prepared).await? else { continue };
             let changed = self.core.commit(ctx, put.command.clone()).await;
             let Some(changed) = attempts.committed(changed, |_| false).await? else { continue };
@@ -53,11 +52,10 @@ impl Configs {
     }
 
     /// Checks the document in a view, and builds the command.
-    pub(super) async fn prepare(
+    async fn prepare(
         &self,
         ctx: &RequestContext,
         request: &PutConfig,
-        kind: &ChangeKind,
         freshness: Freshness,
     ) -> Result<PreparedPut, Error> {
         let id = &request.id;
@@ -65,7 +63,7 @@ impl Configs {
         let permission = if hides { Permission::DocumentDelete } else { Permission::DocumentWrite };
         let view = self.core.authorized_view(ctx, freshness, permission, Resource::Config(id)).await?;
         require_environment(&view, &id.environment_id())?;
-        self.prepare_in(ctx, &view, request, kind).await
+        self.prepare_in(ctx, &view, request, &ChangeKind::Update).await
     }
 
     /// As [`Self::prepare`], in a view in which the caller may write the config.

@@ -101,7 +101,11 @@ impl World {
             keep_same: false,
             mode: LayerMode::Replace,
         };
-        let command = Command::PutConfig { write, message: Message::default() };
+        self.rival_checked(Command::PutConfig { write, message: Message::default() })
+    }
+
+    /// A command through another node, checked on the current state.
+    pub fn rival_checked(&self, command: Command) -> Stamped<Command> {
         let command = Command::Layered { checked: Revision(u64::MAX), command: Box::new(command) };
         let request_id = RequestId::parse("rival").expect("an id");
         self.test.ports.env.stamp(&RequestContext { request_id, ..self.test.admin.clone() }, command)

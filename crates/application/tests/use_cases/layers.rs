@@ -8,7 +8,8 @@ use application::{
     Rollback, WatchPart, WrittenConfig,
 };
 use domain::{
-    BindingChange, Content, LayerMode, LayerTag, Message, Precondition, Rejection, Revision, Version,
+    BindingChange, ChangeKind, Command, Content, LayerMode, LayerTag, Message, Precondition, Rejection,
+    Revision, Version,
 };
 
 #[tokio::test]
@@ -106,6 +107,26 @@ async fn a_rollback_of_a_hidden_config_restores_its_binding() {
     let all = RestoreEnvironment { id: environment("prod"), to_revision, message };
     application.transactions.restore(admin, all).await.expect("valid");
     assert_eq!(bound(), Some(schema("s").name));
+}
+
+#[tokio::test]
+async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
+    let world = World::layered().await;
+    world.create_schema("s", "{}").await.expect("created");
+    world.put("a", "{}").await;
+    let (id, expected, message) = (of("prod", "a"), Precondition::Present, Message::default());
+    world
+        .layer_with("prod", "a", Some(LayerMode::Replace), "{}", follow("s"), expected)
+        .await
+        .expect("valid");
+    let delete = Command::DeleteConfig { id: id.clone(), expected, message: message.clone() };
+    world.test.node.inject_before_next_proposal(world.rival_checked(delete));
+    let request = Rollback { id: id.clone(), to_version: Version(1), expected, message };
+    let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
+    let state = world.test.node.state();
+    let binding = state.config(&id).expect("exists").binding.clone();
+    assert_eq!(BindingChange::Set(binding), follow("s"));
+    assert_eq!(made.item.document.item.kind, ChangeKind::Undelete { from: Version(1) });
 }
 
 #[tokio::test]

@@ -1,0 +1,99 @@
+//! Rolls a config back: writes the document of an earlier version as a new version.
+
+use super::write::PreparedPut;
+use super::{Configs, PutConfig, WrittenConfig};
+use crate::attempts::Attempts;
+use crate::core::require_environment;
+use crate::layers::is_based;
+use crate::ports::Freshness;
+use crate::{ChangeResult, Error, RequestContext, history};
+use domain::{
+    Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
+    Permission, Precondition, Resource, Version,
+};
+
+/// A rollback to an earlier version.
+#[derive(Clone, Debug)]
+pub struct Rollback {
+    /// The config.
+    pub id: ConfigId,
+    /// The version whose document to write again.
+    pub to_version: Version,
+    /// The precondition.
+    pub expected: Precondition,
+    /// The change message.
+    pub message: Message,
+}
+
+impl Configs {
+    /// Writes the document of an earlier version again, as a new version that satisfies the current schema. A
+    /// deleted config is created again if the precondition is that it is absent.
+    pub async fn rollback(
+        &self,
+        ctx: &RequestContext,
+        request: Rollback,
+    ) -> Result<ChangeResult<WrittenConfig>, Error> {
+        if let Some(earlier) = self.core.replayed(ctx).await? {
+            self.may_see(ctx, &request.id).await?;
+            return self.read_back(ctx, request.expected, earlier).await;
+        }
+        let mut attempts = Attempts::linearizable(&self.core, ctx);
+        loop {
+            let prepared = self.prepare_rollback(ctx, &request, attempts.start()?).await;
+            let Some((put, prepared)) = attempts.prepared(prepared).await? else { continue };
+            let changed = self.core.commit(ctx, prepared.command.clone()).await;
+            let Some(changed) = attempts.committed(changed, |_| false).await? else { continue };
+            return self.finish(ctx, &put, prepared, changed).await;
+        }
+    }
+
+    /// Builds and checks the write in one view. The binding depends on the current layer, so every attempt must decide
+    /// it again.
+    async fn prepare_rollback(
+        &self,
+        ctx: &RequestContext,
+        request: &Rollback,
+        freshness: Freshness,
+    ) -> Result<(PutConfig, PreparedPut), Error> {
+        let Rollback { id, to_version: from, expected, message } = request.clone();
+        let resource = Resource::Config(&id);
+        let view = self.core.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
+        // The response contains the earlier document.
+        ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
+        require_environment(&view, &id.environment_id())?;
+        let current = view.state.config(&id);
+        // In an environment with a base, the precondition counts inherited configs.
+        if current.is_none() && !is_based(&view, &id.environment_id()) && expected != Precondition::Absent {
+            history::newest(&view, &id)?;
+            return Err(Error::ConfigDeleted(id));
+        }
+        let earlier = Self::read_version(&view, &id, from)?.item;
+        if earlier.kind == ChangeKind::Delete {
+            let message = format!("version {from} is a deletion and has no document");
+            return Err(Error::Invalid { field: "to_version", message });
+        }
+        if earlier.mode == LayerMode::Hide {
+            ctx.require(&view, Permission::DocumentDelete, resource, self.core.env.clock.now())?;
+        }
+        let kind =
+            if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
+        let binding = restored_binding(current, Some(&earlier));
+        let (mode, content) = (Some(earlier.mode), earlier.content.unwrap_or_else(Content::empty));
+        let put = PutConfig { id, content, mode, binding, expected, message };
+        let prepared = self.prepare_in(ctx, &view, &put, &kind).await?;
+        Ok((put, prepared))
+    }
+}
+
+/// The change to the binding when an earlier version is restored. A live config keeps its binding. A config that was
+/// deleted or hidden follows the newest version of its earlier schema.
+pub(super) fn restored_binding(current: Option<&Config>, earlier: Option<&ConfigRevision>) -> BindingChange {
+    if current.is_some_and(|layer| layer.mode != LayerMode::Hide) {
+        return BindingChange::Keep;
+    }
+    if earlier.is_some_and(|earlier| earlier.inherits_binding) {
+        return BindingChange::Inherit;
+    }
+    let schema = earlier.and_then(|earlier| earlier.schema.as_ref());
+    BindingChange::Set(schema.map(|schema| Binding { schema: schema.name.clone(), pinned: None }))
+}
