@@ -80,6 +80,9 @@ impl Survey<'_> {
     ) -> Box<dyn Iterator<Item = Follower> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
+        // A changed base concerns all keys. So does an environment that became concrete, even if the project has no
+        // layers afterwards.
+        let since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
         if !self.is_layered() {
             return match since {
                 None => Box::new(state.followers_after(self.schema, after).map(follower)),
@@ -87,7 +90,7 @@ impl Survey<'_> {
             };
         }
         let changed = match since {
-            Some(since) => self.keys_changed_after(since).await,
+            Some(since) => Some(self.keys_changed_after(since).await),
             None => None,
         };
         let mut found = BTreeSet::new();
@@ -103,19 +106,16 @@ impl Survey<'_> {
         Box::new(found.into_iter().map(move |id| (id.clone(), version(&id))))
     }
 
-    /// The keys whose layers changed after the revision; `None` if a base changed, which concerns all keys. Writes may
-    /// be blocked while the schema is checked again, so the check must not scan all documents.
-    async fn keys_changed_after(&self, since: Revision) -> Option<BTreeSet<ConfigKey>> {
+    /// The keys whose layers changed after the revision. Writes may be blocked while the schema is checked again, so
+    /// the check must not scan all documents.
+    async fn keys_changed_after(&self, since: Revision) -> BTreeSet<ConfigKey> {
         let (state, project) = (&*self.view.state, &self.schema.project);
         let mut keys = BTreeSet::new();
         for environment in state.environments(project) {
-            if !environment.links.is_empty() && environment.linked() > since {
-                return None;
-            }
             keys.extend(state.keys_changed_after(&environment.id, since).cloned());
             yield_now().await;
         }
-        Some(keys)
+        keys
     }
 
     fn is_layered(&self) -> bool {

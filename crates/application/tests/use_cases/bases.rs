@@ -97,6 +97,25 @@ async fn an_abstract_environment_may_be_incomplete() {
     assert!(matches!(refused, Err(Error::ChangeBreaksDocuments(_))), "{refused:?}");
 }
 
+/// The project has no layers when the schema is checked again.
+#[tokio::test]
+async fn a_schema_change_checks_an_environment_that_became_concrete() {
+    let world = World::new().await;
+    world.create_schema("s", "{}").await.expect("created");
+    world.environment("draft", None, true).await.expect("created");
+    world.layer_with("draft", "a", None, "{}", follow("s"), Precondition::Absent).await.expect("accepted");
+    let concrete = Command::DefineEnvironment(EnvironmentDefinition {
+        id: environment("draft"),
+        expected: Version(1),
+        base: None,
+        is_abstract: false,
+        description: Description::default(),
+    });
+    world.test.node.inject_before_next_proposal(world.rival_checked(concrete));
+    let refused = world.update_schema("s", r#"{"required":["x"]}"#).await;
+    assert!(matches!(refused, Err(Error::SchemaBreaksDocuments(_))), "{refused:?}");
+}
+
 /// Inheriting a document reveals it, so setting a base needs the permission to read the whole base.
 #[tokio::test]
 async fn a_base_does_not_bypass_read_permissions() {

@@ -55,6 +55,11 @@ impl State {
                 && self.abstracts.range(first..).next().is_some_and(|id| id.project == *project))
     }
 
+    /// Whether an environment of the project changed its base, or became abstract or concrete, after the revision.
+    pub fn is_relinked(&self, project: &ProjectName, since: Revision) -> bool {
+        self.environments(project).any(|found| !found.links.is_empty() && found.linked() > since)
+    }
+
     /// The configs whose documents are checked against the schema of this layer: its own config, and those above that
     /// inherit the binding. Configs of abstract environments are not checked.
     pub fn bound_by(&self, layer: &Config) -> Vec<ConfigId> {

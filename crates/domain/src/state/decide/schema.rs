@@ -4,8 +4,8 @@ use super::{Decision, within};
 use crate::access::{Permission, Resource};
 use crate::limits::{SCHEMA_REFS_MAX, SCHEMAS_PER_PROJECT_MAX};
 use crate::{
-    Event, Limit, NewSchemaVersion, ProjectName, Rejection, Revision, Schema, SchemaCreation, SchemaId,
-    SchemaMode, SchemaUpdate, SchemaUse, SchemaVersion,
+    Event, Limit, NewSchemaVersion, Rejection, Schema, SchemaCreation, SchemaId, SchemaMode, SchemaUpdate,
+    SchemaUse, SchemaVersion,
 };
 
 /// Maximum number of referring schemas that a rejected deletion names.
@@ -42,7 +42,7 @@ impl Decision<'_> {
         let current = self.expected_schema(id, *expected)?;
         let mode = mode.unwrap_or(current.mode);
         if mode == SchemaMode::Strict
-            && (current.bound_changed > *checked || self.bases_changed(&id.project, *checked))
+            && (current.bound_changed > *checked || self.state.is_relinked(&id.project, *checked))
         {
             return Err(Rejection::BoundDocumentsChanged(id.clone()));
         }
@@ -57,11 +57,6 @@ impl Decision<'_> {
             mode,
             uses: uses.clone(),
         })])
-    }
-
-    /// Whether a base in the project changed after the revision. The documents above may then have changed too.
-    fn bases_changed(&self, project: &ProjectName, since: Revision) -> bool {
-        self.state.environments(project).any(|found| !found.links.is_empty() && found.linked() > since)
     }
 
     pub(super) fn hold_schema(&self, id: &SchemaId, hold: bool) -> Result<Vec<Event>, Rejection> {
