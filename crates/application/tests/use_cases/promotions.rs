@@ -143,6 +143,26 @@ async fn a_config_that_was_hidden_gets_the_binding_of_the_source() {
 }
 
 #[tokio::test]
+async fn a_config_without_a_binding_inherits_that_of_the_target() {
+    for is_hidden in [false, true] {
+        let world = World::staged().await;
+        world.create_schema("s", r#"{"required":["pool"]}"#).await.expect("created");
+        world.put_with("db", r#"{"pool":5}"#, follow("s"), at(1)).await.expect("valid");
+        world.environment("dev", None, false).await.expect("created");
+        world.layer("dev", "db", LayerMode::Replace, "{}").await.expect("accepted");
+        if is_hidden {
+            world.layer("prod", "db", LayerMode::Hide, "").await.expect("accepted");
+        }
+        let (from, strategy) = (environment("dev"), Some(PromotionStrategy::Copy));
+        let refused = world.promoted(Promote { from, strategy, ..promote(&["db"]) }).await;
+        assert!(
+            matches!(refused, Err(Error::ChangeBreaksDocuments(_) | Error::StepsInvalid(_))),
+            "{refused:?}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn a_hidden_config_is_promoted_even_if_the_base_has_lost_it() {
     let world = World::staged().await;
     world.layer("staging", "db", LayerMode::Hide, "").await.expect("accepted");

@@ -70,7 +70,7 @@ impl PromotedLayer<'_> {
             // A layer that hides the config has no binding to keep.
             binding: match target.filter(|target| target.mode != LayerMode::Hide) {
                 Some(_) => BindingChange::Keep,
-                None if source.inherits_binding && is_based(self.view, &self.to.environment_id()) => {
+                None if source.binding.is_none() && is_based(self.view, &self.to.environment_id()) => {
                     BindingChange::Inherit
                 }
                 // Without a base, there is no binding to inherit.
