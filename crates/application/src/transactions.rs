@@ -315,7 +315,10 @@ fn own_version(view: &View, id: &ConfigId, expected: Precondition) -> Preconditi
 
 /// Whether a config was changed or deleted concurrently.
 pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
-    matches!(rejection, Rejection::VersionConflict { .. } | Rejection::ConfigNotFound(_))
+    matches!(
+        rejection,
+        Rejection::VersionConflict { .. } | Rejection::ConfigNotFound(_) | Rejection::Inherited(_)
+    )
 }
 
 /// The outcome of a change without effect.

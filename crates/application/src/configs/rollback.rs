@@ -61,9 +61,11 @@ impl Configs {
         // The response contains the earlier document.
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
-        let current = view.state.config(&id);
         // In an environment with a base, the precondition counts inherited configs.
-        if current.is_none() && !is_based(&view, &id.environment_id()) && expected != Precondition::Absent {
+        let has_base = is_based(&view, &id.environment_id());
+        // If the config must be absent, the write succeeds only after a deletion.
+        let current = view.state.config(&id).filter(|_| has_base || expected != Precondition::Absent);
+        if current.is_none() && !has_base && expected != Precondition::Absent {
             history::newest(&view, &id)?;
             return Err(Error::ConfigDeleted(id));
         }

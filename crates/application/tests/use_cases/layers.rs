@@ -130,6 +130,34 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
 }
 
 #[tokio::test]
+async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schema() {
+    let world = World::new().await;
+    world.create_schema("s", "{}").await.expect("created");
+    world.put_with("a", "{}", follow("s"), Precondition::Absent).await.expect("valid");
+    world.put_with("a", "1", BindingChange::Set(None), at(1)).await.expect("accepted");
+    let (id, message) = (config("a"), Message::default());
+    let delete = Command::DeleteConfig { id: id.clone(), expected: at(2), message: message.clone() };
+    world.test.node.inject_before_next_proposal(world.rival_checked(delete));
+    let request = Rollback { id, to_version: Version(1), expected: Precondition::Absent, message };
+    let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
+    assert!(made.item.document.item.schema.is_some(), "{made:?}");
+}
+
+#[tokio::test]
+async fn a_rollback_of_an_environment_accepts_a_concurrent_deletion_of_a_layer() {
+    let world = World::layered().await;
+    world.put("a", "1").await;
+    let to_revision = world.test.node.state().revision();
+    world.layer("prod", "a", LayerMode::Replace, "2").await.expect("accepted");
+    let message = Message::default();
+    let delete = Command::DeleteConfig { id: of("prod", "a"), expected: at(1), message: message.clone() };
+    world.test.node.inject_before_next_proposal(world.rival_checked(delete));
+    let all = RestoreEnvironment { id: environment("prod"), to_revision, message };
+    let done = world.test.application.transactions.restore(&world.test.admin, all).await.expect("accepted");
+    assert!(done.item.results.is_empty(), "{done:?}");
+}
+
+#[tokio::test]
 async fn a_rollback_hides_a_config_that_the_base_has_lost() {
     let world = World::layered().await;
     world.put("a", "1").await;
