@@ -87,6 +87,33 @@ async fn a_pulled_folder_has_the_state_of_the_server() {
 }
 
 #[tokio::test]
+async fn pull_does_not_choose_between_the_bindings_of_a_key() {
+    let shell = Shell::new().await;
+    shell.run(&["schema", "set", "web", "{}"]).ok();
+    shell.run(&["set", "web", "1", "--schema", "web"]).ok();
+    shell.run(&["env", "create", "staging"]).ok();
+    shell.run(&["set", "web", "2", "-e", "staging"]).ok();
+    let pulled = shell.run(&["pull", "-f", "f"]);
+    assert!(pulled.err.contains("web has different bindings"), "{}", pulled.err);
+    assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
+}
+
+#[tokio::test]
+async fn a_config_that_moves_out_of_a_base_stays_bound() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let environments = "environments: {common: {}, next: {base: common}}";
+    shell.write("f/guardian.yaml", format!("project: {project}\n{environments}\nbindings: {{db: db}}\n"));
+    shell.write("f/schemas/db.json", r#"{"type": "integer"}"#);
+    let file = shell.write("f/common/db.json", "1");
+    shell.run(&["apply", "-f", "f", "--yes"]).ok();
+    fs::remove_file(file).expect("the file");
+    shell.write("f/next/db.json", "2");
+    shell.run(&["apply", "-f", "f", "--yes", "--prune"]).ok();
+    shell.run(&["set", "db", "true", "-e", "next"]).fails(5);
+}
+
+#[tokio::test]
 async fn pull_and_edit_keep_what_yaml_would_change() {
     for document in [r#"{"a":1.10,"port":80}"#, r#"{"<<":{"a":1},"port":80}"#] {
         let shell = Shell::new().await;

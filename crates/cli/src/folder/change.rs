@@ -147,7 +147,7 @@ impl PlannedChange {
 }
 
 /// Whether a binding equals the requested one.
-pub fn is_bound(present: Option<&SchemaPin>, wanted: &BindingField) -> bool {
+fn is_bound(present: Option<&SchemaPin>, wanted: &BindingField) -> bool {
     match wanted {
         BindingField::Missing => true,
         BindingField::Null => present.is_none(),

@@ -1,7 +1,7 @@
 //! `guardian plan`: prints the changes that `guardian apply` would make.
 
 use super::batch::{batches, transact};
-use super::change::{Action, PlannedChange, is_bound};
+use super::change::{Action, PlannedChange};
 use super::environments::EnvironmentDifference;
 use super::files;
 use super::manifest::Manifest;
@@ -113,10 +113,6 @@ impl Plan {
                 Some(file) if file.mode != LayerModeBody::Hide => manifest.binding(key)?,
                 _ => BindingField::Missing,
             };
-            // A new layer inherits the base's binding if this is the requested one.
-            let is_inherited =
-                configs.inherited.get(key).is_some_and(|binding| is_bound(binding.as_ref(), &schema));
-            let schema = if before.is_none() && is_inherited { BindingField::Missing } else { schema };
             let change = PlannedChange::between(environment, key, before, file, schema);
             let is_layered = is_based || configs.has_base;
             self.configs.extend(change.map(|change| if is_layered { change.in_layers() } else { change }));

@@ -7,12 +7,12 @@ use crate::document::{Syntax, file, yaml};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{compact, counted, pretty};
+use crate::output::{compact, counted, note, pretty};
 use crate::replacement::replace;
 use clap::{Args, ValueEnum};
 use guardian_client::api::{BaseField, Document, EnvironmentBody, LayerModeBody, SchemaVersionBody};
 use guardian_client::{Method, ProjectClient};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -58,6 +58,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
         }
     }
     let environments: Vec<String> = manifest.environments.keys().cloned().collect();
+    let mut bindings = BTreeMap::<String, BTreeSet<Option<String>>>::new();
     for environment in &environments {
         let is_based = manifest.environments.get(environment).is_some_and(|known| !known.base.is_missing());
         let configs = server::configs(&project, environment, is_based).await?.unwrap_or_default();
@@ -66,12 +67,21 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
                 Some(version) => format!("{name}@{version}"),
                 None => name.clone(),
             });
-            manifest.bind(key, binding)?;
+            bindings.entry(key.clone()).or_default().insert(binding);
         }
         for mode in [LayerModeBody::Replace, LayerModeBody::Merge, LayerModeBody::Hide] {
             let configs = configs.own.iter().filter(|(_, config)| config.mode == mode);
             let documents = configs.map(|(key, config)| (key.clone(), config.content.clone())).collect();
             written.replace(&mode_folder(&folder.join(environment), mode), &documents, format)?;
+        }
+    }
+    for (key, mut found) in bindings {
+        match found.pop_first().filter(|_| found.is_empty()) {
+            Some(binding) => manifest.bind(&key, binding)?,
+            // The manifest has one binding for a key. Choosing one would make `apply` change the others.
+            None => note(&format!(
+                "warning: {key} has different bindings in the environments, so none was pulled"
+            )),
         }
     }
     manifest.write(&folder)?;

@@ -29,8 +29,6 @@ pub type ServerBinding = Option<SchemaPin>;
 pub struct ServerConfigs {
     /// The environment's own layers, by key.
     pub own: BTreeMap<String, ServerConfig>,
-    /// The bindings of inherited configs, by key.
-    pub inherited: BTreeMap<String, ServerBinding>,
     /// Whether the environment has a base.
     pub has_base: bool,
 }
@@ -52,7 +50,7 @@ pub async fn configs(
         Err(error) if error.code() == Some(Code::EnvironmentNotFound) => return Ok(None),
         items => items?,
     };
-    let mut inherited = bindings(project, &configs).await?;
+    let mut bindings = bindings(project, &configs).await?;
     let has_base = has_base || configs.iter().any(|item| item.meta.layers.is_some());
     let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
@@ -61,10 +59,10 @@ pub async fn configs(
         let mode = mode.unwrap_or(LayerModeBody::Replace);
         let hidden = || Document::new("null").ok().filter(|_| mode == LayerModeBody::Hide);
         let Some(content) = item.content.or_else(hidden) else { continue };
-        let binding = inherited.remove(&key).flatten();
+        let binding = bindings.remove(&key).flatten();
         own.insert(key, ServerConfig { version, content, mode, binding });
     }
-    Ok(Some(ServerConfigs { own, inherited, has_base }))
+    Ok(Some(ServerConfigs { own, has_base }))
 }
 
 /// The binding of each config, with its pinned version, which may be inherited.
