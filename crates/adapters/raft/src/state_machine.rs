@@ -26,6 +26,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -56,6 +57,8 @@ pub struct StateMachine {
     applied_bytes: Arc<AtomicU64>,
     /// The log position of the last snapshot. The log may be purged up to here, so an older snapshot file is useless.
     covered: Arc<Mutex<Option<LogId>>>,
+    /// The log index of the last snapshot that this process built.
+    built: watch::Sender<u64>,
     /// Held while a snapshot file is written. One value for whole snapshots, and one for deltas.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
     /// The transfers of snapshots to other members.
@@ -87,14 +90,31 @@ impl StateMachine {
             remove(&current)?;
             remove(&dir.join(BUILDING))?;
         }
-        let (space, applied_bytes, writing, transfers, newer) = Default::default();
+        let (space, applied_bytes, built, writing, transfers, newer) = Default::default();
         let covered = Arc::new(Mutex::new(covered));
-        Ok(Self { store, dir, observer, on_fatal, space, applied_bytes, covered, writing, transfers, newer })
+        Ok(Self {
+            store,
+            dir,
+            observer,
+            on_fatal,
+            space,
+            applied_bytes,
+            covered,
+            built,
+            writing,
+            transfers,
+            newer,
+        })
     }
 
     /// The size of the commands applied since the node started, in bytes.
     pub fn applied_bytes(&self) -> Arc<AtomicU64> {
         self.applied_bytes.clone()
+    }
+
+    /// Receives the log index of each snapshot that is built, shortly before openraft learns of it.
+    pub fn built(&self) -> watch::Receiver<u64> {
+        self.built.subscribe()
     }
 
     /// The same state machine, with checks for disk space.
@@ -342,7 +362,9 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
             machine.observer.snapshot_built(began.elapsed().as_secs_f64());
             Ok(machine.snapshot_of(marker, view))
         };
-        self.blocking(work).await.map_err(|error| self.fatal(error))
+        let snapshot = self.blocking(work).await.map_err(|error| self.fatal(error))?;
+        self.built.send_replace(snapshot.meta.last_log_id.map_or(0, |id| id.index));
+        Ok(snapshot)
     }
 }
 

@@ -5,13 +5,12 @@ use super::config::{NodeConfig, peer_info};
 use super::failover::{CRASH_HINTS_MAX, replace_crashed_leader};
 use super::identity::{DataFolder, DataFolderError, Phase};
 use super::large_commands::LargeCommands;
-use super::log_bytes::bound_log;
 use super::log_entries::SharedReader;
 use super::missing::MissingMembers;
 use super::platform::{Machine, Platform};
 use super::proposal_batches::ProposalBatches;
 use super::timing::{ELECTION_MS_MAX, ELECTION_MS_MIN, HEARTBEAT_MS, PROPOSALS_MAX};
-use super::{Barrier, NodeState, RaftHandle, RaftNode, StoredBytes, lifecycle, peer};
+use super::{Barrier, NodeState, RaftHandle, RaftNode, lifecycle, peer, purge};
 use crate::codec::command::COMMAND_VERSION_MAX;
 use crate::disk;
 use crate::log_store::{LogOpenError, LogStoreConfig};
@@ -30,9 +29,6 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Number of log entries that are kept for followers, if snapshots are not made more often. A follower that is further
-/// behind needs a snapshot file.
-const LOG_KEPT_ENTRIES: u64 = 100_000;
 /// Time limit for sending and installing a snapshot, in milliseconds.
 const SNAPSHOT_TIMEOUT_MS: u64 = 600_000;
 /// The name of the log folder in the data folder.
@@ -125,7 +121,7 @@ impl RaftNode {
         for member in config.members.iter().filter(|member| member.id != config.node_id) {
             peers.learn(member.id, &peer_info(member));
         }
-        let (applied_bytes, driven) = (machine.applied_bytes(), machine.clone());
+        let driven = machine.clone();
         // A restored member leads only after the others are ready to receive its state. If it knows only their names,
         // it leads alone and adds them.
         let waits = identity.phase() == Phase::Restored && config.named_members.is_empty();
@@ -186,10 +182,9 @@ impl RaftNode {
                 on_fatal(io::Error::other(cause));
             }
         });
-        let (every, log_bytes) = (config.snapshot_every_bytes, StoredBytes::measure(&config.data_dir).log);
+        purge::spawn(&tasks, &stop, &shared, &config);
         lifecycle::spawn(&tasks, &stop, &shared, identity, invited, config);
         tasks.spawn(replace_crashed_leader(shared.clone(), stop.clone(), hinted));
-        tasks.spawn(bound_log(shared.clone(), stop.clone(), applied_bytes, every, log_bytes));
         let barrier = Barrier::spawn(&tasks, stop.clone(), shared.clone());
         Ok(Arc::new(Self { shared, barrier, tasks, stop }))
     }
@@ -262,8 +257,9 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         max_payload_entries: APPEND_ENTRIES_MAX,
         install_snapshot_timeout: SNAPSHOT_TIMEOUT_MS,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(config.snapshot_every_entries),
-        max_in_snapshot_log_to_keep: LOG_KEPT_ENTRIES.min(config.snapshot_every_entries),
-        replication_lag_threshold: LOG_KEPT_ENTRIES.min(config.snapshot_every_entries) * 2,
+        // The module `purge` decides what is purged.
+        max_in_snapshot_log_to_keep: u64::MAX,
+        replication_lag_threshold: purge::retained_entries(config) * 2,
         // Replicates to followers while the leader's own disk writes.
         broadcast_submitted_on_append: Some(true),
         ..Config::default()

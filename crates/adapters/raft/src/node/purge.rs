@@ -1,29 +1,70 @@
-//! Limits the size of the log in bytes. openraft only counts entries, and few entries with large documents
-//! can fill a disk.
+//! Purges the log, by the number of its entries and by their size. A few entries with large documents can fill a disk.
+//!
+//! openraft's own rule counts only entries, and is turned off. It would take back a purge by size that still waits for
+//! a slow follower, and openraft asserts that this never happens.
 
-use super::NodeState;
+use super::config::NodeConfig;
+use super::{NodeState, StoredBytes};
 use crate::log_store::LOG_FILE_BYTES_MAX;
 use openraft::async_runtime::WatchReceiver as _;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Size of the log files that are in use even if the log is purged, in bytes.
 const FILES_BYTES: u64 = 2 * LOG_FILE_BYTES_MAX as u64;
+/// Time limit for openraft to learn of a snapshot that was built.
+const SNAPSHOT_WAIT: Duration = Duration::from_secs(10);
+/// Number of log entries that are kept for followers, if snapshots are not made more often. A follower that is further
+/// behind needs a snapshot file.
+const LOG_KEPT_ENTRIES: u64 = 100_000;
+
+/// Starts the tasks that purge the log.
+pub(super) fn spawn(
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+    shared: &Arc<NodeState>,
+    config: &NodeConfig,
+) {
+    let log_bytes = StoredBytes::measure(&config.data_dir).log;
+    tasks.spawn(purge_after_snapshots(shared.clone(), stop.clone(), retained_entries(config)));
+    tasks.spawn(bound_log(shared.clone(), stop.clone(), config.snapshot_every_bytes, log_bytes));
+}
+
+/// The number of log entries before the last snapshot that are retained for followers.
+pub(super) fn retained_entries(config: &NodeConfig) -> u64 {
+    LOG_KEPT_ENTRIES.min(config.snapshot_every_entries)
+}
+
+/// Purges the log after each snapshot, except for the last `retained` entries of the snapshot.
+async fn purge_after_snapshots(shared: Arc<NodeState>, stop: CancellationToken, retained: u64) {
+    let mut built = shared.machine.built();
+    // A snapshot may have been built before this task started.
+    built.mark_changed();
+    let purging = async {
+        while built.changed().await.is_ok() {
+            let index = *built.borrow_and_update();
+            let Some(purge_to) = index.checked_sub(retained) else { continue };
+            let wait = shared.raft.wait(Some(SNAPSHOT_WAIT));
+            // After a timeout, openraft purges only up to the previous snapshot.
+            drop(wait.metrics(|now| now.snapshot.is_some_and(|id| id.index >= index), "a snapshot").await);
+            if shared.raft.trigger().purge_log(purge_to).await.is_err() {
+                return;
+            }
+        }
+    };
+    stop.run_until_cancelled(purging).await;
+}
 
 /// Requests a snapshot after every `limit` bytes of applied commands, and purges the log up to the previous
 /// one. So a follower that is behind by less than `limit` bytes catches up from the log. `log_bytes` is the size of the
 /// log when the node started.
-pub(super) async fn bound_log(
-    shared: Arc<NodeState>,
-    stop: CancellationToken,
-    applied_bytes: Arc<AtomicU64>,
-    limit: u64,
-    log_bytes: u64,
-) {
+async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, log_bytes: u64) {
+    let applied_bytes = shared.machine.applied_bytes();
     let bounding = async {
         let mut earlier = log_bytes.saturating_sub(FILES_BYTES);
         let (mut counted, mut purge_to) = (0, snapshot_after_start(&shared).await);
