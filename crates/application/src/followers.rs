@@ -82,14 +82,14 @@ impl Survey<'_> {
         let follower = |config: &Config| (config.id.clone(), config.version);
         // A changed base concerns all keys. So does an environment that became concrete, even if the project has no
         // layers afterwards.
-        let since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
+        let keys_since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
         if !self.is_layered() {
-            return match since {
+            return match keys_since {
                 None => Box::new(state.followers_after(self.schema, after).map(follower)),
                 Some(since) => Box::new(state.followers_since(self.schema, since).map(follower)),
             };
         }
-        let changed = match since {
+        let changed = match keys_since {
             Some(since) => Some(self.keys_changed_after(since).await),
             None => None,
         };
