@@ -178,7 +178,7 @@ fn rules(own: &IdentitySection) -> IdentityRules {
         session_idle: Duration::from_mins(own.session_idle_minutes),
         session_max: Duration::from_hours(own.session_max_hours),
         sessions_max: own.sessions_max,
-        audit_retention: Duration::from_hours(own.audit_retention_days * 24),
+        audit_retention: Duration::from_hours(own.audit_kept_days * 24),
         ..IdentityRules::default()
     }
 }

@@ -371,7 +371,7 @@ pub struct IdentitySection {
     /// Time for which audit records are stored.
     #[default = 90]
     #[schemars(range(min = 1, max = 3_650))]
-    pub audit_retention_days: u64,
+    pub audit_kept_days: u64,
     /// The identity providers.
     // An empty list in a generated file would conflict with an added `[[identity.providers]]`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
