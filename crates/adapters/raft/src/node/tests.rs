@@ -127,6 +127,10 @@ impl Trio {
     async fn stop(&mut self, n: usize) {
         let node = self.nodes[n].take().expect("runs");
         node.shutdown().await.expect("stops");
+        // openraft's tasks release the store later. As after a real exit, its files must be closed before a restart.
+        let store = node.shared.store.clone();
+        drop(node);
+        until("a released store", || Arc::strong_count(&store) == 1).await;
     }
 
     fn node(&self, n: usize) -> &RaftNode {
