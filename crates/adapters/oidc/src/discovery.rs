@@ -69,7 +69,7 @@ impl Discovery {
         Self { issuer, client, known: Mutex::default() }
     }
 
-    /// The metadata, at most [`KEPT`] old; older if the provider is unavailable.
+    /// The metadata, from the cache. Expired metadata are used if the provider is unavailable.
     pub(crate) async fn get(&self) -> Result<Arc<DiscoveredProvider>, ProviderError> {
         let asked = Instant::now();
         let mut known = self.known.lock().await;
