@@ -2469,7 +2469,10 @@ components:
       properties:
         keys:
           type: array
-          items: {type: string}
+          items:
+            type: string
+            maxLength: 255
+            pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
           description: Keys of configs. `keys` and `prefixes` have 1 to 128 items together.
           maxItems: 128
         message:
@@ -2479,7 +2482,7 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
         prefixes:
           type: array
-          items: {type: string}
+          items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]*$'}
           description: Prefixes of keys; an empty prefix selects all configs.
           maxItems: 128
         schema:
@@ -4002,7 +4005,7 @@ components:
         deletes: {type: boolean, description: '`true`: also delete configs that `from` deleted.'}
         exclude:
           type: array
-          items: {type: string}
+          items: {type: string, pattern: '^(/([^/~]|~[01])*)*$'}
           description: Values of `to` that do not change, as JSON Pointers such as `/db/url`.
           maxItems: 128
         expected_revision:
@@ -4020,7 +4023,10 @@ components:
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
         keys:
           type: array
-          items: {type: string}
+          items:
+            type: string
+            maxLength: 255
+            pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
           description: The configs to promote. Either `keys` or `prefix` is required.
           maxItems: 128
         message:
@@ -4031,6 +4037,8 @@ components:
         prefix:
           type: [string, 'null']
           description: A prefix of the keys of configs to promote; an empty prefix selects all.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9._:@+~/-]*$
         strategy:
           $ref: '#/components/schemas/PromotionStrategy'
           description: |-

@@ -88,11 +88,11 @@ impl<'de> Deserialize<'de> for BindingField {
 pub struct BindingsBody {
     /// Keys of configs. `keys` and `prefixes` have 1 to 128 items together.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(max_items = 128))]
+    #[cfg_attr(feature = "openapi", schema(max_items = 128, max_length = 255, pattern = "config key"))]
     pub keys: Vec<String>,
     /// Prefixes of keys; an empty prefix selects all configs.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(max_items = 128))]
+    #[cfg_attr(feature = "openapi", schema(max_items = 128, max_length = 255, pattern = "key prefix"))]
     pub prefixes: Vec<String>,
     /// The schema to bind to; `null` removes the binding.
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]

@@ -91,9 +91,10 @@ pub struct PromotionBody {
     pub to: String,
     /// The configs to promote. Either `keys` or `prefix` is required.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(max_items = 128))]
+    #[cfg_attr(feature = "openapi", schema(max_items = 128, max_length = 255, pattern = "config key"))]
     pub keys: Vec<String>,
     /// A prefix of the keys of configs to promote; an empty prefix selects all.
+    #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "key prefix"))]
     pub prefix: Option<String>,
     /// The revision after which changes to `from` count. Default: for each config, its last promotion from `from` to
     /// `to`. If a config was never promoted, its whole content counts as a change.
@@ -106,7 +107,7 @@ pub struct PromotionBody {
     pub strategy: Option<PromotionStrategyBody>,
     /// Values of `to` that do not change, as JSON Pointers such as `/db/url`.
     #[serde(default)]
-    #[cfg_attr(feature = "openapi", schema(max_items = 128))]
+    #[cfg_attr(feature = "openapi", schema(max_items = 128, pattern = "pointer"))]
     pub exclude: Vec<String>,
     /// `true`: also delete configs that `from` deleted.
     #[serde(default)]

@@ -11,6 +11,7 @@ const PATTERNS: &[(&str, &str)] = &[
     // `If-Match`. With layers, a tag has the versions of the layer and of the effective document.
     ("entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
+    ("key prefix", ConfigKey::PREFIX_PATTERN),
     ("layered entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$"#),
     ("member id", MemberId::PATTERN),
     ("name", ProjectName::PATTERN),
