@@ -13,11 +13,30 @@ fn main() {
     if env::var("HOST") == env::var("TARGET") && glibc().is_some_and(|version| version >= GLIBC_MIN) {
         println!("cargo::rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
-    // Merges identical functions and strings in the profile `dist`. Only this target uses the linker LLD by default.
-    let is = |name, value| env::var(name).is_ok_and(|actual| actual == value);
-    if is("OPT_LEVEL", "z") && is("TARGET", "x86_64-unknown-linux-gnu") {
+    if !links_with_lld() {
+        return;
+    }
+    // Merges identical functions and strings in the profile `dist`.
+    if is("OPT_LEVEL", "z") {
         println!("cargo::rustc-link-arg-bins=-Wl,--icf=all,-O2");
     }
+    // The profiles `release` and `dist`.
+    if is("PROFILE", "release") {
+        println!("cargo::rerun-if-changed=code-order.ld");
+        println!("cargo::rustc-link-arg-bins=-T{}/code-order.ld", env!("CARGO_MANIFEST_DIR"));
+    }
+}
+
+fn is(variable: &str, value: &str) -> bool {
+    env::var(variable).is_ok_and(|actual| actual == value)
+}
+
+/// Whether the linker is LLD: the default of only one target, unless the user has chosen another.
+fn links_with_lld() -> bool {
+    let flags = env::var("CARGO_ENCODED_RUSTFLAGS").unwrap_or_default();
+    let is_chosen =
+        env::var_os("RUSTC_LINKER").is_some() || flags.contains("fuse-ld") || flags.contains("linker");
+    is("TARGET", "x86_64-unknown-linux-gnu") && !is_chosen
 }
 
 /// The version of this machine's glibc; `None` for another C library.
