@@ -1,9 +1,11 @@
 //! Commands on a terminal: formatted documents, colours and confirmations.
 
 use crate::shell::{CommandOutput, Shell};
+use std::fs;
 use std::io::Write as _;
 use std::process::Stdio;
-use testkit::guardian;
+use std::time::Duration;
+use testkit::{guardian, until};
 
 /// Runs a command on a terminal that `script` creates. Returns the output and the exit status.
 fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> CommandOutput {
@@ -53,4 +55,28 @@ async fn a_plan_is_shown_before_the_question() {
     shell.run(&["get", "web"]).fails(3);
     assert!(on_terminal(&shell, "y\n", "apply").ok().contains("Applied: 1 created."));
     assert_eq!(shell.run(&["get", "web"]).ok(), "80");
+}
+
+#[tokio::test]
+async fn a_rollback_is_refused_if_its_plan_changes_during_the_question() {
+    let shell = Shell::new().await.with("PAGER", "cat");
+    let first = shell.run(&["set", "web", "1", "-o", "json"]).ok();
+    let first: serde_json::Value = serde_json::from_str(&first).expect("JSON");
+    shell.run(&["set", "web", "2"]).ok();
+    let rollback = format!("rollback --all --to {}", first["revision"]);
+
+    let line = format!("{} {rollback}", guardian().display());
+    let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
+    command.stdin(Stdio::piped()).stdout(fs::File::create(shell.path("out")).expect("a file"));
+    let mut asking = command.spawn().expect("script of util-linux is installed");
+    let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
+    until("it asks", Duration::from_secs(30), async || printed().contains("[y/N]").then_some(())).await;
+    shell.run(&["set", "unseen", "3"]).ok();
+    asking.stdin.take().expect("a pipe").write_all(b"y\n").expect("the input is read");
+    assert_eq!(asking.wait().expect("it exits").code(), Some(4), "{}", printed());
+    assert_eq!(shell.run(&["get", "unseen"]).ok(), "3");
+
+    on_terminal(&shell, "y\n", &rollback).ok();
+    assert_eq!(shell.run(&["get", "web"]).ok(), "1");
+    shell.run(&["get", "unseen"]).fails(3);
 }

@@ -4,7 +4,8 @@ use super::moment::revision;
 use super::{existing, suggest, written};
 use crate::change::ChangeArgs;
 use crate::complete;
-use crate::failure::Result;
+use crate::exit;
+use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::counted;
 use crate::prompt::confirm;
@@ -52,7 +53,8 @@ async fn all(invocation: &Invocation, environment: &EnvironmentClient, args: Rol
     let to_revision = revision(environment, args.to.as_deref().unwrap_or_default()).await?;
     let body = EnvironmentRollback { to_revision, message: args.change.message };
     let call = environment.call(Method::POST, &["rollback"]).body(&body);
-    let plan: DryRunBody = call.clone().query("dry_run", true).json().await?;
+    let dry_run = || call.clone().query("dry_run", true).json::<DryRunBody>();
+    let plan = dry_run().await?;
     if args.change.dry_run || plan.effects.is_empty() {
         return invocation.out.dry_run(&plan);
     }
@@ -62,6 +64,11 @@ async fn all(invocation: &Invocation, environment: &EnvironmentClient, args: Rol
     }
     let name = environment.name();
     confirm(&format!("Roll back {count} of {name} to revision {to_revision}?"), args.yes)?;
+    // A person may take minutes to answer, and the operation has no precondition.
+    if !args.yes && dry_run().await? != plan {
+        let changed = Failure::new(exit::CONFLICT, format!("{name} has changed since the plan was shown"));
+        return Err(changed.advise("nothing was rolled back; run the command again to see the new plan"));
+    }
     let answer: TransactionAnswer = call.json().await?;
     let count = counted(&answer.results.len(), "config");
     invocation
