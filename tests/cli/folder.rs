@@ -1,8 +1,8 @@
 //! A folder as the desired state: plans, changes, conflicts, interruptions.
 
 use crate::shell::Shell;
+use crate::terminal::confirm_after;
 use std::fs;
-use std::io::Write as _;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 use testkit::{guardian, until};
@@ -188,19 +188,13 @@ async fn concurrent_applies_lose_nothing() {
         let added = shell.write("f/staging/a.json", "0");
         shell.write("f/staging/b.json", "0");
         // On a terminal, the first apply waits between its plan and its transaction.
-        let line = format!("{} apply -f f", guardian().display());
-        let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
-        command.stdin(Stdio::piped()).stdout(fs::File::create(shell.path("out")).expect("a file"));
-        let mut first = command.spawn().expect("script of util-linux is installed");
-        let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
-        until("it asks", Duration::from_secs(30), async || printed().contains("[y/N]").then_some(())).await;
-
-        fs::remove_file(added).expect("the file exists");
-        shell.write("f/staging/b.json", winner);
-        shell.run(&["apply", "-f", "f", "--yes"]).ok();
-        first.stdin.take().expect("a pipe").write_all(b"y\n").expect("the input is read");
-        let status = first.wait().expect("it exits");
-        assert_eq!(status.code(), Some(4), "{}", printed());
+        let second = || {
+            fs::remove_file(added).expect("the file exists");
+            shell.write("f/staging/b.json", winner);
+            shell.run(&["apply", "-f", "f", "--yes"]).ok();
+        };
+        let first = confirm_after(&shell, "apply -f f", second).await;
+        assert_eq!(first.status, 4, "{first:?}");
         assert_eq!(shell.run(&["get", "b", "-e", "staging"]).ok(), winner);
         shell.run(&["get", "a", "-e", "staging"]).fails(3);
     }

@@ -19,6 +19,21 @@ fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> CommandOutput {
     printed
 }
 
+/// Runs a command on a terminal until it asks for confirmation, calls `meanwhile`, and then answers yes.
+pub async fn confirm_after(shell: &Shell, arguments: &str, meanwhile: impl FnOnce()) -> CommandOutput {
+    let line = format!("{} {arguments}", guardian().display());
+    let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
+    command.stdin(Stdio::piped()).stdout(fs::File::create(shell.path("out")).expect("a file"));
+    let mut child = command.spawn().expect("script of util-linux is installed");
+    let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
+    until("it asks", Duration::from_secs(30), async || printed().contains("[y/N]").then_some(())).await;
+    meanwhile();
+    child.stdin.take().expect("a pipe").write_all(b"y\n").expect("the input is read");
+    let mut output = CommandOutput::new(&child.wait_with_output().expect("it ends"), line);
+    output.out = printed();
+    output
+}
+
 #[tokio::test]
 async fn a_document_is_readable_on_a_terminal() {
     let shell = Shell::new().await;
@@ -65,15 +80,9 @@ async fn a_rollback_is_refused_if_its_plan_changes_during_the_question() {
     shell.run(&["set", "web", "2"]).ok();
     let rollback = format!("rollback --all --to {}", first["revision"]);
 
-    let line = format!("{} {rollback}", guardian().display());
-    let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
-    command.stdin(Stdio::piped()).stdout(fs::File::create(shell.path("out")).expect("a file"));
-    let mut asking = command.spawn().expect("script of util-linux is installed");
-    let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
-    until("it asks", Duration::from_secs(30), async || printed().contains("[y/N]").then_some(())).await;
-    shell.run(&["set", "unseen", "3"]).ok();
-    asking.stdin.take().expect("a pipe").write_all(b"y\n").expect("the input is read");
-    assert_eq!(asking.wait().expect("it exits").code(), Some(4), "{}", printed());
+    let meanwhile = || drop(shell.run(&["set", "unseen", "3"]).ok());
+    let refused = confirm_after(&shell, &rollback, meanwhile).await;
+    assert!(refused.status == 4 && refused.out.contains("changed since the plan"), "{refused:?}");
     assert_eq!(shell.run(&["get", "unseen"]).ok(), "3");
 
     on_terminal(&shell, "y\n", &rollback).ok();
