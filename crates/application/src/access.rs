@@ -77,8 +77,8 @@ impl Access {
         Err(refused())
     }
 
-    /// Authenticates the owner of a certificate that maps to this API key. An unknown key may be newer than this node's
-    /// state.
+    /// Authenticates the owner of a certificate that maps to this API key. As in [`Self::identify`], an unknown key may
+    /// be newer than this node's state.
     pub async fn identify_key(&self, key: &KeyRef) -> Result<Actor, Error> {
         let now = self.core.env.clock.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
@@ -134,7 +134,7 @@ impl Access {
         overlap_ms: u64,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
         let key = KeyRef { project: Some(project), id };
-        // The response contains the whole key. Every key may read itself.
+        // The response contains the whole API key, so the caller must be allowed to read it. Every key may read itself.
         if ctx.actor != Actor::ApiKey(key.clone()) {
             let resource = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
             let freshness = Freshness::LINEARIZABLE;
@@ -210,7 +210,8 @@ impl Access {
     }
 }
 
-/// Attaches the secret. Fails for replays (the secret was returned once and not stored); empty for dry runs.
+/// Adds the secret to the result. Fails for a replay, because the secret is returned only once and is not stored. In a
+/// dry run, the secret is empty.
 fn with_secret(changed: ChangeResult<Receipt>, secret: String) -> Result<ChangeResult<CreatedApiKey>, Error> {
     let (replayed, tried) =
         (matches!(changed.mode, CommitMode::Replayed), matches!(changed.mode, CommitMode::DryRun(_)));

@@ -1,8 +1,8 @@
-//! The retry rule for every change that is prepared on a view which may be outdated.
+//! The retry rules for changes that are prepared on a possibly outdated view.
 //!
 //! - The first attempt may use the state that this node has applied. A failed preparation is final only
 //!   on a linearizable view.
-//! - A commit that is rejected because the preparation is outdated is attempted again, on a linearizable view.
+//! - If a commit is rejected because its preparation is outdated, the change is retried on a linearizable view.
 //! - While a change to a schema or to layers blocks writes, an attempt waits.
 //! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers briefly blocks other changes to layers.
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
@@ -13,8 +13,8 @@ use domain::{ConfigId, EnvironmentId, ProjectName, Rejection};
 
 /// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
 const ATTEMPTS_MAX: usize = 16;
-/// Number of outdated checks of layers after which concurrent changes are held back. The hold is repeated after the
-/// same number.
+/// Number of outdated layer checks after which a change takes a hold, which blocks concurrent changes. The hold is
+/// taken again each time this many further checks are outdated.
 const HOLD_AFTER_ATTEMPTS: usize = 4;
 
 /// The attempts at one change.
@@ -26,7 +26,7 @@ pub(crate) struct Attempts {
     freshness: Freshness,
     /// The number of attempts so far, including the current one.
     count: usize,
-    /// The project in which this change holds back other changes to layers.
+    /// The project in which this change blocks other changes to layers.
     held: Option<ProjectName>,
 }
 
@@ -58,8 +58,8 @@ impl Attempts {
         self.count
     }
 
-    /// The result of the preparation; `None` if an error may be due to a stale view, so that the next attempt
-    /// decides. Waits while writes are held back.
+    /// Handles the result of the preparation. Returns `None` if the error may come from a stale view, so the caller
+    /// must try again. Waits while a hold blocks writes.
     pub(crate) async fn prepared<T>(&mut self, result: Result<T, Error>) -> Result<Option<T>, Error> {
         match result {
             Ok(prepared) => Ok(Some(prepared)),
@@ -70,8 +70,8 @@ impl Attempts {
         }
     }
 
-    /// The result of the commit; `None` if the preparation was outdated. Either `is_outdated` or a check of documents
-    /// decides that. Waits while writes are held back.
+    /// Handles the result of the commit. Returns `None` if the preparation was outdated: a document check is outdated,
+    /// or `is_outdated` returns true for the rejection. Waits while a hold blocks writes.
     pub(crate) async fn committed<T>(
         &mut self,
         result: Result<T, Error>,
@@ -127,7 +127,7 @@ impl Attempts {
     }
 }
 
-/// Whether another view may change the error.
+/// Whether the error might not occur on another view.
 fn depends_on_view(error: &Error) -> bool {
     !matches!(
         error,

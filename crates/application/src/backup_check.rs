@@ -28,8 +28,8 @@ pub type BackupSchemas = BTreeMap<SchemaKey, SchemaRevision>;
 /// The check of a backup while it is read.
 pub struct BackupCheck {
     engine: Arc<dyn SchemaEngine>,
-    /// The layers of each config whose last layer is not read yet, keyed by the config id in the root environment. An
-    /// effective document is made from several layers.
+    /// The layers read so far, for each config that still has unread layers. The key is the config id in the root
+    /// environment. All layers of a config are needed to build its effective documents.
     waiting: LayersByRoot,
     failures: Vec<DocumentFailure>,
 }
@@ -47,7 +47,7 @@ impl BackupCheck {
         self.waiting.values().map(Vec::len).sum()
     }
 
-    /// Checks the next current documents. `state` and `schemas` are those of the backup.
+    /// Checks the next batch of current documents. `state` and `schemas` come from the backup.
     pub async fn add(
         &mut self,
         state: &State,
@@ -84,7 +84,8 @@ impl BackupCheck {
         Ok(self.failures)
     }
 
-    /// Adds a layer. After the last layer of a config, returns all its layers. Drops configs without a binding.
+    /// Adds a layer. If it is the last layer of its config, returns all layers of that config. Drops configs without a
+    /// binding.
     fn complete(&mut self, state: &State, layer: ConfigRevision) -> Option<(ConfigId, Vec<ConfigRevision>)> {
         let root = state.chain(&layer.id.environment_id()).pop()?;
         let configs = state.subtree(&root).into_iter().map(|one| one.config(&layer.id.key));
@@ -110,8 +111,8 @@ impl BackupCheck {
             let tree = state.subtree(&root.environment_id()).into_iter();
             let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
             for id in configs.filter(|id| state.stack(id).exists()) {
-                // A change to a base does not check documents that failed before, so ratcheted documents may be
-                // invalid.
+                // Effective documents under a ratchet schema may be invalid, because a change to a base does not check
+                // documents that were already failing.
                 if let Some(schema) = required(state, &id, None) {
                     let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
                     bound.entry(schema).or_default().push((id, version));

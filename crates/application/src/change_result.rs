@@ -40,7 +40,8 @@ impl<T> ChangeResult<T> {
         self.unbound = found.unbound;
         if let CommitMode::DryRun(effects) = &mut self.mode {
             for effect in found.effects {
-                // The effect of the change itself contains only the layer.
+                // The existing effect describes only the layer, so replace it with the effect on the effective
+                // document.
                 match effects.iter_mut().find(|own| (own.kind, &own.name) == (effect.kind, &effect.name)) {
                     Some(own) => *own = effect,
                     None => effects.push(effect),

@@ -36,8 +36,8 @@ pub(crate) async fn check_document(
     }
 }
 
-/// Whether a put of the current document creates no version. True only if the caller may read the document, because an
-/// unchanged version reveals the content. A rollback and a promotion always create a version.
+/// Whether a put of an unchanged document may skip creating a version. True only if the caller may read the document,
+/// because an unchanged version number reveals the content. Rollbacks and promotions always create a version.
 pub(crate) fn keeps_same(
     ctx: &RequestContext,
     view: &View,

@@ -12,7 +12,8 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The platform-wide permissions that a backup needs, because a backup contains all data that they protect.
+/// The platform-wide permissions that a backup needs, because a backup contains all data that these permissions
+/// protect.
 const BACKUP_PERMISSIONS: [Permission; 5] = [
     Permission::ClusterRead,
     Permission::DocumentRead,
@@ -45,9 +46,9 @@ pub struct AddedMember {
 pub struct UpdateMember {
     /// The member.
     pub id: MemberId,
-    /// The address for the other members.
+    /// The address that the other members connect to.
     pub peer_addr: Option<MemberAddress>,
-    /// The address for clients.
+    /// The address that clients connect to.
     pub api_url: Option<MemberAddress>,
 }
 
@@ -69,8 +70,8 @@ impl Cluster {
         view.state.header().cluster_id.clone()
     }
 
-    /// The cluster as this node sees it, with the state that this node has applied. Available without a
-    /// leader, because operators need it then.
+    /// The cluster as this node sees it, with the state that this node has applied. Works without a leader, because
+    /// operators need the status during an outage.
     pub async fn status(&self, ctx: &RequestContext) -> Result<(ClusterStatus, View), Error> {
         let view = self
             .core
@@ -79,8 +80,8 @@ impl Cluster {
         Ok((self.members.status().await, view))
     }
 
-    /// Adds a waiting node to the cluster. A `learner` has no vote; another node, or a learner that is added again,
-    /// becomes a voter once it has caught up. A retry is safe and continues an interrupted request.
+    /// Adds a waiting node to the cluster. With `learner`, the node gets no vote. Otherwise the node becomes a voter
+    /// once it has caught up, even if it is already a learner. A retry is safe and continues an interrupted request.
     pub async fn add_member(
         &self,
         ctx: &RequestContext,
@@ -133,7 +134,7 @@ impl Cluster {
     }
 
     /// Activates the newest format version that this release supports, and returns it. All members must respond and
-    /// support it. Changes nothing if that version is already active.
+    /// support that version. Changes nothing if that version is already active.
     pub async fn activate_version(&self, ctx: &RequestContext) -> Result<AtRevision<u32>, Error> {
         let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
         let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
@@ -146,8 +147,8 @@ impl Cluster {
         Ok(AtRevision { item: version, revision, stale_for_ms: None })
     }
 
-    /// Whether all members support the newest format version of this release. `None` if some do not respond, and all
-    /// others support it.
+    /// Whether all members support the newest format version of this release. `None` if some members do not respond and
+    /// all responding members support the version.
     pub async fn is_upgraded(&self) -> Option<bool> {
         let members = self.members.status().await.members;
         let mut supported = members.iter().map(|member| member.format_version_max);
@@ -175,7 +176,8 @@ impl Cluster {
         Ok(revision)
     }
 
-    /// Checks that the caller may operate this node. Works without a leader. Returns the view of the check.
+    /// Checks that the caller may operate this node. Works without a leader. Returns the view in which the permission
+    /// was checked.
     pub async fn may_operate(&self, ctx: &RequestContext) -> Result<View, Error> {
         let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
         self.core.authorized_view(ctx, Freshness::STALE, permission, resource).await
@@ -225,7 +227,7 @@ fn supports(member: &ClusterMember, version: u32) -> Result<(), MemberRefusal> {
     Err(MemberRefusal { fault, detail })
 }
 
-/// A substitute for a member that this node does not list, because the membership changed again meanwhile.
+/// A placeholder for a member that this node does not list, because the membership has changed again in the meantime.
 fn unseen(new: &NewMember, voter: bool) -> ClusterMember {
     ClusterMember {
         id: new.id,

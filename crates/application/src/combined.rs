@@ -12,7 +12,7 @@ pub struct TransferredLeadership {
 }
 
 impl Application {
-    /// Deletes a project without configs, and the roles in it. If the identity database is not available, the audit's
+    /// Deletes a project without configs, and the roles in it. If the identity database is not available, the audit
     /// projector removes the roles later, so that a new project of the same name does not inherit them.
     pub async fn delete_project(
         &self,

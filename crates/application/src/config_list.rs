@@ -1,4 +1,4 @@
-//! The selection of a read of configs: keys, layers and moment.
+//! What a read of configs selects: keys, layers and point in time.
 
 use crate::history::Instant;
 use crate::ports::{Consistency, Freshness, View};
@@ -13,13 +13,14 @@ pub enum Moment {
     Now,
     /// The state at this revision.
     Revision(Revision),
-    /// The newest version of each config that was created at or before this time, by the recorded times of
-    /// changes, which never decrease.
+    /// The newest version of each config that was created at or before this time. Uses the recorded times of changes,
+    /// which never decrease.
     Time(Timestamp),
 }
 
 impl Moment {
-    /// A stale view must have reached the revision. A linearizable view has reached every existing revision.
+    /// The freshness that a read at this moment needs. A stale view must have reached the requested revision. A
+    /// linearizable view always has every existing revision.
     pub(crate) fn freshness(self, asked: Freshness) -> Freshness {
         match self {
             Self::Revision(revision) if asked.consistency == Consistency::Stale => {
@@ -32,7 +33,7 @@ impl Moment {
     /// Resolves the moment in a view; fails if it is in the future.
     pub(crate) fn seen(self, view: &View, now: Timestamp) -> Result<Instant, Error> {
         let newest = view.state.revision();
-        // The clock of this node may be behind that of the leader that accepted the newest change.
+        // This node's clock may be behind the clock of the leader that accepted the newest change.
         let now = now.max(view.state.header().time);
         match self {
             Self::Now => Ok(Instant { revision: newest, time: None }),

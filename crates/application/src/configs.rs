@@ -47,8 +47,8 @@ pub struct PutConfig {
     pub id: ConfigId,
     /// The document; empty to hide the config of the base.
     pub content: Content,
-    /// How the document combines with the base's document. `None` means [`LayerMode::Replace`], and fails if the config
-    /// is inherited or merged.
+    /// How the document combines with the base's document. `None` means [`LayerMode::Replace`], but then the write
+    /// fails if the config is inherited or merged.
     pub mode: Option<LayerMode>,
     /// The change to its binding.
     pub binding: BindingChange,
@@ -74,7 +74,7 @@ pub struct DeleteConfig {
 pub struct WrittenConfig {
     /// Whether the config was created.
     pub created: bool,
-    /// Whether document and binding were unchanged, so that the version is the same.
+    /// Whether the document and the binding were unchanged. If so, no new version was created.
     pub unchanged: bool,
     /// The config with its document.
     pub document: AtRevision<ResolvedConfig>,
@@ -90,7 +90,7 @@ impl Configs {
         self.core.merged.lookups()
     }
 
-    /// The versions of a config before `page.after`, the newest first; also of a deleted config.
+    /// The versions of a config before `page.after`, the newest first. Works for deleted configs too.
     pub async fn history(
         &self,
         ctx: &RequestContext,
@@ -102,7 +102,7 @@ impl Configs {
         history::versions(&view, id, &page).await
     }
 
-    /// A version of a config; also of a deleted config.
+    /// A version of a config. Works for deleted configs too.
     pub async fn version(
         &self,
         ctx: &RequestContext,
@@ -149,8 +149,9 @@ impl Configs {
         }
     }
 
-    /// The result of a write by an earlier request: the version that it created, unless the version was pruned. In an
-    /// environment with a base, it has the effective document of that revision if the caller may read it.
+    /// Rebuilds the result of a replayed write from the version that the write created. Fails if that version was
+    /// pruned. In an environment with a base, the result has the effective document at that revision, if the caller may
+    /// read it.
     async fn read_back(
         &self,
         ctx: &RequestContext,
@@ -174,7 +175,7 @@ impl Configs {
         let instant = Instant { revision, time: None };
         let base = base_at(&view, &id.environment_id(), instant)?.is_some();
         let new = match expected {
-            // A first layer changes a config that the environment inherited, but does not create it.
+            // Writing the first layer of an inherited config counts as a change, not as a creation.
             _ if base => {
                 let before = Instant { revision: Revision(revision.0.saturating_sub(1)), time: None };
                 matches!(past(&view, id, before, None, &mut 0).await, Ok(None))

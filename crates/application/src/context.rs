@@ -18,7 +18,7 @@ pub struct Origin {
     pub user_agent: String,
     /// The trace (W3C trace context, 32 hexadecimal digits); may be empty.
     pub trace_id: String,
-    /// The change message that the request gave outside of its body.
+    /// The change message, if the request passed it outside the body.
     pub message: Option<Message>,
 }
 

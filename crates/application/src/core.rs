@@ -10,7 +10,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// Commands with documents of at least this size, in bytes, are decided on the current state before they are
+/// A command whose documents have at least this size, in bytes, is tested against the current state before it is
 /// proposed.
 const LARGE_COMMAND_BYTES: usize = 4096;
 
@@ -145,8 +145,9 @@ impl Core {
         if needed <= active { Ok(()) } else { Err(Error::VersionNotActive { needed, active }) }
     }
 
-    /// The reason for which the current state would reject a command, if any. This keeps rejected documents out of the
-    /// log of all nodes. A rejection by a stale view is confirmed by a linearizable one.
+    /// Why the current state would reject a command; `None` if it would accept the command. This check keeps rejected
+    /// documents out of the replicated log. If a stale view rejects the command, a linearizable view must confirm the
+    /// rejection.
     async fn refused(&self, stamped: &Stamped<Command>) -> Result<Option<Rejection>, Error> {
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = self.state.view(freshness).await?;
@@ -178,7 +179,7 @@ impl Core {
         }
     }
 
-    /// Converts a rejection to an error. Quoted stored values are withheld from a caller who may not read them.
+    /// Converts a rejection to an error. Stored values in the rejection are withheld if the caller may not read them.
     pub(crate) async fn refusal(&self, ctx: &RequestContext, rejection: Rejection) -> Error {
         let Some((permission, resource)) = quoted(&rejection) else { return Error::Rejected(rejection) };
         // This node may not have applied the change that gives the permission.
@@ -190,7 +191,7 @@ impl Core {
         Error::Withheld(rejection)
     }
 
-    /// Removes quotes of the schema from a failed check if the caller may not read the project's schemas.
+    /// Removes schema excerpts from a failed check if the caller may not read the project's schemas.
     pub(crate) fn without_schema(
         &self,
         ctx: &RequestContext,
@@ -204,8 +205,8 @@ impl Core {
         Error::ValidationFailed { schema, violations }
     }
 
-    /// Removes quotes of the schema from violations if the caller may not read the project's schemas. Returns whether
-    /// it removed them.
+    /// Removes schema excerpts from violations if the caller may not read the project's schemas. Returns whether the
+    /// excerpts were removed.
     pub(crate) fn withhold_rules(
         &self,
         ctx: &RequestContext,

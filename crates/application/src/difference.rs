@@ -150,7 +150,7 @@ mod tests {
         assert_eq!(differs(None, None), ("[]".to_owned(), String::new()));
     }
 
-    /// Long paths with many members, and deeply nested documents, would fill the memory without limits.
+    /// Without the limits, long paths with many members or deeply nested documents would exhaust the memory.
     #[test]
     fn large_differences_are_truncated() {
         let members = |n: usize| (0..2000).map(|m| format!("\"{m}\":{n}")).collect::<Vec<_>>().join(",");

@@ -1,4 +1,4 @@
-//! The effects of a dry run, as far as the caller may read them.
+//! The effects of a dry run, limited to what the caller may read.
 
 use crate::ports::View;
 use crate::{Difference, Error, ResourceKind, Versions, difference};
@@ -48,7 +48,7 @@ pub struct Effect {
     pub before: Option<Content>,
     /// The content afterwards, if any.
     pub after: Option<Content>,
-    /// The difference of the contents; `None` if the contents of the whole dry run are too large to compare.
+    /// The diff of the contents; `None` if the total content of the dry run is too large to compare.
     pub difference: Option<Difference>,
     /// Whether the config loses the schema that it inherited.
     pub unbound: bool,
@@ -59,15 +59,15 @@ pub struct Effect {
 pub(crate) struct LayerEffects {
     /// The changed documents; only in a dry run.
     pub(crate) effects: Vec<Effect>,
-    /// The first configs that lose their inherited schema. Only configs that the caller may read.
+    /// The first few configs that lose their inherited schema. Lists only configs that the caller may read.
     pub(crate) unbound: Vec<ConfigId>,
 }
 
 /// Whether the caller has a permission on a resource.
 pub(crate) type MayRead<'a> = dyn Fn(Permission, Resource<'_>) -> bool + Sync + 'a;
 
-/// The changes that the events would make, as far as the caller may read them. An entity that the caller may
-/// not read is listed only if the request names it, and then without stored values.
+/// The changes that the events would make, limited to what the caller may read. An entity that the caller may not read
+/// is listed only if the request names it, and then without stored values.
 pub(crate) fn effects(
     view: &View,
     command: &Command,

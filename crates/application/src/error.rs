@@ -84,12 +84,12 @@ pub enum Error {
     /// More configs differ than one change may contain.
     #[error("at least {at_least} configs differ, at most {max} can be changed at a time")]
     TooManyChanges {
-        /// The number that was found before the search stopped.
+        /// The number of differing configs that were found before the search stopped.
         at_least: usize,
         /// The limit.
         max: usize,
     },
-    /// The text of a document is not accepted, whatever its schema.
+    /// The text is not a valid document, regardless of any schema.
     #[error(transparent)]
     Document(#[from] DocumentFault),
     /// The replicated state rejected the command.
@@ -121,7 +121,7 @@ pub enum Error {
     /// Bound documents do not satisfy the new schema version.
     #[error("{} bound documents do not satisfy the new version", .0.total)]
     SchemaBreaksDocuments(BrokenDocuments),
-    /// Effective documents would newly break their schemas.
+    /// The change would make valid effective documents break their schemas.
     #[error("{} documents would break their schemas", .0.total)]
     ChangeBreaksDocuments(BrokenDocuments),
     /// A merge patch, or the document that it would apply to, is not an object.
@@ -134,13 +134,13 @@ pub enum Error {
         /// The size of the document, in bytes.
         bytes: usize,
     },
-    /// A write of an inherited or merged config does not say how it combines with the base.
+    /// A write of an inherited or merged config does not say how its document combines with the base.
     #[error("config {0} is inherited or merged; choose whether to replace it or to merge with it")]
     LayerModeRequired(ConfigId),
     /// Both environments of a promotion changed the same values.
     #[error("{} values were changed in both environments", .0.total)]
     PromotionConflicts(PromotionConflicts),
-    /// A config of a promotion changed after the revision of its plan.
+    /// A config in a promotion changed after the promotion was planned.
     #[error("config {config} changed at revision {newest}, after the plan of revision {expected}")]
     PlanOutdated {
         config: ConfigId,
@@ -156,7 +156,7 @@ pub enum Error {
     #[error("the versions of {config} before {oldest} were pruned")]
     HistoryPruned {
         config: ConfigId,
-        /// Its oldest version in the history.
+        /// The config's oldest version in the history.
         oldest: Version,
     },
     /// The environment to delete inherits configs.
@@ -192,7 +192,8 @@ pub enum Error {
         /// The revision of the original request.
         revision: Revision,
     },
-    /// The request is a replay that created this API key, whose secret is not stored.
+    /// The request is a replay of the request that created this API key. The secret is not stored, so it cannot be
+    /// returned again.
     #[error("API key {0} was created by an earlier request; its secret is shown only once")]
     SecretShownOnce(ApiKeyId),
     /// An operation of a transaction failed, so the whole transaction failed.

@@ -21,7 +21,7 @@ pub struct DocumentFailure {
 pub struct BrokenDocuments {
     /// The total number.
     pub total: u64,
-    /// The first of these documents, sorted by project, environment and key.
+    /// The first few failing documents, sorted by project, environment and key.
     pub failures: Vec<DocumentFailure>,
 }
 
@@ -40,9 +40,9 @@ pub struct PromotionConflict {
     pub key: ConfigKey,
     /// The position in the layer, as a JSON Pointer; empty for the whole layer.
     pub pointer: String,
-    /// The JSON text of the value in the source; `None` if the value is missing or long.
+    /// The JSON text of the value in the source; `None` if the value is missing or too long to quote.
     pub from: Option<String>,
-    /// The JSON text of the value in the target; `None` if the value is missing or long.
+    /// The JSON text of the value in the target; `None` if the value is missing or too long to quote.
     pub to: Option<String>,
 }
 
@@ -51,6 +51,6 @@ pub struct PromotionConflict {
 pub struct PromotionConflicts {
     /// The total number.
     pub total: u64,
-    /// The first of these values, sorted by key.
+    /// The first few conflicts, sorted by key.
     pub conflicts: Vec<PromotionConflict>,
 }

@@ -1,4 +1,4 @@
-//! Checking the documents that follow a schema against a version of it.
+//! Checks the documents that follow a schema against one version of that schema.
 //!
 //! In environments with a base, the effective documents are checked, including those that inherit their binding.
 
@@ -9,7 +9,7 @@ use domain::{Config, ConfigId, ConfigKey, Revision, SchemaId, State, Version};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Maximum number of failing documents that the refusal of a new version lists. The total counts all failures.
+/// Maximum number of failing documents that are listed when a new version is refused. The total counts all failures.
 pub const FAILURES_LISTED_MAX: usize = 100;
 /// Maximum number of failing documents that a dry run lists. The total counts all failures.
 pub const PLAN_FAILURES_LISTED_MAX: usize = 10_000;
@@ -54,15 +54,15 @@ type Follower = (ConfigId, Version);
 pub(crate) struct Stretch {
     /// The failures that the caller may read.
     pub(crate) failures: Vec<DocumentFailure>,
-    /// The number of other failures.
+    /// The number of failing documents that the caller may not read.
     pub(crate) hidden: u64,
     /// The last checked document, if there are more.
     pub(crate) more_after: Option<ConfigId>,
 }
 
 impl Survey<'_> {
-    /// Counts the failing documents that changed after `since`, and lists the first failures. If `since` is `None`,
-    /// checks all documents that follow the schema, sorted by id.
+    /// Checks the documents that changed after `since`, counts the failing ones, and lists the first few. If `since` is
+    /// `None`, checks all documents that follow the schema, sorted by id.
     pub(crate) async fn failing(
         &self,
         since: Option<Revision>,
@@ -80,8 +80,8 @@ impl Survey<'_> {
     ) -> Box<dyn Iterator<Item = Follower> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
-        // A changed base concerns all keys. So does an environment that became concrete, even if the project has no
-        // layers afterwards.
+        // If a base changed or an environment became concrete, all keys must be checked. This is true even if the
+        // project has no layers afterwards.
         let keys_since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
         if !self.is_layered() {
             return match keys_since {
@@ -179,7 +179,7 @@ impl Survey<'_> {
         }
     }
 
-    /// The failing documents of the batch, in its order.
+    /// The failing documents of the batch, in batch order.
     async fn check(&self, batch: &[Follower]) -> Result<Vec<DocumentFailure>, Error> {
         let (view, state) = (self.view, &self.view.state);
         let archive: Arc<dyn Archive> = if self.is_layered() {

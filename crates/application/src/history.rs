@@ -7,8 +7,8 @@ use domain::{
 };
 use std::ops::Bound;
 
-/// Maximum size of the documents on one page of a list, in bytes. A page ends early rather than exceed it,
-/// but has at least one item.
+/// Maximum size of the documents on one page of a list, in bytes. A page ends early to stay within this limit, but
+/// always has at least one item.
 pub const LIST_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Maximum number of versions that are read for one page. At this limit the page ends early, possibly empty, with a
 /// continuation key.
@@ -31,8 +31,8 @@ impl PageCost {
 /// Number of versions that are read at a time.
 const VERSIONS_BATCH: usize = 32;
 
-/// Number of extra versions that a read by timestamp examines. In earlier releases, a later version could have an
-/// earlier time.
+/// Number of extra versions that a read by timestamp examines. This is needed because older releases could record an
+/// earlier time for a later version.
 const SKEWED_VERSIONS_MAX: u64 = 16;
 
 /// A resolved moment of a read.
@@ -50,7 +50,7 @@ impl Instant {
     }
 }
 
-/// Whether a version is visible in the view. It must not be newer than the view, must not be pruned, and must
+/// Whether a version is visible in the view. The version must not be newer than the view, must not be pruned, and must
 /// not belong to an earlier project or environment of the same name. The archive may contain such versions.
 pub(crate) fn visible(view: &View, found: &ConfigRevision) -> bool {
     found.revision <= view.state.revision()
@@ -64,7 +64,7 @@ pub(crate) fn belongs(view: &View, environment: &EnvironmentId, revision: Revisi
     view.state.environment(environment).is_some_and(|present| revision >= present.revision)
 }
 
-/// The newest version of a config in the view; also of a deleted config.
+/// The newest version of a config in the view. Works for deleted configs too.
 pub(crate) fn newest(view: &View, id: &ConfigId) -> Result<Version, Error> {
     latest(view, id).map(|(version, _)| version).ok_or_else(|| Error::no_config(id))
 }
@@ -100,8 +100,8 @@ pub(crate) async fn layer_at(
     Ok(found.filter(|found| visible(view, found)))
 }
 
-/// A page of a config's versions, the newest first. Starts from the newest version in the view, because the
-/// archive may contain later ones.
+/// A page of a config's versions, the newest first. Starts from the newest version in the view, because the archive may
+/// contain later versions.
 pub(crate) async fn versions(
     view: &View,
     id: &ConfigId,
@@ -171,9 +171,9 @@ pub(crate) async fn list_at(
     Ok(page)
 }
 
-/// The configs that may be in the list, in order, at most `max`: live ones, and those deleted after the instant's
-/// revision. A config deleted earlier is skipped without a read. For an instant given by a time, every config is a
-/// candidate. For a list of deleted configs, the roles of live and deleted are swapped.
+/// The configs that may be in the list, in order, at most `max`. Candidates are the live configs and the configs
+/// deleted after the instant's revision. A config deleted earlier is skipped without a read. If the instant is a time,
+/// every config is a candidate. A list of deleted configs applies the same rules with live and deleted swapped.
 pub(crate) fn candidates(
     view: &View,
     environment: &EnvironmentId,
@@ -184,7 +184,7 @@ pub(crate) fn candidates(
 ) -> Vec<(ConfigId, Version, Revision)> {
     let later = |changed: Revision| instant.time.is_some() || changed > instant.revision;
     let (live, gone) = (|changed| !list.deleted || later(changed), |changed| list.deleted || later(changed));
-    // A live config was not deleted at the newest revision.
+    // A list of the configs that are deleted at the newest revision cannot contain live configs, so skip them.
     let live_wanted = !list.deleted || later(view.state.revision());
     let mut found = Vec::new();
     for range in list.filter.ranges() {
@@ -222,7 +222,8 @@ pub(crate) fn all<'a>(
     walk(view, environment, Bound::Unbounded, true, |_| true, |_| true)
 }
 
-/// Live configs, if requested, and deleted ones, filtered by the revision of their newest version.
+/// Iterates over the deleted configs and, with `any_live`, the live configs. `live` and `gone` filter them by the
+/// revision of their newest version.
 fn walk<'a>(
     view: &'a View,
     environment: &'a EnvironmentId,
@@ -245,8 +246,8 @@ fn walk<'a>(
     merge(live, gone)
 }
 
-/// The version that was current at an instant, by binary search, because a config may have many versions. The search
-/// uses the ranks of the versions, which have no gaps.
+/// Finds the version that was current at an instant. Uses binary search, because a config may have many versions. The
+/// search uses the ranks of the versions, which have no gaps.
 ///
 /// Revisions increase with versions, and so do recorded times. A missing version counts as older than the
 /// instant. If the search ends at a missing version, that version was pruned, perhaps after the view was taken.

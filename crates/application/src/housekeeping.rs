@@ -1,6 +1,6 @@
-//! Housekeeping of the cluster: prunes the history by the retention of each project.
+//! Housekeeping of the cluster: prunes the history according to each project's retention.
 //!
-//! One node searches for versions to prune. The replicated state decides, so that all nodes keep the same
+//! One node searches for versions to prune. The pruning itself is a replicated command, so all nodes keep the same
 //! versions.
 
 use crate::ports::{Freshness, View};
@@ -21,7 +21,7 @@ const AGE_BATCH: usize = 64;
 
 /// Maximum number of versions of one config that are read for one command.
 const VERSIONS_READ_MAX: u64 = 1024;
-/// Size of pruned documents at which a command is full, in bytes.
+/// A prune command is full once its documents reach this size, in bytes.
 const PRUNED_BYTES_MAX: u64 = 256 * 1024 * 1024;
 
 /// Housekeeping of the cluster.
@@ -35,9 +35,9 @@ impl Housekeeping {
         Self { core }
     }
 
-    /// Prunes versions by the retention of every project, and more in projects without a retention whose
-    /// history is nearly full. Returns the approximate number of pruned versions. Must be called regularly on
-    /// the leader; harmless on other nodes and at any time.
+    /// Prunes versions according to each project's retention. Prunes extra versions if a project sets no retention and
+    /// its history is nearly full. Returns the approximate number of pruned versions. Must be called regularly on the
+    /// leader; harmless on other nodes and at any time.
     pub async fn prune(&self) -> Result<u64, Error> {
         let view = self.core.state.view(Freshness::STALE).await?;
         let now = self.core.env.clock.now();
@@ -103,7 +103,7 @@ impl PrunePlan {
         self.pruned.push(one);
     }
 
-    /// Number of versions of the next config that fit.
+    /// How many versions of the next config still fit into the command.
     fn room(&self) -> u64 {
         (PRUNED_VERSIONS_MAX - self.versions).clamp(1, VERSIONS_READ_MAX)
     }
@@ -118,8 +118,8 @@ impl PrunePlan {
 /// The pruning rule of one project.
 struct PruneRule {
     retention: Retention,
-    /// The share of each config's history to keep, in thousandths. Only for a project without a retention
-    /// whose history is nearly full.
+    /// The share of each config's history to keep, in thousandths. Set only if the project has no retention and its
+    /// history is nearly full.
     part: Option<u64>,
 }
 
@@ -137,7 +137,7 @@ impl PruneRule {
         Self { retention: project.retention, part }
     }
 
-    /// Whether there may be something to prune, without examining each config.
+    /// Whether there may be something to prune. Looks only at the project's usage, not at each config.
     fn may_apply(&self, usage: &Usage) -> bool {
         let many = self.retention.versions().is_some_and(|count| usage.history.versions >= count);
         many || self.part.is_some() || (self.retention.age_ms.is_some() && usage.history.versions > 0)
@@ -153,7 +153,7 @@ impl PruneRule {
     }
 }
 
-/// The size of the documents of the versions from `from` to before `to`, in bytes.
+/// The total document size of the versions from `from` (inclusive) to `to` (exclusive), in bytes.
 async fn documents(view: &View, id: &ConfigId, from: Version, to: Version) -> Result<u64, Error> {
     let (mut before, mut bytes) = (to, 0);
     while before > from {

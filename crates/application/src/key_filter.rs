@@ -1,4 +1,4 @@
-//! The config keys of a list or a watch: some keys, and all keys with some prefixes.
+//! The config keys that a list or a watch covers: exact keys and key prefixes.
 
 use domain::ConfigKey;
 use std::collections::BTreeSet;
@@ -11,7 +11,7 @@ pub struct KeyFilter {
     prefixes: BTreeSet<String>,
 }
 
-/// A range of keys: one key, or all with a prefix.
+/// A range of keys: one key, or all keys with a prefix.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct KeyRange {
     text: String,
@@ -73,7 +73,7 @@ impl KeyRange {
         if self.exact { key.as_str() == self.text } else { key.as_str().starts_with(&self.text) }
     }
 
-    /// The start of the range after the key `after`; `None` if no key is left.
+    /// Where to continue in the range after the key `after`; `None` if no key is left.
     pub(crate) fn start(&self, after: Option<&ConfigKey>) -> Option<Bound<ConfigKey>> {
         match after.filter(|after| after.as_str() >= self.text.as_str()) {
             Some(after) => self.covers(after).then(|| Bound::Excluded(after.clone())),

@@ -88,7 +88,7 @@ pub enum UniqueField {
 }
 
 impl UniqueField {
-    /// The stable name of the field in problems.
+    /// The stable name of the field in error responses.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Email => "email",
@@ -129,7 +129,7 @@ pub enum IdentityLimit {
 }
 
 impl IdentityLimit {
-    /// The stable name of the limit in problems.
+    /// The stable name of the limit in error responses.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Users => "users",

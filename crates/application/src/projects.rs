@@ -70,7 +70,7 @@ impl Projects {
         request: ChangeProject,
     ) -> Result<ChangeResult<Project>, Error> {
         let ChangeProject { name, display_name, quotas, retention } = request;
-        // The response contains the whole project.
+        // The response contains the whole project, so read permission is needed.
         let (permission, resource) = (Permission::ProjectRead, Resource::Project(&name));
         self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         let command = Command::ChangeProject { name, display_name, quotas, retention };
@@ -112,7 +112,7 @@ impl Projects {
     ) -> Result<Page<Project, ProjectName>, Error> {
         let (permission, now) = (Permission::ProjectRead, self.core.env.clock.now());
         let view = match &ctx.actor {
-            // A user gets the projects that its roles permit, possibly none; an API key must have the
+            // A user gets the projects that the user's roles permit, possibly none. An API key must have the
             // permission.
             Actor::User(_) => {
                 let view = self.core.state.view(freshness).await?;

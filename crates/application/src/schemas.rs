@@ -20,8 +20,8 @@ use std::sync::Arc;
 /// possibly empty, with a continuation key.
 pub const FAILURES_SCANNED_MAX: usize = 10_000;
 
-/// Number of outdated checks after which writes of the documents are blocked for a moment. The block is repeated after
-/// the same number.
+/// Number of outdated checks after which a schema change takes a hold, which briefly blocks writes of the documents.
+/// The hold is taken again each time this many further checks are outdated.
 const HOLD_AFTER_ATTEMPTS: usize = 4;
 
 /// Use cases for schemas.
@@ -40,7 +40,7 @@ pub struct CreateSchema {
     pub id: SchemaId,
     /// The JSON Schema.
     pub schema: Content,
-    /// How new versions treat documents that do not satisfy them.
+    /// What happens if existing documents do not satisfy a new version.
     pub mode: SchemaMode,
 }
 
@@ -51,7 +51,7 @@ pub struct UpdateSchema {
     pub id: SchemaId,
     /// The JSON Schema.
     pub schema: Content,
-    /// How this and later versions treat documents that do not satisfy them; `None` keeps the mode.
+    /// What happens if existing documents do not satisfy this or a later version; `None` keeps the mode.
     pub mode: Option<SchemaMode>,
     /// The expected newest version; `None` for any.
     pub expected: Option<SchemaVersion>,
@@ -77,8 +77,7 @@ pub struct SchemaDetail {
 pub struct UpdatedSchema {
     /// The new version.
     pub detail: SchemaDetail,
-    /// Only in a dry run: the documents that would not satisfy the version, and may stay because the mode
-    /// permits it.
+    /// Only in a dry run: the documents that would not satisfy the new version, but that the schema mode tolerates.
     pub breaks: Option<BrokenDocuments>,
 }
 
@@ -87,7 +86,7 @@ pub struct UpdatedSchema {
 pub struct FailuresPage {
     /// The documents that the caller may read.
     pub page: Page<DocumentFailure, ConfigId>,
-    /// The number of other failing documents in the range of the page.
+    /// The number of failing documents in the range of the page that the caller may not read.
     pub hidden: u64,
     /// The newest version, which the documents were checked against.
     pub version: SchemaVersion,
@@ -207,7 +206,7 @@ impl Schemas {
             }
             view = self.core.state.view(Freshness::LINEARIZABLE).await?;
             if outdated {
-                // The references resolve differently now, so the results of the check are void.
+                // The references resolve differently now, so the results of the check are no longer valid.
                 offered = self.engine.compile(&id, &schema, &view).await?;
                 checked = None;
             }
@@ -242,7 +241,7 @@ impl Schemas {
         })
     }
 
-    /// The result of a change that an earlier request made: the version that it registered.
+    /// Rebuilds the result of a replayed change from the version that the change registered.
     async fn read_back(&self, earlier: ChangeResult<Receipt>) -> Result<ChangeResult<SchemaDetail>, Error> {
         let revision = earlier.revision;
         let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };

@@ -171,9 +171,9 @@ impl Transactions {
         }
     }
 
-    /// Rolls an environment back to an earlier revision, in one transaction: deletes configs created since,
-    /// and restores deleted and changed ones. Each document must satisfy its current schema. Fails if this
-    /// exceeds the limits of one transaction.
+    /// Rolls an environment back to an earlier revision, in one transaction: deletes the configs that were created
+    /// after that revision, and restores the configs that were deleted or changed. Each document must satisfy its
+    /// current schema. Fails if this exceeds the limits of one transaction.
     pub async fn restore(
         &self,
         ctx: &RequestContext,
@@ -321,7 +321,7 @@ pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
     )
 }
 
-/// The outcome of a change without effect.
+/// The commit mode of a change that has no effect.
 fn nothing(ctx: &RequestContext) -> CommitMode {
     if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed }
 }
@@ -343,7 +343,7 @@ fn put_back(diverged: DivergedConfig) -> Step {
     }
 }
 
-/// Checks the operations without any state.
+/// Validates the operations without reading any state.
 fn shape(steps: &[Step]) -> Result<(), Error> {
     if steps.is_empty() || steps.len() > TRANSACTION_OPERATIONS_MAX {
         let message = format!("has {} items, 1 to {TRANSACTION_OPERATIONS_MAX} are allowed", steps.len());

@@ -1,7 +1,7 @@
 //! Watches: the current state of an environment, then every change in it, in order and exactly once.
 //!
-//! A watch holds its position and a few changes; everything else is read when the next part is requested. So a slow
-//! watcher costs little, and affects no other watcher.
+//! A watch holds its position and a few changes; everything else is read when the next part is requested. A slow
+//! watcher therefore costs little, and affects no other watcher.
 
 use crate::core::require_environment;
 use crate::history::{self, Instant, PageCost};
@@ -43,7 +43,7 @@ pub struct OpenWatch {
 /// The next part of a watch.
 #[derive(Clone, Debug)]
 pub enum WatchPart {
-    /// The state at this revision follows, and replaces everything that was sent before.
+    /// A reset begins. The following parts contain the state at this revision, which replaces everything sent before.
     ResetBegins(Revision),
     /// Some of the configs of the snapshot, sorted by key.
     ResetItems(Vec<ConfigRevision>),
@@ -76,11 +76,11 @@ pub struct ActiveWatch {
 enum Stage {
     /// A reset is due.
     ResetDue,
-    /// The state at a revision is being returned, up to a key.
+    /// The state at this revision is being returned. The key is the last one returned so far.
     Resetting(Revision, Option<ConfigKey>),
     /// The whole state was returned.
     ResetDone(Revision),
-    /// Changes are read from a position on.
+    /// Changes are read starting at this position.
     Following(ChangePosition),
 }
 
@@ -156,7 +156,7 @@ impl Watches {
 }
 
 impl ActiveWatch {
-    /// The revision at which the watch was opened. For a stale read also the time since this node last heard
+    /// The revision at which the watch was opened. For a stale read, also returns the time since this node last heard
     /// from a leader, in milliseconds.
     pub fn opened_at(&self) -> (Revision, Option<u64>) {
         self.opened_at
@@ -183,7 +183,7 @@ impl ActiveWatch {
         }
     }
 
-    /// The part to send after a time without changes: the next part if there is one, otherwise a bookmark.
+    /// The part to send after an idle period: the next part if there is one, otherwise a bookmark.
     pub async fn idle(&mut self) -> Result<WatchPart, Error> {
         let part = self.ready().await?;
         Ok(part.unwrap_or(WatchPart::Bookmark(match &self.stage {
@@ -193,8 +193,8 @@ impl ActiveWatch {
         })))
     }
 
-    /// The revision after which another watch continues without a gap; `None` while a reset or the changes of a
-    /// revision are being returned. The watcher then resumes after the last revision that it received.
+    /// The revision after which a new watch can resume without a gap. `None` in the middle of a reset or of a
+    /// revision's changes. In that case the watcher resumes after the last revision that it received.
     pub fn resume_point(&self) -> Option<Revision> {
         match &self.stage {
             Stage::Following(place) if place.is_end() && self.pending.is_empty() => Some(place.revision),
@@ -212,7 +212,7 @@ impl ActiveWatch {
             }
             match &self.stage {
                 Stage::ResetDue => {
-                    // At least the revision that was promised when the watch was opened.
+                    // This revision is at least the one that was reported when the watch was opened.
                     let at = view.state.revision();
                     self.stage = Stage::Resetting(at, None);
                     return Ok(Some(WatchPart::ResetBegins(at)));
@@ -256,7 +256,7 @@ impl ActiveWatch {
                     if after >= ChangePosition::end_of(through) {
                         return Ok(None);
                     }
-                    // Read after the view was taken, so the signal knows all changes in the view.
+                    // The signal is read after the view was taken, so it covers all changes in the view.
                     if after.is_end() && self.signal.newest() <= after.revision {
                         self.stage = Stage::Following(ChangePosition::end_of(through));
                         return Ok(None);

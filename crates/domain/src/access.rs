@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// The principal of a request, as the history and the audit name it.
+/// The principal of a request, as recorded in the history and the audit log.
 #[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Actor {
-    /// The cluster itself, such as for bootstrap and upkeep.
+    /// The cluster itself, for example during bootstrap and upkeep.
     System,
     /// A program with an API key.
     ApiKey(KeyRef),
@@ -147,12 +147,12 @@ pub enum Denial {
     /// No scope of the principal covers the resource.
     #[error("the credential's scope does not cover this resource")]
     OutOfScope,
-    /// The user's rights were resolved before the user's current epoch.
+    /// The user's rights are outdated: the user's epoch was raised after they were resolved.
     #[error("the access token was issued before a change to the user's rights or sessions; refresh it")]
     Outdated,
 }
 
-/// The actor of a request, with the rights that the request carries for a user.
+/// The actor of a request and, for a user, the rights that the request carries.
 #[derive(Clone, Copy, Debug)]
 pub struct Principal<'a> {
     pub actor: &'a Actor,
@@ -199,7 +199,7 @@ impl Permission {
     }
 }
 
-/// The part of the platform in which a permission holds.
+/// The part of the platform to which a permission applies.
 #[derive(Clone, Copy, Debug)]
 pub struct Scope<'a> {
     /// The project; `None` means the platform and all projects.

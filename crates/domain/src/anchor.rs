@@ -1,5 +1,5 @@
-//! The audit anchor: a checkpoint of the database's audit log in the replicated state. It reveals the removal of
-//! records at either end of the log, even by an attacker with write access to the database.
+//! The audit anchor: a checkpoint of the database's audit log in the replicated state. The anchor shows whether records
+//! were removed from either end of the log, even by an attacker who can write to the database.
 
 use crate::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -34,7 +34,8 @@ pub enum ChangeKind {
     Promote {
         /// The other environment.
         environment: EnvironmentName,
-        /// The version of its layer up to which changes were applied. After a deletion, the version of the deletion.
+        /// The version of the other environment's layer up to which changes were applied. For a promoted deletion, the
+        /// version of the deletion.
         from: Version,
     },
 }
@@ -95,8 +96,8 @@ pub struct SchemaRevision {
     pub at: Timestamp,
     /// Who registered it.
     pub by: Actor,
-    /// The schema versions that its references resolve to. Fixed at registration, so that the meaning of the
-    /// version never changes.
+    /// The schema versions that this version's references resolve to. They are fixed at registration, so the meaning of
+    /// this version never changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uses: Vec<SchemaUse>,
 }

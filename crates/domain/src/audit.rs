@@ -29,7 +29,7 @@ pub struct AuditEntry {
 }
 
 impl AuditEntry {
-    /// Creates the entry for `committed` that follows the head `previous`.
+    /// Creates the entry for `committed`, chained to the head `previous`.
     pub fn seal(previous: Digest, committed: &Commit) -> Self {
         let record = canonical(committed);
         let head = link(previous, &record);

@@ -1,7 +1,8 @@
-//! Authorisation. Denies by default: only permissions of an API key or a role within their scope are allowed.
+//! Authorisation. Denies by default: an action is allowed only if an API key or a role has the permission and its scope
+//! covers the resource.
 //!
-//! The same function checks a command before it is proposed and when it is applied, so a key that was revoked
-//! in between changes nothing.
+//! The same function checks a command before it is proposed and again when it is applied. If the API key is revoked in
+//! between, the command is rejected.
 
 use crate::access::{Denial, Principal, Resource, Scope};
 use crate::limits::GRANTS_MAX;
@@ -140,8 +141,8 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
     }
 }
 
-/// Whether the principal may issue the key `child`. The principal must have every permission of the key, in the key's
-/// whole scope, and must not expire before the key. The permissions of a user may come from several roles.
+/// Whether the principal may issue the key `child`. The principal must have every permission of `child` in the whole
+/// scope of `child`, and must not expire earlier. The permissions of a user may come from several roles.
 pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         Rights::All => true,
@@ -164,8 +165,8 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
     })
 }
 
-/// Whether the principal has all of these permissions in the whole scope without an expiry, as granting a
-/// role requires. Always false for an API key that expires.
+/// Whether the principal has all of these permissions in the whole scope, with no expiry. Granting a role requires
+/// this. Always false for an API key that expires.
 pub fn holds(
     state: &State,
     who: Principal<'_>,

@@ -2,10 +2,10 @@
 
 use serde::Serialize;
 
-/// Declares the actions, in order of their texts.
+/// Declares the actions, sorted by their string form.
 macro_rules! change_actions {
     ($($name:ident = $text:literal,)*) => {
-        /// The action of a change, as the audit chain names it.
+        /// The action of a change, as recorded in the audit chain.
         #[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize)]
         pub enum ChangeAction {
             $(#[serde(rename = $text)] $name,)*
@@ -15,12 +15,12 @@ macro_rules! change_actions {
             /// All actions.
             pub const ALL: &'static [Self] = &[$(Self::$name,)*];
 
-            /// The stable text of the action.
+            /// The stable string form of the action.
             pub fn as_str(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
 
-            /// The action with this stable text; `None` if there is none.
+            /// Parses the string form; `None` if there is no such action.
             pub fn parse(text: &str) -> Option<Self> {
                 Self::ALL.iter().copied().find(|action| action.as_str() == text)
             }

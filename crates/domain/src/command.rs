@@ -47,7 +47,7 @@ pub struct Provenance {
     /// The id of the trace that the request belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trace_id: Option<TraceId>,
-    /// The change message that the request gave outside of its body.
+    /// The change message, if the request passed it outside the body.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<Message>,
 }
@@ -187,8 +187,8 @@ fn written(operation: &Operation) -> Option<usize> {
 
 /// The condition that a config must meet for a change to be accepted (RFC 9110 section 13).
 ///
-/// In an environment with a base, inherited configs exist too. A version is the version of the environment's own layer,
-/// 0 without one.
+/// In an environment with a base, inherited configs exist too. A version then refers to the environment's own layer,
+/// and is 0 if there is no such layer.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Precondition {
@@ -244,7 +244,7 @@ pub struct PruneRange {
     pub id: ConfigId,
     /// The oldest version that stays.
     pub oldest: Version,
-    /// The oldest version when `bytes` was computed.
+    /// The config's oldest version at the time when `bytes` was computed.
     #[serde(default, skip_serializing_if = "is_unknown")]
     pub from: Version,
     /// The size of the pruned documents, in bytes; `None` if it was not computed.
@@ -310,8 +310,8 @@ pub enum Command {
     /// Registers a new version of a schema. At the revision `checked`, all documents that follow the schema
     /// satisfied the new version.
     UpdateSchema(SchemaUpdate),
-    /// Blocks or unblocks writes of documents that follow a schema. A schema change takes this hold for a
-    /// moment when concurrent writes keep outdating its check.
+    /// Blocks or unblocks writes of documents that follow a schema. A schema change takes this hold briefly if
+    /// concurrent writes keep invalidating its check.
     HoldSchema { id: SchemaId, hold: bool },
     /// Deletes a schema that no config is bound to and no other schema refers to.
     DeleteSchema { id: SchemaId, expected: Option<SchemaVersion> },
@@ -321,8 +321,8 @@ pub enum Command {
     DeleteConfig { id: ConfigId, expected: Precondition, message: Message },
     /// Applies all operations as one revision, or none of them.
     Transact { operations: Vec<Operation>, message: Message },
-    /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes it,
-    /// to enforce the retention of each project.
+    /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes this
+    /// command, to enforce the retention of each project.
     PruneHistory { pruned: Vec<PruneRange> },
     /// Creates an API key of a project, or of the platform if `project` is `None`.
     CreateApiKey { project: Option<ProjectName>, key: NewApiKey },
@@ -353,14 +353,14 @@ pub enum Command {
     /// A change to environments with a base, or to their bases. Its effects on all effective documents were checked at
     /// the revision `checked`.
     Layered { checked: Revision, command: Box<Command> },
-    /// Blocks or unblocks other requests that change layers in a project. A change to a base does this
-    /// for a moment when concurrent changes repeatedly outdate its check.
+    /// Blocks or unblocks layer changes by other requests in a project. A change to a base takes this hold briefly if
+    /// concurrent changes keep invalidating its check.
     HoldLayers { project: ProjectName, hold: bool },
     /// Makes the cluster read-only for maintenance, or writable again. A read-only cluster accepts only upkeep.
     SetReadOnly { on: bool },
-    /// Raises the active format version. All members support it.
+    /// Raises the active format version. All members must support the new version.
     ActivateVersion { version: u32 },
-    /// Skips the revisions and versions of lost changes, as a restore does. Proposed only by a recovery from the data
-    /// of one member. System actor only.
+    /// Skips the revision and version numbers of lost changes, as a restore does. Proposed only when a cluster is
+    /// recovered from the data of one member. System actor only.
     Recover,
 }

@@ -1,7 +1,7 @@
 //! The text of a JSON document, byte for byte as it is served.
 //!
-//! The domain treats it as opaque: parsing, the nesting limit and schema validation happen before a command
-//! is proposed.
+//! The domain treats the text as opaque: parsing, the nesting limit and schema validation happen before a command is
+//! proposed.
 
 use crate::Digest;
 use crate::limits::DOCUMENT_BYTES_MAX;
@@ -41,7 +41,7 @@ impl Content {
         &self.0
     }
 
-    /// The JSON text, shared.
+    /// The JSON text, without copying it.
     pub fn shared(&self) -> Arc<str> {
         self.0.clone()
     }

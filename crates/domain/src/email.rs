@@ -1,5 +1,4 @@
-//! Normalises an e-mail address as entered to its canonical form: ASCII lower case, NFC, no invisible
-//! characters.
+//! Normalises an entered e-mail address to its canonical form: ASCII lower case, NFC, no invisible characters.
 //!
 //! Only ASCII letters are folded. Unicode case folding maps some other characters to ASCII letters (KELVIN
 //! SIGN to `k`), which would give two users the same address; characters that NFC maps to ASCII letters are
@@ -17,8 +16,8 @@ use unicode_normalization::UnicodeNormalization as _;
 )]
 pub struct EmailError;
 
-/// The characters that are refused before the `@`: blanks, control, format and private-use characters, other
-/// invisible characters, and letter-like symbols, of which some are equivalent to letters.
+/// The characters that are refused before the `@`: white space, control, format and private-use characters, other
+/// invisible characters, and letter-like symbols (some of these are equivalent to letters).
 const REFUSED: &[(char, char)] = &[
     ('\0', ' '),
     ('@', '@'),
@@ -59,7 +58,7 @@ impl Email {
 
     /// Normalises an address as entered; fails if it is not acceptable.
     pub fn from_input(text: &str) -> Result<Self, EmailError> {
-        // Bounds the work of normalising.
+        // Limit the input size, so that normalisation stays cheap.
         if text.len() > 4 * EMAIL_BYTES_MAX {
             return Err(EmailError);
         }

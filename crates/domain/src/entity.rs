@@ -1,7 +1,7 @@
 //! The entities of the replicated state, and the composite ids that order them.
 //!
-//! Fields are public because no invariant spans them; names and texts validate themselves. These types are
-//! stored and replicated: fields are only added, each with a default.
+//! Fields are public because no invariant involves several fields, and the name and text types validate their own
+//! values. These types are stored and replicated: fields are only added, each with a default.
 
 use crate::access::Scope;
 use crate::limits::{HISTORY_ROW_BYTES, SCHEMA_HOLD_MS};
@@ -24,7 +24,7 @@ pub struct Project {
     pub created_at: Timestamp,
     /// When it was last changed.
     pub updated_at: Timestamp,
-    /// The revision that created it. Older history belongs to an earlier project of the same name and is not
+    /// The revision that created the project. Older history belongs to an earlier project of the same name and is not
     /// returned.
     pub created_revision: Revision,
     /// The revision that last changed it.
@@ -34,7 +34,7 @@ pub struct Project {
     /// The retention of its history.
     #[serde(default)]
     pub retention: Retention,
-    /// The request that blocks other changes to layers, if any.
+    /// The hold of the request that currently blocks other changes to layers, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers_hold: Option<LayersHold>,
 }
@@ -55,7 +55,7 @@ impl EnvironmentId {
         Self { project: self.project.clone(), name: name.clone() }
     }
 
-    /// The config of this key in the environment.
+    /// The id of the config with this key in this environment.
     #[must_use]
     pub fn config(&self, key: &ConfigKey) -> ConfigId {
         ConfigId { project: self.project.clone(), environment: self.name.clone(), key: key.clone() }
@@ -99,7 +99,7 @@ pub enum Dialect {
     Draft202012,
 }
 
-/// How the registration of a schema version treats documents that do not satisfy it.
+/// What happens when a new schema version is registered and existing documents do not satisfy it.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SchemaMode {
@@ -116,12 +116,12 @@ pub struct Schema {
     pub id: SchemaId,
     /// The newest version, which documents with an unpinned binding must satisfy.
     pub latest: SchemaVersion,
-    /// The oldest version since the schema was last created. Versions of a deleted schema of the same name
-    /// are older.
+    /// The oldest version since the schema was last created. Lower versions belong to a deleted schema of the same
+    /// name.
     pub first: SchemaVersion,
     /// The dialect of the newest version.
     pub dialect: Dialect,
-    /// The mode of the newest version, which is the default of the next one.
+    /// The mode of the newest version. It is also the default mode for the next version.
     pub mode: SchemaMode,
     /// When the newest version was registered.
     pub created_at: Timestamp,
@@ -129,10 +129,10 @@ pub struct Schema {
     pub created_by: Actor,
     /// The revision that registered the newest version.
     pub revision: Revision,
-    /// The last revision that wrote a document that follows this schema. A check of the bound documents at
-    /// this revision or later is current.
+    /// The last revision that wrote a document that follows this schema. A check of the bound documents is still valid
+    /// if it ran at this revision or later.
     pub bound_changed: Revision,
-    /// The schemas that any version of this one refers to.
+    /// The schemas that any version of this schema refers to.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub uses: BTreeSet<SchemaName>,
     /// The time since which writes of documents that follow the schema are blocked; `None` if they are not.
@@ -158,7 +158,7 @@ impl Schema {
         ranks.map(move |rank| SchemaVersion(self.gaps.member(rank)))
     }
 
-    /// Whether it has this version.
+    /// Whether the schema has this version.
     pub fn has(&self, version: SchemaVersion) -> bool {
         (self.first..=self.latest).contains(&version) && self.gaps.has(version.0)
     }
@@ -220,14 +220,14 @@ pub struct SchemaRef {
     pub version: SchemaVersion,
 }
 
-/// A reference of a schema to one version of another schema in the project.
+/// A reference from a schema to one version of another schema in the project.
 #[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub struct SchemaUse {
     /// The schema's name.
     pub name: SchemaName,
     /// The version that the reference resolves to, permanently.
     pub version: SchemaVersion,
-    /// Whether the reference names no version, so that it was resolved to the newest one at registration.
+    /// Whether the reference names no version. Such a reference was resolved to the newest version at registration.
     pub newest: bool,
 }
 
@@ -260,8 +260,7 @@ pub struct Config {
     /// The oldest version in the history; 0 and 1 both mean that nothing was pruned.
     #[serde(default)]
     pub oldest: Version,
-    /// The size of the documents in the history without the current one, in bytes; `None` in rows of older
-    /// releases.
+    /// The size of the earlier documents in the history, in bytes; `None` in rows written by older releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub past_bytes: Option<u64>,
     /// The version numbers that the config skips.
@@ -280,7 +279,7 @@ impl Config {
         )
     }
 
-    /// The size of the documents in the history without the current one, in bytes.
+    /// The size of the earlier documents in the history, in bytes.
     pub(crate) fn past_documents(&self) -> u64 {
         let history = self.history();
         history.bytes.saturating_sub(history.versions.saturating_mul(HISTORY_ROW_BYTES))
@@ -333,7 +332,7 @@ pub struct ApiKey {
     /// The first characters of the secret, for display.
     pub prefix: String,
     pub permissions: BTreeSet<Permission>,
-    /// The environments in its scope; `None` means all of its project.
+    /// The environments in its scope; `None` means all environments of its project.
     pub environments: Option<BTreeSet<EnvironmentName>>,
     /// The prefixes of config keys in its scope; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,

@@ -1,6 +1,7 @@
 //! Environments: named sets of configs. An environment can inherit the configs of another one, its *base*.
 //!
-//! An environment is *above* its base. Bases form trees. The *chain* of an environment leads from it down to the root.
+//! An environment is *above* its base. Bases form trees. The *chain* of an environment is the environment, its base,
+//! and so on down to the root.
 
 use crate::{Actor, Description, EnvironmentId, EnvironmentName, Revision, Timestamp, Version};
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,7 @@ pub struct Environment {
     pub created_at: Timestamp,
     /// The revision that created it.
     pub revision: Revision,
-    /// Its version: 1 when it is created, larger after each change.
+    /// The environment's version: 1 at creation, increased by each change.
     #[serde(default = "first", skip_serializing_if = "is_first")]
     pub version: Version,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
@@ -24,7 +25,7 @@ pub struct Environment {
     pub links: Vec<BaseLink>,
 }
 
-/// The base of an environment since a revision.
+/// The base that an environment has from a given revision on.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct BaseLink {
     /// The revision that set the base.
@@ -66,8 +67,8 @@ impl Environment {
         self.links.last().is_some_and(|link| link.is_abstract)
     }
 
-    /// The environment without its earlier bases. This keeps stored receipts small: an environment may have had many
-    /// bases.
+    /// The environment without its earlier bases. An environment may have had many bases, so this keeps stored receipts
+    /// small.
     pub(crate) fn without_past(&self) -> Self {
         Self { links: self.links.last().cloned().into_iter().collect(), ..self.clone() }
     }
@@ -77,7 +78,8 @@ impl Environment {
         self.links.last().map_or(self.revision, |link| link.revision)
     }
 
-    /// The link that was valid at a revision, and at a time if `time` is given. `None` if the environment had no base.
+    /// The link that was valid at a revision, and at a time if `time` is given. `None` if the environment had no link
+    /// yet.
     pub fn link_at(&self, revision: Revision, time: Option<Timestamp>) -> Option<&BaseLink> {
         let held = |link: &&BaseLink| link.revision <= revision && time.is_none_or(|time| link.at <= time);
         self.links.iter().rev().find(held)

@@ -47,9 +47,9 @@ pub enum Event {
         #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
         near: BTreeSet<SchemaName>,
     },
-    /// A put changed neither document nor binding, so the config stays at its version.
+    /// A put changed neither the document nor the binding, so the config keeps its version.
     ConfigUnchanged { id: ConfigId, version: Version },
-    /// The versions of a config from `from` to before `oldest` were pruned.
+    /// The versions of a config from `from` (inclusive) to `oldest` (exclusive) were pruned.
     HistoryPruned {
         id: ConfigId,
         from: Version,
@@ -71,8 +71,8 @@ pub enum Event {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         previous_until: Option<Timestamp>,
     },
-    /// An environment in the scope of an API key was deleted and is removed from the scope, so that the key
-    /// does not reach a later environment of the same name.
+    /// An environment was deleted, so it was removed from the scope of an API key. This keeps the key from accessing a
+    /// later environment of the same name.
     ApiKeyNarrowed { key: KeyRef, environment: EnvironmentName },
     /// Rights of a user that were resolved before this epoch are no longer accepted.
     EpochRaised { user: UserId, epoch: Epoch },
@@ -100,8 +100,8 @@ pub enum Event {
     ReadOnlySet { on: bool },
     /// The active format version was raised.
     VersionActivated { version: u32 },
-    /// The state of a backup became the state of a new cluster, or the data of one member became the whole cluster. The
-    /// changes after the revision `from` are lost.
+    /// A new cluster was made from a backup, or from the data of one member. The changes after the revision `from` are
+    /// lost.
     ClusterRestored { cluster_id: ClusterId, from: Revision },
 }
 
@@ -110,7 +110,7 @@ pub enum Event {
 pub struct NewEnvironmentVersion {
     /// The environment.
     pub id: EnvironmentId,
-    /// The number of the change.
+    /// The version of the environment after the change.
     pub version: Version,
     /// The base environment, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -134,7 +134,7 @@ pub struct NewSchemaVersion {
     /// The JSON Schema.
     pub schema: Content,
     pub dialect: Dialect,
-    /// How new versions treat documents that do not satisfy them.
+    /// What happens if existing documents do not satisfy a new version.
     pub mode: SchemaMode,
     /// The schema versions that it refers to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -1,7 +1,8 @@
-//! Format versions. They let members of two neighbouring releases form one cluster.
+//! Format versions. They let members of two consecutive releases form one cluster.
 //!
-//! A cluster has one *active version*. It only increases, and only once all members support the next version. Until
-//! then, no node proposes a command that an older release cannot decode, so every member can return to that release.
+//! A cluster has one *active version*. The active version never decreases, and is raised only when all members support
+//! the next version. Until then, no node proposes a command that the older release cannot decode, so every member can
+//! still be downgraded.
 
 use crate::{BindingChange, ChangeKind, Command, ConfigWrite, LayerMode, Operation, Precondition, Quotas};
 
@@ -67,7 +68,7 @@ impl Command {
     }
 }
 
-/// Whether the write has a form that only environments with a base need.
+/// Whether the write uses a feature that exists only for environments with a base.
 fn is_layered(write: &ConfigWrite) -> bool {
     write.mode != LayerMode::Replace
         || write.binding == BindingChange::Inherit
@@ -103,7 +104,7 @@ mod tests {
         }
     }
 
-    /// Checks the version of a put, and of a transaction with the same put.
+    /// Checks the format version that a put requires, alone and in a transaction.
     fn check(write: ConfigWrite, version: u32) {
         let operations = vec![Operation::Put(write.clone())];
         let transaction = Command::Transact { operations, message: Message::default() };

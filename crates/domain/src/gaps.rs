@@ -25,7 +25,7 @@ impl NumberGaps {
         self.0.is_empty()
     }
 
-    /// The gaps of the series after it continued from `last` to `next`.
+    /// The gaps after the series jumps from `last` to `next`.
     #[must_use]
     pub fn continued(&self, last: u64, next: u64) -> Self {
         if next <= last.saturating_add(1) {
@@ -34,13 +34,13 @@ impl NumberGaps {
         Self(self.0.iter().copied().chain([NumberGap { after: last, next }]).collect())
     }
 
-    /// The number of members of the series up to and including `number`, which may be in a gap.
+    /// The rank of `number`: how many numbers of the series are less than or equal to it. `number` may be in a gap.
     pub fn rank(&self, number: u64) -> u64 {
         let skipped = |gap: &NumberGap| number.min(gap.next.saturating_sub(1)).saturating_sub(gap.after);
         number.saturating_sub(self.0.iter().map(skipped).sum())
     }
 
-    /// The member of the series with this rank. A rank beyond the newest member gives a number that is not used yet.
+    /// The number with this rank in the series. A rank past the end of the series gives a number that is not used yet.
     pub fn member(&self, rank: u64) -> u64 {
         self.0.iter().fold(rank, |number, gap| {
             let skipped = gap.next.saturating_sub(gap.after).saturating_sub(1);
@@ -53,13 +53,15 @@ impl NumberGaps {
         self.member(self.rank(number)) == number
     }
 
-    /// The number of members from `from` to before `to`. Both are at least 1 and may be in a gap.
+    /// How many numbers the series has from `from` (inclusive) to `to` (exclusive). Both bounds are at least 1 and may
+    /// be in a gap.
     pub fn count(&self, from: u64, to: u64) -> u64 {
         let before = |number: u64| self.rank(number.saturating_sub(1));
         before(to).saturating_sub(before(from))
     }
 
-    /// The member that is `steps` after the first one at or after `from`, which is at least 1.
+    /// Starts at the first number of the series that is at least `from`, and returns the number `steps` positions
+    /// later. `from` is at least 1.
     pub fn after(&self, from: u64, steps: u64) -> u64 {
         self.member(self.rank(from.saturating_sub(1)).saturating_add(steps).saturating_add(1))
     }

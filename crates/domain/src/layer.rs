@@ -61,7 +61,7 @@ pub struct LayersHold {
 }
 
 impl LayersHold {
-    /// Whether a change of this request must wait at the time `at`. Like a hold on a schema, the hold also covers times
+    /// Whether a change by this request must wait at the time `at`. Like a hold on a schema, the hold also covers times
     /// shortly before its start.
     pub fn holds(&self, request_id: &RequestId, at: Timestamp) -> bool {
         self.request_id != *request_id && at.0.abs_diff(self.at.0) < SCHEMA_HOLD_MS.unsigned_abs()

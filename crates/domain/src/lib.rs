@@ -1,4 +1,4 @@
-//! The domain of Guardian: names, documents, schemas, API keys, and the one replicated state.
+//! The domain of Guardian: names, documents, schemas, API keys, and the replicated state.
 //!
 //! Everything here is a value or a pure function. [`state::decide`] turns a [`Command`] into [`Event`]s or a
 //! [`Rejection`], [`state::evolve`] folds the events into the state, and [`State::apply`] does both. Nothing

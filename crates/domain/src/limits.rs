@@ -1,6 +1,6 @@
 //! The limits of the replicated state. Each name says the unit.
 //!
-//! They are part of the contract with clients.
+//! These limits are part of the contract with clients.
 
 /// Maximum size of a JSON document, in bytes of its compact text.
 pub const DOCUMENT_BYTES_MAX: usize = 1024 * 1024;
@@ -18,8 +18,8 @@ pub const SCHEMA_BYTES_MAX: usize = 256 * 1024;
 pub const SCHEMA_NODES_MAX: usize = 10_000;
 /// Maximum number of `$ref`, `$dynamicRef` and `$recursiveRef` keywords in one schema.
 pub const SCHEMA_REFS_MAX: usize = 500;
-/// Maximum number of other schemas of the project that one schema may refer to, directly or through others. The limits
-/// on values, references and regular expressions apply to all of them together.
+/// Maximum number of other schemas of the project that one schema may refer to, directly or indirectly. The limits on
+/// values, references and regular expressions apply to all these schemas together.
 pub const SCHEMA_USES_MAX: usize = 32;
 /// Maximum time for which a change to a schema blocks writes to the documents bound to it, in milliseconds.
 pub const SCHEMA_HOLD_MS: i64 = 1000;
@@ -45,28 +45,28 @@ pub const API_KEYS_PER_PROJECT_DEFAULT: u64 = 1000;
 pub const DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 /// Default quota of live documents in one project, in bytes.
 pub const BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
-/// Default quota of history without the current documents in one project, in bytes. Applies if the project sets neither
-/// this quota nor the quota of document bytes.
+/// Default quota for the history of one project, in bytes, excluding the current documents. Applies if the project sets
+/// neither a history quota nor a quota of document bytes.
 pub const HISTORY_BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
-/// Minimum history quota that is derived from the quota of document bytes, in bytes.
+/// Lower bound of a history quota that is derived from the quota of document bytes, in bytes.
 pub const HISTORY_BYTES_PER_PROJECT_MIN: u64 = 16 * 1024 * 1024;
 /// The derived history quota is the quota of document bytes times this factor.
 pub const HISTORY_BYTES_PER_DOCUMENT_BYTE: u64 = 8;
-/// Bytes that each version in the history counts in addition to its document: the size of its row with
+/// The overhead that each version in the history counts on top of its document, in bytes. It is the size of a row with
 /// the longest message.
 pub const HISTORY_ROW_BYTES: u64 = 1024;
-/// Default quota of versions in the history, without the current ones, in one project.
+/// Default quota of history versions in one project, excluding the current versions.
 pub const HISTORY_VERSIONS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 /// Default quota of schema versions in one project.
 pub const SCHEMA_VERSIONS_PER_PROJECT_DEFAULT: u64 = 100_000;
 /// Default quota of all schema versions in one project, in bytes.
 pub const SCHEMA_BYTES_PER_PROJECT_DEFAULT: u64 = 256 * 1024 * 1024;
-/// Versions of each config that are retained in a project without a retention of its own.
+/// Number of versions kept for each config if the project sets no retention.
 pub const RETENTION_VERSIONS_DEFAULT: u64 = 1000;
-/// In a project without a retention of its own, more history is pruned once this share of a history quota is
-/// used, in percent.
+/// The usage of a history quota, in percent, at which extra pruning starts. Applies only to projects that set no
+/// retention.
 pub const HISTORY_FULL_PERCENT: u64 = 75;
-/// The target size of the history after such additional pruning, in percent of the quota.
+/// The target size of the history after extra pruning, in percent of the quota.
 pub const HISTORY_TRIMMED_PERCENT: u64 = 50;
 /// Default quota of watchers of one project on one node.
 pub const WATCHERS_PER_PROJECT_DEFAULT: u64 = 10_000;
@@ -80,7 +80,7 @@ pub const RETENTION_AGE_MS_MAX: i64 = 100 * 365 * 24 * 60 * 60 * 1000;
 pub const PRUNED_VERSIONS_MAX: u64 = 10_000;
 /// Maximum number of key prefixes, and of environments, in the scope of one API key.
 pub const API_KEY_SCOPES_MAX: usize = 64;
-/// Maximum overlap in which the previous secret stays valid after a rotation, in milliseconds: 30 days.
+/// Maximum time for which the previous secret stays valid after a rotation, in milliseconds: 30 days.
 pub const API_KEY_OVERLAP_MS_MAX: u64 = 30 * 24 * 60 * 60 * 1000;
 /// Default overlap after a rotation, in milliseconds: one day.
 pub const API_KEY_OVERLAP_MS_DEFAULT: u64 = 24 * 60 * 60 * 1000;
@@ -90,7 +90,7 @@ pub const ENVIRONMENTS_PER_PROJECT_MAX: usize = 1000;
 pub const ENVIRONMENTS_PER_CHAIN_MAX: usize = 4;
 /// Maximum number of environments in a tree: a root and all environments above it.
 pub const ENVIRONMENTS_PER_TREE_MAX: usize = 64;
-/// Maximum number of changes to the base of one environment. Reads at earlier revisions need all of them.
+/// Maximum number of changes to the base of one environment. Reads at earlier revisions need every earlier base.
 pub const BASE_LINKS_MAX: usize = 1000;
 /// Default quota of effective documents in one project.
 pub const EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
@@ -98,12 +98,12 @@ pub const EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 pub const SCHEMAS_PER_PROJECT_MAX: usize = 10_000;
 /// Maximum length of an address of a member, in bytes.
 pub const MEMBER_ADDRESS_BYTES_MAX: usize = 255;
-/// Number of revisions that a restore from a backup skips in addition to those that a client may have seen. Greater
-/// than the number of revisions for which changes are retained, so that no watch resumes across a restore.
+/// Number of extra revisions that a restore skips, beyond those that a client may have seen. It exceeds the number of
+/// revisions whose changes are retained, so no watch can resume across a restore.
 pub const RESTORED_REVISIONS_SKIPPED: u64 = 1 << 24;
 /// Maximum number of members of a cluster, including those without a vote.
 pub const MEMBERS_MAX: usize = 7;
-/// Maximum number of ids of removed members that are stored so that none is accepted again.
+/// Maximum number of stored ids of removed members. The ids are stored so that they are never accepted again.
 pub const RETIRED_MEMBERS_MAX: usize = 100_000;
 /// Maximum number of projects in one cluster.
 pub const PROJECTS_MAX: usize = 100_000;
@@ -111,9 +111,11 @@ pub const PROJECTS_MAX: usize = 100_000;
 pub const TRANSACTION_OPERATIONS_MAX: usize = 128;
 /// How long the receipt of a request with an idempotency key is stored, in milliseconds.
 pub const RECEIPT_LIFETIME_MS: i64 = 24 * 60 * 60 * 1000;
-/// Maximum number of stored receipts of one project, or of the platform; its oldest are evicted.
+/// Maximum number of stored receipts of one project, or of the platform. Beyond this limit, the oldest receipts are
+/// evicted.
 pub const ANSWERS_PER_PROJECT_MAX: usize = 10_000;
-/// Maximum number of stored receipts in total. The project with the most receipts loses its oldest first.
+/// Maximum number of stored receipts in total. Beyond this limit, the oldest receipts of the project with the most
+/// receipts are evicted.
 pub const ANSWERS_MAX: usize = 100_000;
 /// Maximum number of expired receipts that one command removes.
 pub const ANSWERS_CLEARED_MAX: usize = 8;

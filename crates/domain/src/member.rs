@@ -64,11 +64,11 @@ impl fmt::Display for MemberId {
 pub struct NewMember {
     /// The member id.
     pub id: MemberId,
-    /// The name for operators.
+    /// The member's name, shown to operators.
     pub name: MemberName,
-    /// The address for the other members.
+    /// The address that the other members connect to.
     pub peer_addr: MemberAddress,
-    /// The address for clients.
+    /// The address that clients connect to.
     pub api_url: MemberAddress,
 }
 

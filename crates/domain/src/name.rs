@@ -51,7 +51,7 @@ fn is_config_key(text: &str) -> bool {
     ConfigKey::is_prefix(text) && text.split('/').all(segment)
 }
 
-/// Refuses ASCII upper case instead of folding it, so that a stored address has one form.
+/// Refuses ASCII upper case instead of folding it, so that each stored address has exactly one spelling.
 fn is_email(text: &str) -> bool {
     let Some((local, domain)) = text.split_once('@') else { return false };
     let plain = |c: char| !c.is_whitespace() && !c.is_control() && !c.is_ascii_uppercase();
@@ -64,14 +64,14 @@ fn is_email(text: &str) -> bool {
 macro_rules! name_type {
     ($(#[$doc:meta])* $type:ident, $field:literal, $max:expr, $pattern:literal, $valid:expr) => {
         $(#[$doc])*
-        // `ArcStr` has half the size of `Arc<str>`, and the state has a dozen names for each config.
+        // `ArcStr` is half the size of `Arc<str>`, and the state holds a dozen names for each config.
         #[derive(Clone, Eq, Hash, PartialEq)]
         pub struct $type(ArcStr);
 
         impl Ord for $type {
             #[inline]
             fn cmp(&self, other: &Self) -> Ordering {
-                // Equal names in the state mostly share their memory.
+                // Fast path: equal names in the state usually share one allocation.
                 if ArcStr::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
             }
         }
@@ -131,7 +131,7 @@ macro_rules! name_type {
     };
 }
 
-/// Defines names that are RFC 1123 labels: the type and the name of the field.
+/// Defines name types that are RFC 1123 labels. Each entry gives the type and the name of its field.
 macro_rules! label_types {
     ($($(#[$doc:meta])* $type:ident = $field:literal;)*) => {
         $(name_type!(
@@ -152,7 +152,7 @@ label_types! {
     EnvironmentName = "environment name";
     /// The id of an API key; not secret.
     ApiKeyId = "API key id";
-    /// The id of a cluster, by which members refuse nodes of other clusters.
+    /// The id of a cluster. Members use it to refuse nodes of other clusters.
     ClusterId = "cluster id";
     /// The id of a user; not secret, never reused.
     UserId = "user id";
@@ -164,9 +164,9 @@ label_types! {
     GroupName = "group name";
     /// The name of an organisation, which owns projects.
     OrganisationName = "organisation name";
-    /// The name of an identity provider in URLs.
+    /// The name of an identity provider, as used in URLs.
     ProviderName = "provider name";
-    /// The name of a member for operators.
+    /// The name of a member, shown to operators.
     MemberName = "member name";
 }
 
@@ -196,7 +196,7 @@ name_type!(
     is_email
 );
 name_type!(
-    /// The address of a member: printable ASCII. The code that connects to it validates the exact syntax.
+    /// The address of a member: printable ASCII. The code that connects to the member validates the exact syntax.
     MemberAddress,
     "member address",
     MEMBER_ADDRESS_BYTES_MAX,

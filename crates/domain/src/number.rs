@@ -31,18 +31,18 @@ counter!(
     Revision
 );
 counter!(
-    /// The number of a change to one config, deletions included, from 1. It continues after a delete and a
-    /// new create, so a version is never reused. 0 means that the config does not exist.
+    /// The number of a change to one config, starting at 1. Deletions count as changes. Numbering continues when a
+    /// deleted config is recreated, so a version is never reused. 0 means that the config does not exist.
     Version
 );
 counter!(
-    /// The number of a version of one schema, from 1. It continues after a delete and a new create.
+    /// The number of a version of one schema, starting at 1. Numbering continues when a deleted schema is recreated.
     SchemaVersion
 );
 
 counter!(
-    /// The number of times that rights or sessions were taken from one user; 0 before the first. Rights that
-    /// were resolved before the user's current epoch are no longer accepted.
+    /// A counter for each user, starting at 0. It is raised whenever rights or sessions of the user are revoked. Rights
+    /// that were resolved in an earlier epoch are no longer accepted.
     Epoch
 );
 

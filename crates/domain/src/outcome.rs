@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 pub enum Outcome {
     /// The command was accepted. A put that changes nothing is accepted without a new revision.
     Accepted {
-        /// The revision of the command, or the current one if nothing changed.
+        /// The revision of the command, or the current revision if nothing changed.
         revision: Revision,
         /// The entity that the command created or changed.
         receipt: Receipt,
@@ -26,7 +26,7 @@ pub enum Outcome {
     },
     /// The command was rejected; nothing changed.
     Rejected {
-        /// The revision of the state that rejected it.
+        /// The revision of the state that rejected the command.
         revision: Revision,
         /// The reason.
         rejection: Rejection,
@@ -51,12 +51,12 @@ pub enum Receipt {
     /// A deleted config: the version of the deletion.
     ConfigDeleted(Version),
     ApiKey(ApiKey),
-    /// The new versions of a transaction's configs, in the order of its operations without the checks.
+    /// The new versions of a transaction's configs, in operation order. Check operations have no entry.
     Versions(Vec<Version>),
     /// A config that the put did not change.
     ConfigUnchanged(Config),
-    /// The writes of a transaction in which at least one put changed nothing, in the order of its operations
-    /// without the checks.
+    /// The writes of a transaction in which at least one put changed nothing, in operation order. Check operations have
+    /// no entry.
     Writes(Vec<WriteReceipt>),
 }
 
@@ -69,7 +69,7 @@ pub struct WriteReceipt {
     pub unchanged: bool,
 }
 
-/// The stored receipt of a request with an idempotency key. A retry gets it and changes nothing.
+/// The stored receipt of a request with an idempotency key. A retry gets this receipt and changes nothing.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct StoredReceipt {
     /// The digest of the request.

@@ -1,4 +1,4 @@
-//! Parsing of a string while it is deserialized, without a copy of the text.
+//! Parses a string during deserialization, without copying it.
 
 use serde::Deserializer;
 use serde::de::{self, Visitor};

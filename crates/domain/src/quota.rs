@@ -31,8 +31,8 @@ pub struct Quotas {
     /// Size of all schema versions, in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_bytes: Option<u64>,
-    /// Effective documents: a layer counts once for each environment that inherits it or has it. Limits only changes to
-    /// environments with a base and to their bases.
+    /// Effective documents. A layer counts once for its own environment and once for each environment that inherits it.
+    /// This quota limits only changes to environments with a base, and to their bases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub effective_documents: Option<u64>,
 }
@@ -81,7 +81,7 @@ impl Quotas {
         self.schema_bytes.unwrap_or(SCHEMA_BYTES_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of effective documents.
+    /// The quota that applies to effective documents.
     pub fn effective_documents(&self) -> u64 {
         self.effective_documents.unwrap_or(EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT)
     }
@@ -109,8 +109,8 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// Whether the project set a retention. Otherwise the default applies, and more is pruned when the
-    /// history quota is nearly used up.
+    /// Whether the project set a retention. If not, the default retention applies, and extra versions are pruned when
+    /// the history quota is nearly used up.
     pub fn is_chosen(&self) -> bool {
         *self != Self::default()
     }
@@ -125,7 +125,7 @@ impl Retention {
 pub struct HistorySize {
     /// Number of versions.
     pub versions: u64,
-    /// Their bytes, including [`HISTORY_ROW_BYTES`] for each version.
+    /// The size of these versions in bytes, including [`HISTORY_ROW_BYTES`] for each.
     pub bytes: u64,
 }
 
@@ -148,6 +148,6 @@ pub struct Usage {
     pub schema_versions: u64,
     /// Size of all schema versions, in bytes.
     pub schema_bytes: u64,
-    /// The number of times that layers are inherited by environments above.
+    /// The number of inherited layers. A layer counts once for each environment above its own.
     pub inherited: u64,
 }

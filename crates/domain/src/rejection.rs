@@ -1,4 +1,5 @@
-//! The rejections of the replicated state. All replicas compute the same value; append-only.
+//! The reasons why the replicated state rejects a command. All replicas compute the same rejection. Variants are only
+//! added.
 
 use crate::access::Denial;
 use crate::{
@@ -47,7 +48,7 @@ pub enum Limit {
     RetiredMembers,
     /// Users with a raised epoch.
     Epochs,
-    /// Users of one command that raises epochs.
+    /// Users whose epochs one command raises.
     EpochsRaised,
     /// Environments of a chain.
     EnvironmentsPerChain,
@@ -236,7 +237,7 @@ pub enum Rejection {
         /// The current usage.
         used: u64,
     },
-    /// All versions in the command were pruned before.
+    /// All versions in the command were already pruned.
     #[error("there is nothing to prune")]
     NothingToPrune,
     /// The member id belonged to a removed member.
@@ -257,14 +258,14 @@ pub enum Rejection {
     SchemaUsed {
         /// The schema.
         id: SchemaId,
-        /// The first schemas that refer to it.
+        /// The first few schemas that refer to this schema.
         by: Vec<SchemaName>,
     },
-    /// A reference of the schema resolves differently now, or leads back to the schema. The caller resolves
+    /// A reference of the schema now resolves to another version, or forms a cycle. The caller resolves the references
     /// again and retries.
     #[error("what schema {} refers to changed during the check", .0.name)]
     ReferencesOutdated(SchemaId),
-    /// Writes of documents that follow the schema are blocked while it is being changed. The caller waits and
+    /// Writes of documents that follow the schema are blocked while the schema is being changed. The caller waits and
     /// retries.
     #[error("schema {} is being changed", .0.name)]
     SchemaHeld(SchemaId),
@@ -281,7 +282,7 @@ pub enum Rejection {
     /// The base does not exist.
     #[error("project {} has no environment {} to use as a base", .0.project, .0.name)]
     BaseUnknown(EnvironmentId),
-    /// The environment would be its own base, directly or through others.
+    /// The environment would be its own base, directly or indirectly.
     #[error("environment {} would be a base of itself", .0.name)]
     BaseCycle(EnvironmentId),
     /// Other environments have this one as their base.
@@ -289,7 +290,7 @@ pub enum Rejection {
     EnvironmentIsBase {
         /// The environment.
         id: EnvironmentId,
-        /// The first of the other environments.
+        /// The first few environments that have this base.
         by: Vec<EnvironmentName>,
     },
     /// The layer needs a base, because it merges with a document or hides one.
@@ -301,7 +302,7 @@ pub enum Rejection {
     /// A layer near the config, a base or a schema changed after the check. The caller checks again and retries.
     #[error("layers near {0} changed during the check")]
     LayersChanged(ConfigId),
-    /// A layer, a base or a schema changed after the check of a base. The caller checks again and retries.
+    /// A layer, a base or a schema changed after the base change was checked. The caller checks again and retries.
     #[error("layers near environment {} changed during the check", .0.name)]
     TreeChanged(EnvironmentId),
     /// Another request is changing a base and blocks changes to layers. The caller waits and retries.

@@ -50,7 +50,7 @@ impl BuiltInRole {
 /// The permissions of one role in one scope. Part of stored commands: fields are only added.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Grant {
-    /// The role that gives the permissions; informative.
+    /// The role that gives the permissions; for information only.
     pub role: RoleName,
     pub permissions: BTreeSet<Permission>,
     /// The project; `None` means the platform and all projects.
@@ -75,7 +75,7 @@ impl Grant {
     }
 }
 
-/// The resolved rights of a user, with their age.
+/// The resolved rights of a user, with the epoch and revision at which they were resolved.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct UserRights {
     /// The user's epoch when the grants were resolved.

@@ -6,8 +6,8 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A write of a whole document, alone or in a transaction. The document satisfies the schema version
-/// `checked`, which its binding resolved to at the time of the check.
+/// A write of a whole document, alone or in a transaction. The document satisfies the schema version `checked`, the
+/// version that the binding resolved to at the time of the check.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigWrite {
     /// The config.
@@ -56,7 +56,7 @@ pub struct SchemaCreation {
     /// The JSON Schema.
     pub schema: Content,
     pub dialect: Dialect,
-    /// How new versions treat documents that do not satisfy them.
+    /// What happens if existing documents do not satisfy a new version.
     pub mode: SchemaMode,
     /// The schema versions that it refers to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

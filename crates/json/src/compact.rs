@@ -152,8 +152,8 @@ impl<'de> Visitor<'de> for StrictValue {
     }
 }
 
-/// Whether arrays and objects are nested deeper than `nesting_max`. Counts brackets outside strings and does not check
-/// that the text is JSON, so it bounds the recursion of a parser that reads the text afterwards.
+/// Whether arrays and objects are nested deeper than `nesting_max`. Only counts brackets outside strings, and does not
+/// check that the text is JSON. Call this before a recursive parser reads the text, to bound the recursion.
 pub fn is_nested_deeper(text: &[u8], nesting_max: usize) -> bool {
     let (mut at, mut depth) = (0, 0_usize);
     while let Some(byte) = text.get(at) {

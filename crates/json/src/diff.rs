@@ -1,7 +1,7 @@
 //! Computes the operations (RFC 6902) that turn one document into another.
 //!
-//! Scalars are compared as written, so `1.0` and `1.10`, or numbers beyond 64 bits, never count as equal by
-//! rounding. The order of members is ignored: it has no meaning in JSON, and no operation changes it.
+//! Scalars are compared as text. Rounding therefore never makes two numbers equal, such as `1.0` and `1.10`, or numbers
+//! beyond 64 bits. The order of members is ignored: it has no meaning in JSON, and no operation changes it.
 
 use crate::node::Compare;
 use crate::{JsonMember, JsonNode, pointer};
@@ -19,8 +19,8 @@ pub struct JsonChange {
     pub value: Option<String>,
 }
 
-/// The operations that turn `from` into `to`. If their values and paths have more than `bytes_max` bytes together, one
-/// operation replaces the whole document.
+/// The operations that turn `from` into `to`. If their values and paths exceed `bytes_max` bytes in total, returns one
+/// operation that replaces the whole document.
 pub fn changes(from: &JsonNode<'_>, to: &JsonNode<'_>, bytes_max: usize) -> Vec<JsonChange> {
     let mut diff = Diff { changes: Vec::new(), bytes: 0, bytes_max };
     match diff.values(from, to, &mut String::new()) {
@@ -87,9 +87,9 @@ impl Diff {
         Ok(())
     }
 
-    /// Compares arrays item by item. If their lengths differ, common items at the start and the end are
-    /// skipped, so that an insertion in the middle is one operation. With equal lengths this would change
-    /// nothing, and would compare nested arrays once for each level.
+    /// Compares arrays item by item. If their lengths differ, common items at the start and the end are skipped, so
+    /// that an insertion in the middle is one operation. Arrays of equal length skip this step: it would not change the
+    /// result, and would compare nested arrays again at each level.
     fn items(
         &mut self,
         from: &[JsonNode<'_>],
@@ -120,7 +120,7 @@ fn in_common(from: &[JsonNode<'_>], to: &[JsonNode<'_>]) -> (usize, usize) {
     (begin, from.iter().rev().zip(to.iter().rev()).take_while(same).count())
 }
 
-/// Appends a token to the path for the duration of the call.
+/// Runs `then` with the token appended to the path, and then restores the path.
 fn below<T>(path: &mut String, token: &str, then: impl FnOnce(&mut String) -> T) -> T {
     let length = path.len();
     pointer::push(path, token);

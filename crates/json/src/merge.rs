@@ -31,7 +31,7 @@ pub fn merge<'a>(target: JsonNode<'a>, patch: JsonNode<'a>) -> JsonNode<'a> {
     JsonNode::Object(members.into_iter().flatten().collect())
 }
 
-/// The merge patch that turns one value into another. The order of members does not count.
+/// The merge patch that turns one value into another. The order of members is ignored.
 ///
 /// `None` if no merge patch can do this, because a merge patch cannot set a member to `null`.
 pub fn merge_patch<'a>(from: &JsonNode<'a>, to: &JsonNode<'a>) -> Option<JsonNode<'a>> {
@@ -60,8 +60,8 @@ pub fn merge_patch<'a>(from: &JsonNode<'a>, to: &JsonNode<'a>) -> Option<JsonNod
 
 /// The merge patch that has the effect of `first` followed by `second` on every target.
 ///
-/// `None` if no merge patch can do this: `second` has an object where `first` has another value. The combined patch
-/// would merge this object with the member of the target, which `first` should replace.
+/// `None` if no such merge patch exists. This happens if `second` has an object where `first` has a non-object value:
+/// `first` replaces the target's member, but a combined patch would merge the object into that member.
 pub fn compose<'a>(first: JsonNode<'a>, second: JsonNode<'a>) -> Option<JsonNode<'a>> {
     let changes = match second {
         JsonNode::Object(changes) => changes,

@@ -1,6 +1,6 @@
 //! Exact comparison of numbers by value, without rounding to binary fractions.
 
-/// Whether two literals are the same number. Other literals are compared as text.
+/// Whether two literals are the same number. Literals that cannot be parsed as numbers are compared as text.
 pub(crate) fn equal(a: &str, b: &str) -> bool {
     match (Decimal::read(a), Decimal::read(b)) {
         (Some(a), Some(b)) => a == b,

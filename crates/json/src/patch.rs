@@ -30,7 +30,7 @@ enum PatchAction<'a> {
     Test(JsonNode<'a>),
 }
 
-/// The limits of a patched document. They hold after each operation, because copies double the size.
+/// The limits of a patched document. They are checked after each operation, because each `copy` can double the size.
 #[derive(Clone, Copy, Debug)]
 pub struct PatchLimits {
     /// The largest compact text, in bytes.
@@ -57,7 +57,7 @@ pub enum PatchError {
     Failed {
         /// The index of the operation.
         operation: usize,
-        /// Its path.
+        /// The path of the operation.
         pointer: String,
         /// The reason.
         message: String,
@@ -68,7 +68,7 @@ pub enum PatchError {
     /// The document would be too large.
     #[error("the document would have {bytes} bytes")]
     TooLarge {
-        /// Its size, in bytes.
+        /// The size of the document, in bytes.
         bytes: usize,
     },
 }

@@ -26,7 +26,7 @@ impl Pointer {
         &self.0
     }
 
-    /// Whether `other` is inside the value at this pointer.
+    /// Whether `other` points inside the value that this pointer refers to.
     pub(crate) fn is_above(&self, other: &Self) -> bool {
         self.0.len() < other.0.len() && other.0.starts_with(&self.0)
     }
@@ -60,7 +60,7 @@ pub(crate) fn get<'n, 'a>(root: &'n JsonNode<'a>, tokens: &[String]) -> Result<&
     Ok(node)
 }
 
-/// As [`get`], mutable.
+/// Like [`get`], but returns a mutable reference.
 pub(crate) fn get_mut<'n, 'a>(
     root: &'n mut JsonNode<'a>,
     tokens: &[String],

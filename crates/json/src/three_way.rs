@@ -42,7 +42,7 @@ pub struct ThreeVersions<'n, 'a> {
 
 #[derive(Debug, Default)]
 pub struct ThreeWayMerge {
-    /// Pointers to values of `ours` that do not change.
+    /// Pointers to values of `ours` that the merge must not change.
     excluded: BTreeSet<String>,
     /// The side that wins conflicts; `None` keeps `ours` and reports the conflict.
     prefer: Option<MergeSide>,
@@ -67,8 +67,8 @@ impl ThreeWayMerge {
         self.value(versions, &mut String::new())
     }
 
-    /// The conflicts since the last call, in order. In the merged documents, conflicting values are from `ours` if no
-    /// side is preferred.
+    /// The conflicts since the last call, in order. If no side is preferred, the merged documents keep the value of
+    /// `ours` at each conflict.
     pub fn take_conflicts(&mut self) -> Vec<MergeConflict> {
         std::mem::take(&mut self.conflicts)
     }
@@ -78,7 +78,7 @@ impl ThreeWayMerge {
         if self.excluded.contains(path.as_str()) || same(base, theirs) {
             return ours.cloned();
         }
-        // A value with an excluded part is merged by its members, even if it is missing on one side.
+        // An object that contains an excluded value is merged member by member, even if one side lacks the object.
         let is_shared = members(theirs).is_some() && members(ours).is_some();
         let may_be_parted =
             [theirs, ours].into_iter().flatten().all(|node| matches!(node, JsonNode::Object(_)));
@@ -135,7 +135,7 @@ impl ThreeWayMerge {
     fn excludes_below(&self, path: &str) -> bool {
         let mut after =
             self.excluded.range::<str, _>((std::ops::Bound::Excluded(path), std::ops::Bound::Unbounded));
-        // Other pointers may sort between a pointer and those below it, such as `/a-b` between `/a` and `/a/b`.
+        // Other pointers may sort between a pointer and its descendants, such as `/a-b` between `/a` and `/a/b`.
         after.any(|other| other.strip_prefix(path).is_some_and(|rest| rest.starts_with('/')))
     }
 }

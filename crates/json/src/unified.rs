@@ -5,10 +5,10 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// Maximum number of lines, of both documents together, for which the smallest difference is computed. Above this
-/// limit, everything between the common start and the common end counts as changed.
+/// Maximum total number of lines in both documents for which a minimal diff is computed. Above this limit, everything
+/// between the common prefix and the common suffix counts as changed.
 const LINES_COMPARED_MAX: usize = 4000;
-/// Maximum length of a text, in bytes; a longer one is truncated at the end of a line.
+/// Maximum length of a diff, in bytes. A longer diff is truncated at the end of a line.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
 /// Maximum size of an indented text of a document, in bytes. A larger document is not indented, because deep nesting
 /// would fill the memory.
@@ -27,7 +27,7 @@ pub struct DiffSide<'a> {
     pub document: Option<&'a JsonNode<'a>>,
 }
 
-/// The unified diff, empty if no line differs; and whether it was truncated.
+/// Returns the unified diff and whether it was truncated. The diff is empty if no line differs.
 pub fn unified(from: &DiffSide<'_>, to: &DiffSide<'_>) -> (String, bool) {
     let (from_text, to_text) = (pretty(from.document), pretty(to.document));
     let (old, new): (Vec<_>, Vec<_>) = (from_text.lines().collect(), to_text.lines().collect());
@@ -115,7 +115,7 @@ fn write_hunk(text: &mut String, hunk: &[DiffOp], old: &[&str], new: &[&str]) ->
     })
 }
 
-/// The document with one value on each line, indented unless that is too long.
+/// The document with one value on each line, indented unless the indented text would be too long.
 fn pretty(document: Option<&JsonNode<'_>>) -> String {
     let Some(node) = document else { return String::new() };
     let mut text = String::new();

@@ -9,11 +9,11 @@ use crate::{ConfigList, Error, KeyFilter, Moment, Page, PageRequest, RequestCont
 use domain::{ConfigKey, EnvironmentId, Permission};
 use std::collections::BTreeMap;
 
-/// Size of the documents after which a page of differences ends, in bytes. A page has at least one item.
+/// A page of differences ends once its documents reach this size, in bytes. A page has at least one item.
 const COMPARED_BYTES_MAX: usize = 1024 * 1024;
 /// Number of configs of each environment that are read at a time.
 const BATCH_CONFIGS: usize = 64;
-/// The limits of a batch. A list examines this many keys for each batch, however few it returns.
+/// The limits of a batch. A list examines at most this many keys for each batch, even if it returns few configs.
 const BATCH_COST: PageCost =
     PageCost { content_bytes_max: LIST_CONTENT_BYTES_MAX, reads_max: 4 * BATCH_CONFIGS };
 /// Maximum number of batches per page. At this limit the page ends early, possibly empty, with a continuation key.
@@ -54,7 +54,7 @@ pub struct DifferingConfigs {
 }
 
 impl ComparedConfig {
-    /// Whether both environments have the same document; with `own`, also in the same mode.
+    /// Whether both environments have the same document. With `own`, the layer modes must match too.
     fn is_equal(&self, own: bool) -> bool {
         let (Some(from), Some(to)) = (&self.from, &self.to) else { return false };
         from.content == to.content && (!own || from.mode == to.mode)
@@ -97,7 +97,7 @@ impl Configs {
             let to =
                 list_resolved(&view, &request.to, &listed, &wanted, instant, BATCH_COST, &self.core.merged)
                     .await?;
-            // Beyond the end of the shorter list, the difference is not known yet.
+            // Keys past the end of the shorter list cannot be compared yet.
             let end = from.next.iter().chain(&to.next).min().cloned();
             for config in paired(from.items, to.items) {
                 if end.as_ref().is_some_and(|end| config.key > *end) {
@@ -127,7 +127,7 @@ impl Configs {
     }
 }
 
-/// The configs of both lists by key.
+/// Pairs the configs of both lists by key.
 fn paired(from: Vec<ResolvedConfig>, to: Vec<ResolvedConfig>) -> impl Iterator<Item = ComparedConfig> {
     let mut all: BTreeMap<ConfigKey, ComparedConfig> = BTreeMap::new();
     for (is_from, side) in

@@ -6,7 +6,7 @@ use crate::{AtRevision, Error, RequestContext, Versions, history};
 use domain::{ConfigId, Version};
 
 impl Configs {
-    /// Two versions of a config. `to` defaults to the newest version, and `from` to the one before `to`.
+    /// Two versions of a config. `to` defaults to the newest version, and `from` to the version before `to`.
     pub async fn versions(
         &self,
         ctx: &RequestContext,

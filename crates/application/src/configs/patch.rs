@@ -100,7 +100,7 @@ fn unreadable() -> Error {
 }
 
 impl Configs {
-    /// Patches a config, as a new version that satisfies the current schema.
+    /// Patches a config and stores the result as a new version. The result must satisfy the current schema.
     pub async fn patch(
         &self,
         ctx: &RequestContext,
@@ -110,7 +110,7 @@ impl Configs {
             self.may_see(ctx, &request.id).await?;
             return self.read_back(ctx, request.expected, earlier).await;
         }
-        // The patch targets the current version, so a concurrent change outdates the result.
+        // With `Present`, the patch applies to whichever version is current, so a concurrent change causes a retry.
         let is_outdated = match request.expected {
             Precondition::Present => |rejection: &Rejection| {
                 matches!(rejection, Rejection::VersionConflict { .. } | Rejection::ConfigNotFound(_))
@@ -138,7 +138,7 @@ impl Configs {
         let id = &request.id;
         let resource = Resource::Config(id);
         let view = self.core.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
-        // The response contains the document, and a `test` operation reveals values of it.
+        // The response contains the document, and a `test` operation reveals its values.
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
         let put = if is_based(&view, &id.environment_id()) {
@@ -166,8 +166,9 @@ fn put_of(
     PutConfig { id, content, mode, binding: BindingChange::Keep, expected, message }
 }
 
-/// The layer after the patch, in an environment with a base. A merge patch of an inherited config becomes its layer.
-/// The precondition is decided with the change, which fails if a layer changed since the view.
+/// The layer after the patch, in an environment with a base. If the config is inherited, the merge patch itself becomes
+/// the new layer. The precondition is checked at commit, and the commit fails if a layer changed after the view was
+/// taken.
 async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, Error> {
     let id = &request.id;
     if !view.state.stack(id).exists() {
@@ -188,8 +189,8 @@ async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, 
     Ok(put_of(request, content, Some(mode), request.expected))
 }
 
-/// Adds a merge patch to the merge patch of a layer. A member that the patch removes stays removed: the layer contains
-/// its `null`.
+/// Combines a merge patch with a layer that is itself a merge patch. If the patch removes a member, the layer keeps the
+/// `null`, so the member stays removed.
 fn composed(layer: &Content, patch: &Content) -> Result<Content, Error> {
     let parts = parse(layer.as_str()).zip(parse(patch.as_str())).ok_or_else(unreadable)?;
     let after = compose(parts.0, parts.1).ok_or_else(|| {

@@ -14,7 +14,8 @@ use crate::{
 };
 use domain::{ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, Revision, Version};
 
-/// Limits the attempts when the listed revision is pruned while the page is being read.
+/// Maximum number of attempts to read a page. A read is retried if the listed revision is pruned while the page is
+/// being read.
 const PRESENT_ATTEMPTS_MAX: usize = 4;
 
 impl Configs {
@@ -143,7 +144,7 @@ impl Configs {
     }
 }
 
-/// The environment's own layer; without a base, the config.
+/// The environment's own layer. In an environment without a base, this is the config itself.
 fn own_now(view: &View, id: &ConfigId) -> Result<AtRevision<ResolvedConfig>, Error> {
     let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
     let AtRevision { item, revision, stale_for_ms } = Configs::read_version(view, id, config.version)?;

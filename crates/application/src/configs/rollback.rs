@@ -26,8 +26,8 @@ pub struct Rollback {
 }
 
 impl Configs {
-    /// Writes the document of an earlier version again, as a new version that satisfies the current schema. A
-    /// deleted config is created again if the precondition is that it is absent.
+    /// Writes the document of an earlier version again, as a new version that satisfies the current schema. With the
+    /// precondition `Absent`, a deleted config is recreated.
     pub async fn rollback(
         &self,
         ctx: &RequestContext,
@@ -47,8 +47,8 @@ impl Configs {
         }
     }
 
-    /// Builds and checks the write in one view. The binding depends on the current layer, so every attempt must decide
-    /// it again.
+    /// Builds and checks the write in one view. The binding depends on the current layer, so every attempt must
+    /// determine the binding again.
     async fn prepare_rollback(
         &self,
         ctx: &RequestContext,
@@ -58,12 +58,12 @@ impl Configs {
         let Rollback { id, to_version: from, expected, message } = request.clone();
         let resource = Resource::Config(&id);
         let view = self.core.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
-        // The response contains the earlier document.
+        // The response contains the earlier document, so read permission is needed.
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
         // In an environment with a base, the precondition counts inherited configs.
         let has_base = is_based(&view, &id.environment_id());
-        // If the config must be absent, the write succeeds only after a deletion.
+        // With the precondition `Absent`, the rollback succeeds only if the config is deleted.
         let current = view.state.config(&id).filter(|_| has_base || expected != Precondition::Absent);
         if current.is_none() && !has_base && expected != Precondition::Absent {
             history::newest(&view, &id)?;

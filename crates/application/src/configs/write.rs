@@ -66,7 +66,7 @@ impl Configs {
         self.prepare_in(ctx, &view, request, &ChangeKind::Update).await
     }
 
-    /// As [`Self::prepare`], in a view in which the caller may write the config.
+    /// Like [`Self::prepare`], for a view in which the caller's write permission is already checked.
     pub(super) async fn prepare_in(
         &self,
         ctx: &RequestContext,
@@ -127,7 +127,7 @@ impl Configs {
         Ok(after.archive.config_revision(id, layer.version)?.map(ResolvedConfig::layer_alone))
     }
 
-    /// The response to a committed put.
+    /// Builds the response to a committed put.
     pub(super) async fn finish(
         &self,
         ctx: &RequestContext,
@@ -153,7 +153,8 @@ impl Configs {
         let made = WriteDetails { schema: put.schema, kind: put.kind, created };
         let own = written(request, config.clone(), &made);
         let item = match put.effective {
-            // The layers below have not changed since the check, so only the revision of this change is new.
+            // The layers below have not changed since the check, so the checked document is still valid. Only the
+            // metadata comes from the commit.
             Some(ResolvedConfig { config: effective, layers }) => {
                 let (schema, content) = (effective.schema, effective.content);
                 ResolvedConfig { config: ConfigRevision { schema, content, ..own }, layers }

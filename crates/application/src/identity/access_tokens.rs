@@ -26,7 +26,7 @@ debug_by_name!(AccessTokenIssuer);
 /// A new access token.
 pub(super) struct IssuedAccess {
     pub(super) token: SecretString,
-    /// Its validity in seconds, which never exceeds that of the session.
+    /// The token's lifetime in seconds. The token never outlives its session.
     pub(super) expires_in_s: u64,
     /// Whether the user must set up a second factor before anything else. If so, the token carries no rights.
     pub(super) must_enrol: bool,
@@ -35,8 +35,8 @@ pub(super) struct IssuedAccess {
 impl AccessTokenIssuer {
     /// Issues an access token for a session.
     ///
-    /// Reads the epoch before the rights. If rights change in between, the token is too old and refused, but
-    /// never has too many rights.
+    /// Reads the epoch before the rights. If the rights change between the two reads, the token has an old epoch and is
+    /// refused. So a token never grants too many rights.
     pub(super) async fn issue(&self, session: &Session, trace_id: &str) -> Result<IssuedAccess, Error> {
         let user = &session.user;
         let (view, _) = newest_view(&self.core).await?;
@@ -60,7 +60,7 @@ impl AccessTokenIssuer {
         if let Some(token) = self.access.sign(&claims) {
             return Ok(IssuedAccess { token, expires_in_s, must_enrol });
         }
-        // There are too many grants for a token. The token carries no grants and marks its rights as outdated, which
+        // There are too many grants for a token. Issue the token without grants and mark its rights as outdated, which
         // forces a lookup.
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));
         self.cache.put(user.clone(), claims.user_rights, now, since);
@@ -70,8 +70,8 @@ impl AccessTokenIssuer {
         Ok(IssuedAccess { token, expires_in_s, must_enrol })
     }
 
-    /// Verifies an access token. Rights that are too old are looked up again; only then is the database
-    /// needed. Does not check the epoch.
+    /// Verifies an access token. Rights that are too old are looked up again. Only that lookup needs the database. Does
+    /// not check the epoch.
     pub(super) async fn authenticate(&self, token: &str) -> Result<AuthenticatedUser, Error> {
         let now = self.core.env.clock.now();
         let claims = self.access.verify(token, now);

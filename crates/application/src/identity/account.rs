@@ -95,8 +95,8 @@ impl Account {
         Ok(())
     }
 
-    /// Ends all sessions of the caller and returns their number. With `except_current` the session of the request
-    /// stays. All earlier access tokens become invalid, so the remaining session must refresh.
+    /// Ends all sessions of the caller and returns their number. With `except_current`, the current session stays open.
+    /// All earlier access tokens become invalid, so that session must refresh its tokens.
     pub async fn end_all(&self, ctx: &RequestContext, except_current: bool) -> Result<u64, Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         let keep = ctx.session.as_ref().filter(|_| except_current);
@@ -107,7 +107,7 @@ impl Account {
         Ok(ended)
     }
 
-    /// Changes the caller's password and ends all other sessions. The session of the request must refresh.
+    /// Changes the caller's password and ends all other sessions. The current session must then refresh its tokens.
     pub async fn change_password(&self, ctx: &RequestContext, request: ChangePassword) -> Result<(), Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         let (action, field) = (AuditAction::UserPassword, "current_password");
@@ -128,8 +128,7 @@ impl Account {
         Ok(())
     }
 
-    /// Sets a password with the token of an administrator's reset, which is valid once. Ends all sessions of
-    /// the user.
+    /// Sets a password with a single-use reset token that an administrator issued. Ends all sessions of the user.
     pub async fn reset_password(
         &self,
         caller: &AnonymousCaller,

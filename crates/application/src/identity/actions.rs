@@ -1,11 +1,11 @@
-//! The actions that audit records name besides the changes to the replicated state.
+//! The audited actions that are not changes to the replicated state.
 
 use domain::ChangeAction;
 
-/// Declares the actions, in order of their texts.
+/// Declares the actions, sorted by their string form.
 macro_rules! audit_actions {
     ($($name:ident = $text:literal,)*) => {
-        /// An action that is not a change to the replicated state. Such a change is a [`ChangeAction`].
+        /// An action that is not a change to the replicated state. For those changes, see [`ChangeAction`].
         #[derive(Clone, Copy, Debug, Eq, PartialEq)]
         #[expect(missing_docs, reason = "the text of each action stands beside its name")]
         pub enum AuditAction {
@@ -16,7 +16,7 @@ macro_rules! audit_actions {
             /// All actions.
             const ALL: &'static [Self] = &[$(Self::$name,)*];
 
-            /// The stable text of the action.
+            /// The stable string form of the action.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$name => $text,)*
@@ -72,7 +72,7 @@ audit_actions! {
     UserUninvite = "user.uninvite",
 }
 
-/// Whether audit records can have this action, or an action with this prefix if the text ends with `*`.
+/// Whether the text names an action that audit records can have. A trailing `*` matches any suffix.
 pub fn is_audit_action(text: &str) -> bool {
     let changes = ChangeAction::ALL.iter().map(|action| action.as_str());
     let mut all = AuditAction::ALL.iter().map(|action| action.as_str()).chain(changes);

@@ -52,8 +52,8 @@ pub struct RefusedRequest {
 }
 
 impl Audit {
-    /// The matching records, the newest first. Requires `audit:record:read` in the project of the query, or
-    /// on the platform if the query names none.
+    /// The matching records, the newest first. Requires `audit:record:read` in the project of the query, or on the
+    /// platform if the query names no project.
     pub async fn search(
         &self,
         ctx: &RequestContext,
@@ -95,7 +95,7 @@ impl Audit {
         loop {
             let found = verify_audit(self.trail.log.as_ref(), anchor.as_ref()).await?;
             let newer = self.anchor().await?;
-            // Records may have been pruned meanwhile, under a newer anchor.
+            // Records may have been pruned under a newer anchor during the verification.
             if found.first_bad.is_none() || newer == anchor {
                 return Ok(found);
             }
@@ -201,8 +201,8 @@ impl Audit {
         self.trail.audit_action(ctx, act).await;
     }
 
-    /// Records that the caller transferred leadership to this member, which the replicated state does not
-    /// record.
+    /// Records that the caller transferred leadership to this member. The replicated state does not record such
+    /// transfers.
     pub async fn record_leader_transfer(&self, ctx: &RequestContext, leader: MemberId) {
         self.trail.audit_action(ctx, AuditedAction::done(AuditAction::MemberLead, leader)).await;
     }

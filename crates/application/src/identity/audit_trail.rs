@@ -10,7 +10,7 @@ use domain::{Actor, ProjectName, UserId};
 use serde_json::{Map, Value};
 use std::sync::Arc;
 
-/// An action and its outcome. The actor and the origin are those of the request.
+/// An action and its outcome. The actor and the origin come from the request.
 #[derive(Clone, Debug)]
 pub(super) struct AuditedAction {
     pub(super) action: AuditAction,

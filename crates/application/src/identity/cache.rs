@@ -1,10 +1,10 @@
-//! A cache of users' rights, for access tokens whose rights are too old or were too long for the token.
+//! A cache of users' rights. Used when the rights in an access token are too old, or did not fit into the token.
 
 use domain::{Epoch, Timestamp, UserId, UserRights};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Maximum number of users in the cache. The constant below limits their grants in total.
+/// Maximum number of users in the cache. `CACHED_GRANTS_MAX` limits the total number of their grants.
 pub(super) const CACHED_USERS_MAX: usize = 10_000;
 const CACHED_GRANTS_MAX: usize = 200_000;
 
@@ -22,8 +22,8 @@ impl GrantCache {
         (*found_at > since).then(|| user_rights.clone())
     }
 
-    /// Stores rights that were resolved at the time `at`. If the cache is full, removes entries older than
-    /// `since`, and then all if necessary.
+    /// Stores rights that were resolved at the time `at`. If the cache is full, removes entries older than `since`, and
+    /// then all entries if it is still full.
     pub(super) fn put(&self, user: UserId, user_rights: Arc<UserRights>, at: Timestamp, since: Timestamp) {
         let mut cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_full = |cache: &HashMap<(UserId, Epoch), CachedRights>| {

@@ -65,7 +65,7 @@ impl Callers {
         Ok(caller)
     }
 
-    /// As [`Self::require`], for changes, which do not support dry runs.
+    /// Like [`Self::require`], for a change. Also refuses dry runs, which these changes do not support.
     pub(super) async fn require_for_change(
         &self,
         ctx: &RequestContext,
@@ -118,9 +118,9 @@ impl Callers {
         self.check_holds(caller, &Permission::ALL.iter().copied().collect(), EVERYWHERE)
     }
 
-    /// Checks that the caller has all rights that the user has, or would have if the user's organisations
-    /// owned more projects. The rights that a deactivated user would regain are unknown, so this requires all
-    /// permissions.
+    /// Checks that the caller has all rights of the user. This includes the rights that the user would gain if the
+    /// user's organisations owned more projects. For a deactivated user the caller needs all permissions, because the
+    /// rights that the user would regain are unknown.
     pub(super) async fn check_holds_rights_of(
         &self,
         caller: &AuthorizedCaller,

@@ -9,7 +9,7 @@ use serde::Serialize;
 /// Records that the verification reads at a time.
 const VERIFY_BATCH_MAX: u32 = 1000;
 
-/// The canonical form of a record: JSON without blanks, members in this (alphabetical) order.
+/// The canonical form of a record: JSON without white space, members in this (alphabetical) order.
 #[derive(Serialize)]
 struct Canonical<'a> {
     action: &'a str,
@@ -71,7 +71,7 @@ pub struct ChainVerification {
     pub records: u64,
     /// The first record that is missing or does not match the chain; `None` if all records match.
     pub first_bad: Option<u64>,
-    /// The last verified record, or the last pruned one if none was verified.
+    /// The last verified record, or the last pruned record if no record was verified.
     pub last: ChainPosition,
 }
 
@@ -101,7 +101,7 @@ pub async fn verify_audit(
             records += 1;
         }
         if page.records.is_empty() {
-            // Records removed at the end leave no gap. Only the stored end or the anchor reveals them.
+            // Records removed at the end leave no gap. Only the stored end or the anchor reveals the removal.
             let first_bad = match page.end {
                 end if end.number < last.number => Some(end.number + 1),
                 end if end.number == last.number && end.head != last.head => Some(end.number),

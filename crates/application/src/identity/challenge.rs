@@ -1,8 +1,8 @@
-//! Challenges: sealed tokens for sign-ins that wait for the second factor. Nothing is stored for them.
+//! Challenges: sealed tokens for sign-ins that wait for the second factor. The server does not store challenges.
 //!
 //! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains a digest of
 //! the stored password and of the second factor's progress. The next step changes one of these values, so each
-//! challenge is valid once. Any password change invalidates the challenge.
+//! challenge is single-use. Any password change invalidates the challenge.
 
 use super::debug_by_name;
 use super::durations::later;

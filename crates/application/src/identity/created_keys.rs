@@ -17,7 +17,7 @@ pub struct CreatedKeys {
     pub revoked: u64,
     /// The valid keys that the caller may read, at most [`CREATED_KEYS_MAX`].
     pub left: Vec<ApiKey>,
-    /// The number of further valid keys.
+    /// The number of valid keys that are not listed.
     pub more: u64,
 }
 
@@ -29,8 +29,8 @@ impl Users {
         Ok(self.valid_keys(&caller, user))
     }
 
-    /// Handles the API keys of a deactivated user: with `revoke`, revokes those that the caller may revoke.
-    /// Returns the remaining ones.
+    /// Handles the API keys that a deactivated user created. With `revoke`, revokes the keys that the caller may
+    /// revoke. Returns the remaining keys.
     pub(super) async fn offboard_keys(
         &self,
         ctx: &RequestContext,
@@ -61,7 +61,7 @@ impl Users {
         Ok(left)
     }
 
-    /// The valid keys that a user created, as far as the caller may read them.
+    /// The valid keys that a user created. Lists only the keys that the caller may read.
     fn valid_keys(&self, caller: &AuthorizedCaller, user: &UserId) -> CreatedKeys {
         let (now, maker) = (self.callers.now(), Actor::User(user.clone()));
         let mut found = CreatedKeys::default();

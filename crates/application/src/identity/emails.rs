@@ -52,7 +52,7 @@ impl Emails {
             let own = visible.own.as_ref().is_some_and(|own| users.contains(own));
             own || (!users.is_empty() && (others || visible.project.is_some()))
         };
-        // The state of this node is enough to see that no address is visible.
+        // This node's local state is enough to rule out that any address is visible.
         let here = AuthorizedCaller {
             ctx: ctx.clone(),
             view: self.callers.core.state.view(Freshness::STALE).await?,

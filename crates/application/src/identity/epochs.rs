@@ -7,7 +7,7 @@ use domain::limits::EPOCHS_RAISED_MAX;
 use domain::{Actor, Command, UserId};
 use std::sync::Arc;
 
-/// Batches that a change tries to process before it returns. Housekeeping processes the rest.
+/// Number of outbox batches that a change tries to process before it returns. Housekeeping processes the rest.
 const FLUSH_BATCHES_MAX: usize = 2;
 
 /// Raises the epochs of users whose rights changed.
@@ -25,15 +25,15 @@ impl Epochs {
         Self { core, outbox, observer }
     }
 
-    /// Raises the epochs of these users, at most 1000, without the outbox.
+    /// Raises the epochs of at most 1000 users directly, bypassing the outbox.
     pub async fn raise(&self, users: &[UserId]) -> Result<(), Error> {
         let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
         let command = Command::RaiseEpochs { users: users.to_vec() };
         self.core.commit(&ctx, command).await.map(drop)
     }
 
-    /// Raises pending epochs, at most one batch of 1000, and returns the number. Must be called about every
-    /// second on some node, for epochs that could not be raised at once because there was no leader.
+    /// Raises one batch of at most 1000 pending epochs, and returns their number. Some node must call this about every
+    /// second. It handles the epochs that could not be raised at once because there was no leader.
     pub async fn drain(&self) -> Result<u64, Error> {
         let limit = u32::try_from(EPOCHS_RAISED_MAX).unwrap_or(u32::MAX);
         let pending = self.outbox.pending(limit).await?;

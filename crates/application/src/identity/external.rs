@@ -43,7 +43,7 @@ pub(super) struct ProviderClient {
 
 debug_by_name!(ProviderClient);
 
-/// Copies the groups of a user at a provider.
+/// Mirrors a user's group memberships from a provider.
 #[derive(Clone)]
 pub(super) struct GroupMirror {
     pub(super) groups: Arc<dyn GroupStore>,
@@ -58,7 +58,7 @@ struct ProviderGroups<'a> {
     provider: &'a ProviderName,
     /// Maps the provider's group names to the groups of this platform.
     mapping: Vec<(String, GroupName)>,
-    /// The groups of the user, by the provider's names.
+    /// The groups of the user, as the provider names them.
     groups: &'a [String],
 }
 
@@ -75,7 +75,7 @@ pub struct ProviderRedirect {
 /// The callback from a provider that completes a sign-in.
 #[derive(Clone, Debug)]
 pub struct FinishExternal {
-    /// The provider to whose redirect URL the user returned.
+    /// The provider whose redirect URL the user returned to.
     pub provider: ProviderName,
     /// The returned state.
     pub state: SecretString,
@@ -116,8 +116,8 @@ impl ExternalSignIn {
             self.guard.throttling.count_bad_token(TokenGuess::External, &caller.origin.address).await?;
             return self.refused(caller, None, "no such sign-in is under way").await;
         };
-        // Prevents mix-up attacks: a response of one provider must not count for another (RFC 9700 section
-        // 4.4).
+        // Prevents mix-up attacks: a response from one provider must not be accepted for another provider (RFC 9700
+        // section 4.4).
         if pending.provider != request.provider {
             return self
                 .refused(caller, Some(&pending.provider), "the response is from another provider")

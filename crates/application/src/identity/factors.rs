@@ -14,7 +14,8 @@ use domain::{Digest, Permission, Resource, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use std::time::Duration;
 
-/// How long after a sign-in a user without a password may set up a second factor without a new sign-in.
+/// How long after signing in a user without a password may set up a second factor. After that, the user must sign in
+/// again.
 const RECENT_SIGN_IN: Duration = Duration::from_mins(10);
 
 /// Use cases for second factors.
@@ -78,7 +79,7 @@ impl Factors {
             return Err(Error::Invalid { field: "code", message: "the code is wrong".to_owned() });
         };
         let (codes, digests) = self.recovery();
-        // Sessions without the second factor may be stolen, so all other sessions end in the same
+        // Sessions that were opened without the second factor may be stolen, so end all other sessions in the same
         // transaction.
         if !self.checks.factors.confirm(&id, step, &digests, ctx.session.as_ref()).await? {
             return Err(Error::not_found(ResourceKind::SecondFactor, "to confirm"));
@@ -88,8 +89,8 @@ impl Factors {
         Ok(RecoveryCodes { recovery_codes: codes })
     }
 
-    /// Removes the caller's second factor. Requires the password, which must be long enough without a second
-    /// factor.
+    /// Removes the caller's second factor. Requires the password. The password must meet the minimum length for
+    /// accounts without a second factor.
     pub async fn remove(&self, ctx: &RequestContext, password: &SecretString) -> Result<(), Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         self.reauthentication

@@ -101,8 +101,8 @@ impl Groups {
         Ok(())
     }
 
-    /// Checks the rights to change groups. A change may grant and revoke any role that is bound to the group
-    /// or its parents, so it requires all permissions everywhere.
+    /// Checks that the caller may change groups. This requires all permissions everywhere, because a change can grant
+    /// or revoke any role that is bound to the group or its parents.
     async fn require_for_change(&self, ctx: &RequestContext) -> Result<AuthorizedCaller, Error> {
         let caller = self.callers.require_for_change(ctx, Permission::GroupWrite, Resource::Platform).await?;
         self.callers.check_holds_everything(&caller)?;

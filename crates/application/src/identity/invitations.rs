@@ -98,7 +98,7 @@ impl Invitations {
         Ok(self.admissions.invitations(self.checks.callers.now(), limit).await?)
     }
 
-    /// Revokes an invitation. The caller must have all rights that it gives.
+    /// Revokes an invitation. The caller must have all rights that the invitation grants.
     pub async fn revoke(&self, ctx: &RequestContext, invitation: &Digest) -> Result<(), Error> {
         let caller =
             self.checks.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;

@@ -1,4 +1,4 @@
-//! Checks, when an invitation or a password reset is used, that its issuer still has the right to issue it.
+//! When an invitation or a password reset is used, checks that its issuer is still allowed to issue it.
 
 use super::callers::{AuthorizedCaller, Callers, newest_view};
 use super::epochs::Epochs;
@@ -41,7 +41,7 @@ impl IssuerRights {
         }
     }
 
-    /// The issuer with its current rights. Fails if it is an API key that no longer exists.
+    /// The issuer with its current rights. Fails if the issuer is an API key that no longer exists.
     async fn issuer(&self, actor: Actor) -> Result<AuthorizedCaller, Error> {
         let (view, _) = newest_view(&self.callers.core).await?;
         let mut ctx = RequestContext::new(actor, self.callers.core.env.ids.request_id());

@@ -1,5 +1,4 @@
-//! The last uses of API keys: recorded in memory with an accuracy of five minutes, and saved in the
-//! background.
+//! The last use of each API key. Uses are recorded in memory, accurate to five minutes, and saved in the background.
 
 use super::debug_by_name;
 use crate::ports::identity::KeyUseStore;
@@ -82,8 +81,8 @@ impl KeyUses {
     ///
     /// - `None` for a key without a use within [`super::KEY_USE_RETENTION_DAYS`], and for all keys while the
     ///   identity database is unavailable.
-    /// - The keys must be of one project, or all of the platform, sorted by id. The caller has checked the right to
-    ///   read them.
+    /// - The keys must be sorted by id, and must all belong to one project or all to the platform. The caller must have
+    ///   checked the permission to read them.
     pub async fn last(&self, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
         let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Vec::new() };
         let project = first.key.project.as_ref();

@@ -1,8 +1,8 @@
 //! Users: authentication, accounts, roles and the audit log.
 //!
-//! There is one service for each area, and each names the ports that it uses. The rights of a user are stored in the
-//! identity database and copied into access tokens. When a user loses rights, [`Epochs`] raises the user's epoch in the
-//! replicated state, so that every node refuses older tokens.
+//! There is one service for each area, and each service declares the ports that it uses. The rights of a user are
+//! stored in the identity database and copied into access tokens. When a user loses rights, [`Epochs`] raises the
+//! user's epoch in the replicated state, so that every node refuses older tokens.
 
 mod access_tokens;
 mod account;

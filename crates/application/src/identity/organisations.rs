@@ -14,7 +14,7 @@ use crate::{Error, RequestContext};
 use domain::{KeyLabel, OrganisationName, Permission, ProjectName, Resource};
 use std::sync::Arc;
 
-/// Maximum number of attempts to change the owner of a project that others change concurrently.
+/// Maximum number of attempts to change the owner of a project when there are concurrent changes.
 const OWNER_ATTEMPTS_MAX: usize = 3;
 
 /// Use cases for organisations.
@@ -52,7 +52,7 @@ impl Organisations {
     }
 
     /// Creates or changes an organisation. To change an organisation, the caller must have all permissions of the roles
-    /// in it, because the change decides whether their holders need a second factor.
+    /// granted in it. The reason is that the change decides whether the holders of these roles need a second factor.
     pub async fn put(&self, ctx: &RequestContext, request: PutOrganisation) -> Result<Organisation, Error> {
         let caller = self
             .checks
@@ -114,7 +114,8 @@ impl Organisations {
                 Err(error) => return Err(error.into()),
                 Ok(OwnerChange::By(present)) if present.as_ref() == Some(organisation) => return Ok(()),
                 Ok(OwnerChange::By(present)) => {
-                    // Roles in the previous owner no longer apply to the project.
+                    // The move revokes the roles that the previous owner gave in this project, so the caller must hold
+                    // them.
                     if let Some(present) = &present {
                         self.check_holds_roles_in(&caller, present).await?;
                     }
@@ -129,8 +130,8 @@ impl Organisations {
         Err(Error::Contended)
     }
 
-    /// Checks that the caller may move the project into or out of this organisation, which changes the roles that apply
-    /// to the project.
+    /// Checks that the caller may move the project into or out of this organisation. Such a move changes the roles that
+    /// apply to the project.
     async fn require_move_rights(
         &self,
         ctx: &RequestContext,

@@ -9,7 +9,7 @@ pub struct UnversionedPage<T, K> {
 }
 
 impl<T, K> UnversionedPage<T, K> {
-    /// Builds a page from the items of a read of `size + 1`.
+    /// Builds a page from a read of up to `size + 1` items. The extra item shows that there is a next page.
     pub(super) fn take(mut items: Vec<T>, size: u32, key: impl Fn(&T) -> K) -> Self {
         let size = size as usize;
         let more = items.len() > size;

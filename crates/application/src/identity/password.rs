@@ -1,5 +1,5 @@
-//! Checking and setting passwords (NIST SP 800-63B-4 section 3.1.1): a minimum length and a blocklist, without
-//! rules on composition.
+//! Checking and setting passwords (NIST SP 800-63B-4 section 3.1.1): a minimum length and a blocklist, with no
+//! composition rules.
 
 use super::AuditAction;
 use super::audit_trail::AuditedAction;
@@ -41,7 +41,7 @@ pub(super) struct SetPassword<'a> {
     /// The stored hash that is replaced.
     pub(super) before: Option<&'a PasswordHash>,
     pub(super) new: &'a SecretString,
-    /// The session that does not end.
+    /// The session that stays open.
     pub(super) keep: Option<&'a SessionId>,
 }
 
@@ -95,8 +95,8 @@ impl Passwords {
         judged.map_err(|fault| Error::Invalid { field, message: fault.to_string() })
     }
 
-    /// Stores a checked password with current hash parameters, unless the password has changed. Returns the
-    /// stored hash.
+    /// Rehashes a verified password with the current hash parameters and stores it, unless the password has changed in
+    /// the meantime. Returns the stored hash.
     pub(super) async fn rehash(
         &self,
         user: &User,
@@ -115,7 +115,8 @@ impl Passwords {
         }
     }
 
-    /// The current stored hash, if it is of the same password: a concurrent sign-in has already rehashed it.
+    /// The current stored hash, if it still matches the password. In that case a concurrent sign-in has already
+    /// rehashed the password.
     async fn concurrently_rehashed(&self, user: &User, password: &SecretString) -> Option<PasswordHash> {
         let stored = self.users.password(&user.id).await.ok()??;
         let verdict = self.hasher.check(password, Some(&stored)).await.ok()?;

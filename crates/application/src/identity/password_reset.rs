@@ -1,6 +1,6 @@
-//! Password resets: sealed tokens that an administrator issues. Nothing is stored for them.
+//! Password resets: sealed tokens that an administrator issues. The server does not store these tokens.
 //!
-//! A token contains a digest of the stored password, so it is single-use, and any password change invalidates it.
+//! A token contains a digest of the stored password, so the token is single-use and any password change invalidates it.
 
 use super::challenge::{bound_to, text};
 use super::debug_by_name;

@@ -1,7 +1,7 @@
 //! Copies the changes to the replicated state into the audit log, exactly once each.
 //!
-//! The replicated audit chain is the outbox: missing changes are read from it again. So nothing is lost while
-//! the database is unavailable, and an empty database is filled from the first revision.
+//! The replicated audit chain is the outbox: the projector reads any missing changes from the chain. Nothing is
+//! therefore lost while the database is unavailable, and an empty database is filled from the first revision.
 
 use super::callers::AuthorizedCaller;
 use super::debug_by_name;
@@ -25,15 +25,15 @@ const PROJECTION_BATCHES_MAX: usize = 50;
 #[derive(Clone)]
 pub(super) struct AuditProgress {
     pub(super) log: Arc<dyn AuditLog>,
-    /// The last completely copied revision at the latest read.
+    /// The last completely copied revision, as of the last call to `read`.
     pub(super) reached: Arc<AtomicU64>,
 }
 
 debug_by_name!(AuditProgress);
 
 impl AuditProgress {
-    /// The revision up to which the audit log is complete and records of deleted projects and environments
-    /// are removed.
+    /// Reads the revision up to which the audit log is complete. The identity data of projects and environments deleted
+    /// up to that revision is already removed.
     pub(super) async fn read(&self) -> Result<Revision, Error> {
         let revision = self.log.projected().await?.revision;
         self.reached.store(revision.0, Ordering::Relaxed);
@@ -73,8 +73,8 @@ impl Projector {
         self.progress.read().await.map(drop)
     }
 
-    /// The last revision that was copied completely, as of the latest read of the progress. Available even while the
-    /// database is not. The difference to this node's revision is the lag.
+    /// The last completely copied revision, as of the last time the progress was read. Works even while the database is
+    /// unavailable. The projector's lag is this node's revision minus this value.
     pub fn reached(&self) -> Revision {
         Revision(self.progress.reached.load(Ordering::Relaxed))
     }
@@ -95,8 +95,9 @@ impl Projector {
         }
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
-            // A restore lost the changes after the backup, but the audit log has them. Roles in the projects and
-            // environments of these changes must not apply to current resources with the same names.
+            // A restore lost the changes made after the backup, but the audit log still has them. These changes may
+            // have created projects and environments. Roles in those must not apply to current resources with the same
+            // names.
             let backup = Revision(gaps.member(gaps.rank(from.0)));
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }
@@ -107,9 +108,9 @@ impl Projector {
         Ok(entries.len() == PROJECTION_BATCH_MAX)
     }
 
-    /// Removes the roles in deleted projects and environments, so that they do not apply to successors of the same
-    /// name. This happens before the batch is written, so that it happens at least once. No role can be granted in a
-    /// later project before the removal ([`Projector::wait_for_projection`]).
+    /// Removes the roles in deleted projects and environments, so that they do not apply to new resources of the same
+    /// name. Runs before the batch is written, so the removal happens at least once. Until then, no role can be granted
+    /// in a new project of that name (see [`Projector::wait_for_projection`]).
     async fn forget_deleted(&self, from: Revision, deleted: &[DeletedResource]) -> Result<(), Error> {
         if deleted.is_empty() || self.progress.read().await? != from {
             return Ok(());
@@ -211,7 +212,7 @@ fn project(action: ChangeAction, resource: &str) -> Option<String> {
         | A::ProjectUpdate
         | A::LayersHold
         | A::LayersRelease => Some(resource.to_owned()),
-        // A platform API key has no slash.
+        // The resource of a platform API key contains no slash.
         A::ApiKeyCreate
         | A::ApiKeyNarrow
         | A::ApiKeyRevoke

@@ -18,12 +18,12 @@ const EXPIRED_SESSION_RETENTION_MS: i64 = 24 * 60 * 60 * 1000;
 const KEY_USE_RETENTION_MS: i64 = KEY_USE_RETENTION_DAYS * 24 * 60 * 60 * 1000;
 /// Maximum number of records of a kind that are pruned in one transaction.
 const PRUNE_BATCH_MAX: u32 = 5000;
-/// Maximum time for pruning one kind before the next, in milliseconds.
+/// Maximum time spent on pruning one kind of record before moving on to the next kind, in milliseconds.
 const PRUNE_TIME_MAX_MS: i64 = 2000;
 /// The interval at which the audit log is anchored in the replicated state and pruned, in milliseconds.
 const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 
-/// The audit log differs from its anchor, so none of it is pruned.
+/// The audit log differs from its anchor, so no records are pruned.
 #[derive(Debug, thiserror::Error)]
 #[error("the audit differs from the anchor of the cluster; run 'guardian audit verify'")]
 struct AnchorMismatch;
@@ -61,8 +61,8 @@ enum RecordKind {
 }
 
 impl Pruner {
-    /// Prunes expired sessions, counters of attempts, uses of API keys and audit records, in batches, until
-    /// none are left or the time for a kind is over. Must be called about every minute.
+    /// Prunes expired sessions, attempt counters, API key uses and audit records, in batches. Each kind is pruned until
+    /// nothing is left or its time limit is reached. Must be called about every minute.
     pub async fn prune(&self) -> Result<PruneCounts, Error> {
         Ok(PruneCounts {
             sessions: self.forget(RecordKind::Sessions).await?,

@@ -4,9 +4,9 @@
 //! The first refusal of a kind is recorded immediately. Repeats are counted for a minute, or an hour for anonymous
 //! requests, and then recorded together. The path is not part of the kind, because clients can choose it freely.
 //!
-//! The audit records are one chain and are pruned in its order, so records of anonymous requests cannot be
-//! pruned earlier than others. Instead, their number is limited: at most 594 an hour on each node, whatever
-//! anonymous clients do.
+//! Audit records form one chain and are pruned in chain order, so records of anonymous requests cannot be pruned
+//! earlier than other records. Instead, their number is limited: at most 594 an hour on each node, whatever anonymous
+//! clients do.
 
 use crate::ports::identity::NewAuditRecord;
 use domain::Timestamp;
@@ -19,9 +19,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 struct FoldRule {
     /// The time for which refusals of a kind are counted together, in milliseconds.
     ms: i64,
-    /// Maximum number of kinds of one caller that are counted separately.
+    /// Maximum number of refusal kinds that are counted separately for one caller.
     kinds_max: usize,
-    /// Maximum number of callers that are counted separately; all others are counted as one.
+    /// Maximum number of callers that are counted separately; all further callers share one count.
     callers_max: usize,
 }
 
@@ -40,10 +40,10 @@ pub(super) struct RefusalKind {
     pub(super) project: Option<String>,
 }
 
-/// The refusals of one kind since the first was recorded.
+/// The refusals of one kind that followed the first, already recorded refusal.
 #[derive(Debug)]
 struct FoldedRefusals {
-    /// The first unrecorded refusal, whose record represents all further refusals; `None` if there is none yet.
+    /// The record of the first repeated refusal. It stands for all repeats. `None` if there is no repeat yet.
     next: Option<NewAuditRecord>,
     since: Timestamp,
     count: u64,
@@ -93,7 +93,7 @@ impl RefusalGroups {
     }
 }
 
-/// The refusals that are counted at present.
+/// The refusals that are currently being counted.
 #[derive(Debug)]
 pub(super) struct Refusals {
     principals: Mutex<RefusalGroups>,
@@ -107,8 +107,8 @@ impl Default for Refusals {
 }
 
 impl Refusals {
-    /// Counts a refusal of a principal, or of an anonymous request from the address of the record. Returns the
-    /// record if it is the first of its kind, to be written now.
+    /// Counts a refusal. An anonymous request is counted under the address in the record. If the refusal is the first
+    /// of its kind, returns the record, which the caller must write now.
     pub(super) fn add(
         &self,
         principal: Option<&str>,
@@ -210,8 +210,8 @@ mod tests {
         assert_eq!(summarised + at_once as u64, 11_000, "nothing is lost");
     }
 
-    /// Whatever anonymous clients do for a day, they cause at most 594 records an hour and never suppress
-    /// those of principals.
+    /// Whatever anonymous clients do for a day, they cause at most 594 records an hour and never suppress the records
+    /// of principals.
     #[test]
     fn records_of_anonymous_requests_are_limited() {
         let refusals = Refusals::default();

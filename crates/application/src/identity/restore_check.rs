@@ -10,12 +10,13 @@ const USERS_BATCH: u32 = 1000;
 /// The mismatches between the state of a backup and the identity database.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct IdentityMismatch {
-    /// The database lacks audit records that the state confirms: it is older than the backup, or of another cluster.
+    /// Whether the database lacks audit records that the state refers to. If so, the database is older than the backup
+    /// or belongs to another cluster.
     pub is_older: bool,
     /// The number of users whose epochs are in the state, but who are not in the database.
     pub missing_users: usize,
-    /// The projects that have an owner, roles or invitations in the database, but are not in the state; with their
-    /// owners.
+    /// The projects that are not in the state, but have an owner, roles or invitations in the database. Each is listed
+    /// with its owner.
     pub missing_projects: Vec<(ProjectName, Option<OrganisationName>)>,
 }
 

@@ -28,8 +28,8 @@ pub(super) struct ResolvedRights {
 }
 
 impl Rights {
-    /// The current rights of a user, at the given epoch. Empty for unknown and deactivated users, and for
-    /// users who must first set up a second factor. The epoch must have been read before.
+    /// The current rights of a user, at the given epoch. Empty for unknown and deactivated users, and for users who
+    /// must first set up a second factor. The caller must read the epoch before this call.
     pub(super) async fn resolve(&self, user: &UserId, epoch: Epoch) -> Result<ResolvedRights, Error> {
         if self.must_enrol(user).await? {
             let as_of = Some(self.progress.read().await?);
@@ -43,7 +43,8 @@ impl Rights {
 
     /// All rights of a user at the given epoch, whether or not the user must first set up a second factor.
     pub(super) async fn without_enrolment(&self, user: &UserId, epoch: Epoch) -> Result<UserRights, Error> {
-        // Read this revision first, so that no grant refers to a resource that was deleted up to it.
+        // Read this revision before the grants, so that no grant refers to a resource that was deleted at or before
+        // this revision.
         let as_of = Some(self.progress.read().await?);
         let grants = self.grants(user, GrantHorizon::Now).await?;
         Ok(UserRights { epoch, grants, as_of })
@@ -70,8 +71,8 @@ fn effective_grants(grants: Vec<Grant>) -> Vec<Grant> {
     effective_grants_by(grants, covers)
 }
 
-/// As `effective_grants`, with `covers` as a parameter. Only grants of the platform or of the same project can cover a
-/// grant, so only these are compared. Grants beyond the limit are not examined.
+/// Like `effective_grants`, with `covers` as a parameter. A grant is compared only with platform grants and grants of
+/// the same project, because no other grant can cover it. Grants beyond the limit are not examined.
 fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &Grant) -> bool) -> Vec<Grant> {
     grants.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));
     let (mut result, mut of_platform): (Vec<Grant>, usize) = (Vec::new(), 0);

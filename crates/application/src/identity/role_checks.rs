@@ -51,9 +51,9 @@ impl RoleChecks {
         Ok(caller)
     }
 
-    /// Checks that the role may be granted in this scope, and that the caller has all its permissions there.
-    /// A role in an organisation extends to projects that it may own later, so the caller needs the
-    /// permissions in all projects.
+    /// Checks that the role may be granted in this scope, and that the caller has all its permissions there. A role in
+    /// an organisation extends to projects that the organisation may own later, so the caller needs the permissions in
+    /// all projects.
     pub(super) async fn check_may_grant(
         &self,
         caller: &AuthorizedCaller,
@@ -68,7 +68,7 @@ impl RoleChecks {
             let message = format!("the role {role} cannot be granted in this scope");
             return Err(Error::Invalid { field: "role", message });
         }
-        // A platform administrator with a limited scope would escape the check for the last administrator.
+        // A platform administrator with a limited scope would bypass the check that protects the last administrator.
         if built_in == Some(BuiltInRole::PlatformAdmin) {
             let parts = [("environments", environments.is_some()), ("key_prefixes", key_prefixes.is_some())];
             if let Some((field, _)) = parts.into_iter().find(|(_, narrow)| *narrow) {

@@ -62,7 +62,7 @@ impl Roles {
             return invalid("description", message);
         }
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
-        // The change takes the removed permissions from all holders of the role.
+        // The change revokes the removed permissions from all holders of the role.
         if let Ok(before) = Self::find(&self.store.custom().await?, &request.name) {
             self.callers.check_holds(&caller, &before.permissions, EVERYWHERE)?;
         }

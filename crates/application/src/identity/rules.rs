@@ -33,7 +33,7 @@ pub struct IdentityRules {
     pub sessions_max: u32,
     /// The grace period in which the same client may present the previous refresh token again.
     pub refresh_grace: Duration,
-    /// The age above which the rights in an access token are looked up again.
+    /// Rights in an access token are looked up again once they are older than this.
     pub roles_fresh: Duration,
     /// The validity of an invitation.
     pub invitation: Duration,
@@ -45,7 +45,7 @@ pub struct IdentityRules {
     pub password_chars_max: usize,
     /// The retention of audit records.
     pub audit_retention: Duration,
-    /// Number of failures of one address in an hour that causes an alert.
+    /// Number of failures from one address within an hour that triggers an alert.
     pub suspicious_failures: u32,
 }
 

@@ -38,7 +38,7 @@ impl SignInGuard {
         }
     }
 
-    /// Alerts, once in a period, if an address fails to sign in too often.
+    /// Raises an alert if an address fails to sign in too often, at most once per window.
     async fn alert_if_suspicious(&self, caller: &AnonymousCaller) -> Result<(), Error> {
         let address = caller.origin.address.as_str();
         if !self.throttling.is_suspicious(address).await? {

@@ -1,10 +1,10 @@
 //! Throttling of failed attempts, without locking out the users whose account or network is attacked.
 //!
 //! - Passwords and codes can be guessed, so attempts are counted before they are checked.
-//! - In a network from which the user has recently signed in, only attempts on this user from this network count.
-//!   Failures in other networks never delay the user in this network.
-//! - In other networks, the attempts on the account and from the network count too.
-//! - Random tokens cannot be guessed. They are looked up first. Only failures are counted, per network.
+//! - If the user has recently signed in from a network, only attempts on this account from that network count. Failures
+//!   in other networks never delay the user in that network.
+//! - In any other network, all attempts on the account and all attempts from the network count too.
+//! - Random tokens cannot be guessed, so they are looked up first and only failures are counted, per network.
 
 use super::debug_by_name;
 use super::network::{network, source};
@@ -34,11 +34,11 @@ const BEGIN: ThrottleRule =
     ThrottleRule { free: 300, delay_ms: SECOND_MS, delay_max_ms: SECOND_MS, window_ms: 15 * MINUTE_MS };
 /// How long a sign-in from a network counts as recent.
 const RECENT_NETWORK_MS: i64 = 30 * 24 * 60 * MINUTE_MS;
-/// The id under which the networks of an unknown user are looked up.
+/// A placeholder id for looking up the networks of an unknown user.
 const UNKNOWN_USER: &str = "unknown";
 /// The window in which failures of one address count as suspicious, and the shortest time between two alerts.
 const SUSPICION_MS: i64 = 60 * MINUTE_MS;
-/// The rule for one challenge: the allowed attempts, and then a delay that is longer than its validity.
+/// The rule for one challenge. After the allowed attempts, the delay is longer than the challenge's lifetime.
 const CHALLENGE: ThrottleRule = ThrottleRule {
     free: super::challenge::CHALLENGE_ATTEMPTS_MAX - 1,
     delay_ms: 10 * MINUTE_MS,
@@ -53,7 +53,8 @@ const FACTOR: ThrottleRule = ThrottleRule {
     delay_max_ms: 15 * MINUTE_MS,
     window_ms: 24 * 60 * MINUTE_MS,
 };
-/// Invalid tokens from one network. They cannot be guessed, but each costs a lookup and an audit record.
+/// The rule for invalid tokens from one network. Tokens cannot be guessed, but each attempt costs a lookup and an audit
+/// record.
 const TOKENS: ThrottleRule =
     ThrottleRule { free: 300, delay_ms: SECOND_MS, delay_max_ms: 10 * SECOND_MS, window_ms: 15 * MINUTE_MS };
 
@@ -68,7 +69,7 @@ const WINDOWS_MS: [i64; 8] = [
     FACTOR.window_ms,
     TOKENS.window_ms,
 ];
-/// The longest window, in milliseconds. Younger failures must not be pruned.
+/// The longest window, in milliseconds. Failures within this window must not be pruned.
 pub(super) const WINDOW_LONGEST_MS: i64 = longest(&WINDOWS_MS);
 
 const fn longest(spans: &[i64]) -> i64 {
@@ -112,14 +113,14 @@ pub(super) struct Throttling {
     pub(super) store: Arc<dyn ThrottleStore>,
     pub(super) sessions: Arc<dyn SessionStore>,
     pub(super) observer: Arc<dyn IdentityObserver>,
-    /// Number of failures of one address in an hour that causes an alert.
+    /// Number of failures from one address within an hour that triggers an alert.
     pub(super) suspicious_failures: u32,
 }
 
 debug_by_name!(Throttling);
 
 impl Throttling {
-    /// A sign-in by password to an account, which may be unknown.
+    /// A password sign-in attempt. The account may not exist.
     pub(super) async fn sign_in_attempt(
         &self,
         account: &str,
@@ -146,8 +147,8 @@ impl Throttling {
         self.attempt(key("register", &[&network(address)]), NETWORK)
     }
 
-    /// An attempt at the second factor, after the password. In networks from which the user has recently
-    /// signed in, attempts elsewhere do not delay the user.
+    /// An attempt at the second factor, after the password. If the user has recently signed in from this network,
+    /// attempts from other networks cause no delay.
     pub(super) async fn factor_attempt(
         &self,
         challenge: &str,
@@ -161,12 +162,13 @@ impl Throttling {
         Ok(attempt)
     }
 
-    /// An attempt to confirm a new second factor. Counted per session, so a stolen session cannot delay others.
+    /// An attempt to confirm a new second factor. Counted per session, so a stolen session cannot delay other sessions.
     pub(super) fn confirm_attempt(&self, ctx: &RequestContext, user: &UserId) -> ThrottledAttempt {
         self.attempt(key("factor-confirm", &[user.as_str(), session(ctx)]), FACTOR)
     }
 
-    /// An attempt to prove the password within a session. Counted by session, as above.
+    /// An attempt to re-enter the password within a session. Counted per session, so a stolen session cannot delay
+    /// other sessions.
     pub(super) fn prove_attempt(&self, ctx: &RequestContext, user: &User) -> ThrottledAttempt {
         self.attempt(key("prove", &[user.id.as_str(), session(ctx)]), ACCOUNT_FROM_NETWORK)
     }
@@ -191,7 +193,8 @@ impl Throttling {
             window_ms: SUSPICION_MS,
         };
         let source = source(address);
-        // Subtract two, because this failure is not yet counted and the attempt after `free` still passes.
+        // Subtract two: this failure is not counted yet, and the throttle still allows one attempt after the `free`
+        // attempts.
         let counted = rule(self.suspicious_failures.saturating_sub(2));
         let failures = self.failure(key("suspicious", &[&source]), counted);
         let alarm = self.failure(key("alarm", &[&source]), rule(0));
@@ -199,8 +202,8 @@ impl Throttling {
         Ok(throttle.begin(&failures).await?.is_some() && throttle.begin(&alarm).await?.is_none())
     }
 
-    /// An attempt that is counted before it is checked. A success resets the failures of this key, but not of
-    /// keys that are added.
+    /// An attempt that is counted before it is checked. A success resets the failures of this key, but not of keys that
+    /// are added to the attempt later.
     fn attempt(&self, key: String, rule: ThrottleRule) -> ThrottledAttempt {
         debug_assert!(WINDOWS_MS.contains(&rule.window_ms), "a window that is not in WINDOWS_MS");
         let reset_on_success = Some(key.clone());
@@ -234,8 +237,8 @@ impl Throttling {
         Ok(self.store.withdraw(attempt).await?)
     }
 
-    /// Counts an attempt as failed. If this cannot be stored, the pending attempt counts as failed after a
-    /// while.
+    /// Counts an attempt as failed. If the failure cannot be stored, the attempt stays pending and counts as failed
+    /// after a timeout.
     pub(super) async fn fail_attempt(&self, attempt: &ThrottledAttempt) {
         if let Err(error) = self.store.fail(attempt).await {
             tracing::warn!(%error, "failed sign-in not counted by the throttle");

@@ -35,8 +35,7 @@ pub struct CreateUser {
     pub email: Email,
     /// The display name.
     pub name: KeyLabel,
-    /// The initial password. Without one, the user signs in through a provider, or sets a password by a
-    /// reset.
+    /// The initial password. Without a password, the user signs in through a provider or uses a password reset.
     pub password: Option<SecretString>,
     /// Whether this user must use a second factor.
     pub second_factor_required: bool,
@@ -51,7 +50,7 @@ pub struct ChangedUser {
 
 #[derive(Clone, Debug)]
 pub struct PasswordReset {
-    /// The token with which the user sets a password; returned only once, valid once.
+    /// The single-use token with which the user sets a password; returned only once.
     pub token: SecretString,
     /// The time of expiry.
     pub expires_at: Timestamp,
@@ -93,8 +92,9 @@ impl Users {
         Ok(UnversionedPage::take(found, size, |user| user.id.clone()))
     }
 
-    /// Changes a user. The caller must have all rights of the user. If the change deactivates the user, the API keys
-    /// that the user created are listed, and with `revoke_keys` revoked. A retry completes an interrupted revocation.
+    /// Changes a user. The caller must have all rights of the user. If the change deactivates the user, the result
+    /// lists the API keys that the user created. With `revoke_keys`, these keys are revoked. A retry completes an
+    /// interrupted revocation.
     pub async fn change(
         &self,
         ctx: &RequestContext,
@@ -115,7 +115,7 @@ impl Users {
         change: UserChange,
     ) -> Result<User, Error> {
         let (caller, before) = self.other(ctx, user).await?;
-        // The result contains the whole user.
+        // The result contains the whole user, so read permission is needed.
         caller.ctx.require(&caller.view, Permission::UserRead, Resource::Platform, self.callers.now())?;
         if let Some(UserStatus::Deactivated) = change.status
             && ctx.actor == Actor::User(user.clone())

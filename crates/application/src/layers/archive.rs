@@ -7,8 +7,8 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// An archive that returns the effective document of each live config for every version. Validators read it on their
-/// own threads, so the documents are merged there.
+/// An archive that returns the current effective document of a config, whichever version is requested. Validators read
+/// this archive on their own threads, so the documents are merged on those threads.
 pub(crate) struct EffectiveArchive {
     pub(crate) view: View,
     pub(crate) cache: Arc<MergeCache>,

@@ -1,5 +1,6 @@
-//! A cache of merged documents. The key of a document is the versions of its layers. A version never changes, so no
-//! entry becomes invalid. When a project has too many bytes, the less recently used half of its entries is dropped.
+//! A cache of merged documents. The cache key is the list of the document's layer versions. A version never changes, so
+//! entries never need invalidation. When a project exceeds its size limit, the less recently used half of its entries
+//! is dropped.
 
 use super::MergeFault;
 use super::derived::DerivedChanges;
@@ -117,7 +118,7 @@ mod tests {
                 cache.keep(&name, key.clone(), content.clone());
                 let mut projects = cache.lock();
                 assert!(projects.values().map(Documents::bytes).sum::<usize>() <= NODE_BYTES_MAX);
-                // The newest project may be the largest one.
+                // The project that was just added may have been evicted as the largest project.
                 if let Some(own) = projects.get_mut(&name) {
                     assert!(own.get(&key).is_some() && own.bytes() <= PROJECT_BYTES_MAX);
                 }

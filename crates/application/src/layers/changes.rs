@@ -73,7 +73,7 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
                     ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
                 found.entry((change.place.revision, id)).or_insert(change.config);
             }
-            // A truncated read is continued only to the end of its revision.
+            // A truncated read continues only to the end of its last revision, so the result must end there too.
             end = end.min(up_to.revision);
             after = up_to;
         }
@@ -110,13 +110,14 @@ async fn derive(
     cache: &MergeCache,
 ) -> Result<DerivedChange, Error> {
     let now = resolve_at(view, id, *revision, cache).await?;
-    // If the previous document was pruned, an unchanged document may be sent.
+    // If the previous document was pruned, assume a change. The watcher may then receive an unchanged document.
     let is_same = match resolve_at(view, id, Revision(revision.0.saturating_sub(1)), cache).await {
         Err(Error::HistoryPruned { .. } | Error::BaseDeleted { .. }) => false,
         earlier => is_same(earlier?.as_ref(), now.as_ref()),
     };
     let config = now.map_or_else(|| gone(id, layer), |now| now.config);
-    // The document can consist of older layers, for example after a newer layer was deleted.
+    // Set the revision explicitly: the document may consist only of older layers, for example after a newer layer was
+    // deleted.
     Ok((!is_same).then(|| Arc::new(ConfigRevision { revision: *revision, ..config })))
 }
 

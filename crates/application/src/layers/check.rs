@@ -84,8 +84,8 @@ impl LayerChecks {
         Ok(CheckedChange { command, after: Some(after), effects: comparison.effects().await? })
     }
 
-    /// Whether an earlier request with the same idempotency key was committed. Its change is in the view, so a check
-    /// would refuse the retry. The replicated state returns the receipt.
+    /// Whether an earlier request with the same idempotency key was committed. If so, the view already contains the
+    /// change, and a check would wrongly refuse the retry. The replicated state returns the stored receipt instead.
     fn is_answered(&self, ctx: &RequestContext, view: &View) -> bool {
         let (own, now) = (ctx.idempotency.filter(|_| !ctx.dry_run), self.core.env.clock.now());
         own.is_some_and(|own| view.state.answer(&own.key, now).is_some())
@@ -105,8 +105,8 @@ fn concerns_layers(state: &State, command: &Command) -> bool {
     }
 }
 
-/// The config that a new layer hides although the base does not have it. A copied layer may do this, because the base
-/// may have lost the config since.
+/// The config that a new layer hides even though the base does not have that config. A copied layer is exempt, because
+/// the config may have been deleted from the base since.
 fn hides_nothing(after: &State, event: &Event) -> Option<ConfigId> {
     let Event::ConfigPut(NewConfigVersion { id, mode: LayerMode::Hide, kind, .. }) = event else {
         return None;
@@ -119,7 +119,8 @@ fn hides_nothing(after: &State, event: &Event) -> Option<ConfigId> {
     (!after.stack(&below).exists()).then_some(below)
 }
 
-/// The error for broken documents. If the command wrote all of them, they are reported as an invalid request.
+/// The error for broken documents. If the command itself wrote all of these documents, the error is a validation
+/// failure of the request.
 fn refusal(command: &Command, mut breaks: BrokenDocuments) -> Error {
     let all_listed = breaks.failures.len() as u64 == breaks.total;
     let Command::Layered { command, .. } = command else { return Error::ChangeBreaksDocuments(breaks) };

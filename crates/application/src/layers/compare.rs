@@ -25,7 +25,7 @@ use std::sync::Arc;
 const BATCH_DOCUMENTS: usize = 512;
 /// Maximum number of changed documents that a dry run lists.
 const CHANGED_LISTED_MAX: usize = 1000;
-/// Size of the listed documents after which a dry run only names further documents, in bytes.
+/// Once the listed documents reach this size, in bytes, a dry run lists further documents by name only.
 const CHANGED_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Maximum number of configs without a schema that a response lists.
 const UNBOUND_LISTED_MAX: usize = 100;
@@ -62,7 +62,7 @@ pub(super) struct Comparison<'a> {
     since: Option<Revision>,
     /// The configs that the command writes; they must satisfy their schemas.
     written: BTreeSet<ConfigId>,
-    /// The merged documents of `after`. The cache of the node cannot be used, because a concurrent change may commit
+    /// The merged documents of `after`. The node's shared cache cannot be used, because a concurrent change may commit
     /// another version with the same number.
     cache: Arc<MergeCache>,
     /// The archive of `after` with effective documents.
@@ -73,7 +73,7 @@ pub(super) struct Comparison<'a> {
     /// The configs whose documents change, for the effects of a dry run.
     changed: Vec<ConfigId>,
     unbound: Vec<ConfigId>,
-    /// The documents that newly break their schemas.
+    /// The documents that were valid before the change and break their schemas after it.
     pub(super) breaks: BrokenDocuments,
 }
 
@@ -119,7 +119,8 @@ impl<'a> Comparison<'a> {
                 Event::EnvironmentDefined(NewEnvironmentVersion { id, .. }) if self.is_relinked(id) => {
                     let (viewers, mut near) = (state.subtree(id).into_iter().collect(), state.near(id));
                     if self.ctx.dry_run || self.since.is_some() {
-                        // Configs of the earlier base may disappear, or have changed since the earlier check.
+                        // Include the previous chain: its configs may disappear, or may have changed since the earlier
+                        // check.
                         near.extend(self.before.state.chain(id));
                     }
                     if let Some(since) = self.since {
@@ -271,8 +272,8 @@ impl<'a> Comparison<'a> {
         Ok(LayerEffects { effects, unbound: self.unbound })
     }
 
-    /// Whether a layer that can affect the document, before or after the change, changed after the revision. An invalid
-    /// document is accepted only while it was also invalid before.
+    /// Whether any layer in the document's chain, before or after the change, changed after the revision. The old chain
+    /// matters because an invalid document is accepted only if it was also invalid before the change.
     fn changed_after(&self, id: &ConfigId, since: Revision) -> bool {
         let states = [&self.before.state, &self.after.state];
         let chains = states.into_iter().flat_map(|state| state.chain(&id.environment_id()));
@@ -304,7 +305,7 @@ impl<'a> Comparison<'a> {
             let firsts: Vec<_> = firsts.map(|id| (id.clone(), Version::default())).collect();
             let found = match validator.survey(&self.effective, firsts).await {
                 Err(CheckFault::Archive(error)) => {
-                    // One of the documents cannot be merged. Find it for the error.
+                    // One of the documents cannot be merged. Find that document, so that the error can name it.
                     documents.iter().try_for_each(|ids| self.merge(ids))?;
                     return Err(error.into());
                 }
@@ -339,7 +340,8 @@ impl<'a> Comparison<'a> {
         Ok(!validator.violations(&document).await?.is_empty())
     }
 
-    /// Counts a broken document, and lists it if the caller may read it. Violations quote the document.
+    /// Counts a broken document, and lists it if the caller may read it. The permission is needed because violations
+    /// quote the document.
     fn report(&mut self, id: ConfigId, violations: &[Violation]) {
         self.breaks.total += 1;
         let stack = self.after.state.stack(&id);

@@ -1,5 +1,5 @@
-//! Derived changes to effective documents. All watchers of an environment receive the same changes, so the first
-//! watcher derives them.
+//! A cache of derived changes to effective documents. All watchers of an environment receive the same changes, so only
+//! the first watcher derives them.
 
 use domain::{ConfigId, ConfigRevision, Revision};
 use std::collections::BTreeMap;
@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of changes. A transaction in a base can change 128 configs in 64 environments.
 const CHANGES_MAX: usize = 8192;
-/// Maximum size of the cached documents, in bytes; the newest change stays whatever its size.
+/// Maximum size of the cached documents, in bytes. The newest change is always kept, regardless of its size.
 const BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// The config at the revision of a change to one of its layers; `None` if its document did not change.
@@ -16,9 +16,9 @@ pub(super) type DerivedChange = Option<Arc<ConfigRevision>>;
 /// The state of a change.
 #[derive(Clone, Debug)]
 pub(super) enum Derivation {
-    /// The caller derives the change.
+    /// The caller must derive the change.
     Begun,
-    /// Another watcher derives the change.
+    /// Another watcher is deriving the change.
     Pending,
     /// The change is already derived.
     Done(DerivedChange),
@@ -73,7 +73,7 @@ impl DerivedChanges {
     }
 }
 
-/// A change that a watcher derives. If this fails or is cancelled, another watcher derives it.
+/// A change that a watcher is deriving. If that watcher fails or is cancelled, another watcher derives the change.
 pub(super) struct PendingChange<'a> {
     pub(super) changes: &'a DerivedChanges,
     pub(super) key: &'a (Revision, ConfigId),
@@ -86,7 +86,7 @@ impl Drop for PendingChange<'_> {
 }
 
 impl Newest {
-    /// Removes the oldest changes until the limits hold.
+    /// Removes the oldest changes until the cache is within its limits.
     fn shrink(&mut self) {
         while self.changes.len() > CHANGES_MAX || (self.bytes > BYTES_MAX && self.changes.len() > 1) {
             let Some((_, oldest)) = self.changes.pop_first() else { return };

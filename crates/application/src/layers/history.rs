@@ -1,6 +1,6 @@
 //! The history of an effective document: the revisions that changed it, each with the changed layer or base.
 //!
-//! Goes back through the changes that can affect the document, and leaves out those that did not change it.
+//! Walks backwards through the changes that can affect the document, and skips those that left the document unchanged.
 
 use super::effective::effective;
 use super::past::{LayerCause, PastLayers, layers_at};

@@ -31,7 +31,7 @@ pub(crate) async fn list_resolved(
     Ok(page.map(ResolvedConfig::from))
 }
 
-/// The page of an environment with a base. It has the same limits as other lists.
+/// A page of the configs of an environment with a base. The limits are the same as for other lists.
 async fn list_layered(
     view: &View,
     environment: &EnvironmentId,

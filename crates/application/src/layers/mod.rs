@@ -77,8 +77,8 @@ impl ResolvedConfig {
         }
     }
 
-    /// A layer of an environment with a base, for a caller that may not read the document, and for a layer that hides
-    /// the config.
+    /// A result with only the environment's own layer. Used if the caller may not read the effective document, or if
+    /// the layer hides the config.
     pub(crate) fn layer_alone(config: ConfigRevision) -> Self {
         Self { layers: Some(vec![LayerRef::from(&config)]), config }
     }

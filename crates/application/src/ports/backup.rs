@@ -29,7 +29,7 @@ pub trait BackupContent: Send {
 /// Makes backups of the state that this node has applied.
 #[async_trait]
 pub trait BackupSource: Send + Sync {
-    /// Begins a backup at the newest revision of this node; `at` is the current time. Writes continue meanwhile. Fails
-    /// with [`ConsensusError::DiskFull`] if the node has no space to write its state to disk first.
+    /// Begins a backup at the newest revision of this node; `at` is the current time. The backup does not block writes.
+    /// Fails with [`ConsensusError::DiskFull`] if the node has no space to write its state to disk first.
     async fn backup(&self, at: Timestamp) -> Result<Backup, ConsensusError>;
 }

@@ -1,6 +1,6 @@
 //! Reads changes to configs: the changes after a position, and a signal for new ones.
 //!
-//! Watchers have no queue. Each holds its position and continues from there, however long it was
+//! Watchers have no queue. Each watcher keeps its position and continues from there, no matter how long it was
 //! disconnected.
 
 use crate::KeyFilter;
@@ -115,7 +115,7 @@ impl<'a> ChangeSelector<'a> {
         }
         let full = self.picked.len() >= CHANGES_READ_MAX || self.bytes >= CHANGES_READ_BYTES_MAX;
         let enough = full || self.examined >= CHANGES_EXAMINED_MAX;
-        // Examines a revision to its end, to know which of its changes is the last.
+        // Stop only between revisions, so that the last change of each revision is known.
         if enough && place.revision > self.at.revision {
             self.cut = true;
             return Ok(false);
@@ -159,12 +159,12 @@ impl<'a> ChangeSelector<'a> {
 /// Notifies one watcher of changes in an environment.
 #[async_trait]
 pub trait ChangeSignal: Send + fmt::Debug {
-    /// The last revision that may have changed the environment. No change lies between this revision and the revision
-    /// of a view that was taken before the call.
+    /// The last revision that may have changed the environment. If a view was taken before this call, the environment
+    /// has no change between this revision and the view's revision.
     fn newest(&self) -> Revision;
 
-    /// Waits until the environment, or the rights to read it, changed since the last call or since the signal
-    /// was created.
+    /// Waits until the environment or the rights to read it change. Returns at once if they have changed since the last
+    /// call, or since the signal was created.
     ///
     /// - Returns `false` if the node is stopping and no more notifications will come.
     /// - Cancel-safe: dropping the future loses no notification.

@@ -30,9 +30,9 @@ pub struct ClusterMember {
     pub applied_index: Option<u64>,
     /// Number of log entries by which this member lags the most advanced member that answered; `None` if unknown.
     pub lag: Option<u64>,
-    /// The address for the other members.
+    /// The address that the other members connect to.
     pub peer_addr: String,
-    /// The address for clients.
+    /// The address that clients connect to.
     pub api_url: String,
     /// The release that the member runs; `None` if unknown.
     pub release: Option<String>,
@@ -61,7 +61,7 @@ pub trait ClusterView: Send + Sync {
     async fn status(&self) -> ClusterStatus;
 }
 
-/// The kind of a refused membership change. Nothing was changed, except as stated.
+/// The kind of a refused membership change. Nothing was changed, unless a variant says otherwise.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum MemberFault {
     /// Another member has the id, the name or an address.
@@ -72,8 +72,8 @@ pub enum MemberFault {
     TooMany,
     /// The leader cannot reach the node at its address.
     Unreachable,
-    /// The node responds but is not waiting to join: it was not started for joining, or its disk is empty
-    /// although the cluster knows the node.
+    /// The node responds but is not waiting to join: it was not started in join mode, or its disk is empty although the
+    /// cluster knows the node.
     NotJoining,
     /// The node joined as a learner but did not catch up in time. A retry resumes the admission.
     Behind,
@@ -133,7 +133,7 @@ pub trait Membership: Send + Sync {
     /// - Other commands fail.
     async fn change(&self, command: Stamped<Command>) -> Result<MembershipOutcome, MembershipError>;
 
-    /// Transfers leadership to the member `to`, or to the most advanced one. Returns the new leader.
+    /// Transfers leadership to the member `to`, or to the most up-to-date member. Returns the new leader.
     async fn transfer(&self, to: Option<MemberId>) -> Result<MemberId, MembershipError>;
 
     /// Starts a snapshot of the state on this node, which shortens its log. Does not wait for completion.

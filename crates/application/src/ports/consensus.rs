@@ -24,7 +24,7 @@ pub enum ConsensusError {
     /// do not increase it are still accepted.
     #[error("a member of the cluster is low on disk space")]
     DiskFull,
-    /// The command was proposed, but its outcome is unknown and may stay so.
+    /// The command was proposed, but its outcome is unknown and may never become known.
     #[error("the leader was lost before it responded: the outcome is unknown")]
     OutcomeUnknown,
     /// The node is broken or stopping.
@@ -38,7 +38,7 @@ pub trait Consensus: Send + Sync {
     /// Proposes a command and waits until it is applied, on this node or on the leader.
     ///
     /// - The outcome is durable on a majority of the members.
-    /// - On errors the command was not accepted and never will be, except on
-    ///   [`ConsensusError::OutcomeUnknown`] and on a `Failed` after shutdown began.
+    /// - After an error, the command was not accepted and never will be. The exceptions are
+    ///   [`ConsensusError::OutcomeUnknown`], and `Failed` after shutdown began.
     async fn propose(&self, command: Stamped<Command>) -> Result<Outcome, ConsensusError>;
 }

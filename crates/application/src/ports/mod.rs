@@ -1,4 +1,4 @@
-//! The ports of the use cases, one trait in each file. Each has one adapter and one fake.
+//! The ports of the use cases, one file for each topic. Each port has one adapter and one fake.
 
 mod backup;
 mod changes;

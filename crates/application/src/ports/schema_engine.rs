@@ -19,7 +19,7 @@ pub struct Violation {
     pub message: String,
 }
 
-/// The reason why a document was not checked. Says nothing about the document.
+/// The reason why a document was not checked. It does not mean that the document is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum CheckFault {
     /// The check exceeds the step limit for one document.

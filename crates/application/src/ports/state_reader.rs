@@ -40,11 +40,11 @@ impl Freshness {
 #[derive(Clone)]
 pub struct View {
     pub state: Arc<State>,
-    /// The archive with the bodies that the state refers to, and older ones.
+    /// The archive with the bodies that the state refers to, and older bodies.
     pub archive: Arc<dyn Archive>,
     /// For a stale view: time since this node last heard from a leader, in milliseconds. `None` for a linearizable
-    /// view, and if this node has not heard from a leader since it started. With `LinearizableOrStale`, the value is
-    /// the time since the start in the latter case.
+    /// view. If this node has not heard from a leader since it started, the value is `None` for `Stale`, and the time
+    /// since the start for `LinearizableOrStale`.
     pub stale_for_ms: Option<u64>,
 }
 
@@ -64,12 +64,12 @@ pub trait StateReader: Send + Sync {
     /// - Fails with [`ConsensusError::Behind`] if the node does not reach `min_revision` in time.
     async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError>;
 
-    /// A signal for a watcher of an environment. Views taken after this call contain all earlier changes; the
-    /// signal reports all later ones.
+    /// A signal for a watcher of an environment. Views taken after this call contain all earlier changes; the signal
+    /// reports all later changes.
     fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal>;
 }
 
-/// The archive could not be read, because of the node's disk.
+/// The archive could not be read because of a disk error on this node.
 #[derive(Debug, thiserror::Error)]
 #[error("the archive could not be read")]
 pub struct ArchiveError(#[source] pub Box<dyn std::error::Error + Send + Sync>);
@@ -84,7 +84,8 @@ pub trait Archive: Send + Sync {
         version: Version,
     ) -> Result<Option<ConfigRevision>, ArchiveError>;
 
-    /// At most `limit` versions of a config, the newest first. If `before` is given, only versions older than it.
+    /// At most `limit` versions of a config, the newest first. If `before` is given, returns only versions older than
+    /// `before`.
     fn config_history(
         &self,
         id: &ConfigId,

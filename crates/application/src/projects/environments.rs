@@ -95,12 +95,12 @@ impl Projects {
         request: UpdateEnvironment,
     ) -> Result<ChangeResult<Environment>, Error> {
         let id = &request.id;
-        // The response contains the whole environment.
+        // The response contains the whole environment, so read permission is needed.
         let (permission, resource) = (Permission::EnvironmentRead, Resource::Environment(id));
         self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         let current = |view: &View| {
             let found = view.state.environment(id).ok_or_else(|| Error::no_environment(id))?;
-            // In the command, version 0 stands for an environment to create.
+            // In the command, version 0 means that the environment must be created.
             match request.expected.filter(|expected| *expected != found.version) {
                 Some(expected) => {
                     let (id, current) = (id.clone(), found.version);
@@ -139,7 +139,7 @@ impl Projects {
                 continue;
             };
             if since.is_some() {
-                // This attempt has checked only the changes since the previous one.
+                // This attempt checked only the changes since the previous attempt, so keep the earlier results.
                 effects.unbound.append(&mut unbound);
             }
             checked = Some(view.state.revision());
@@ -159,7 +159,7 @@ impl Projects {
         id: EnvironmentId,
         inherited: bool,
     ) -> Result<ChangeResult<()>, Error> {
-        // On an older view, the environment may not have its base yet.
+        // Use a linearizable view: a stale view may not show the environment's base yet.
         let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
         if view.state.has_bases(&id.project) && !inherited {
             let (resource, now) = (Resource::Environment(&id), self.core.env.clock.now());

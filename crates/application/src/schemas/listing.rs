@@ -1,4 +1,4 @@
-//! Lists of one schema: its versions, and the configs that are bound to it.
+//! Lists for one schema: its versions, and the configs that are bound to it.
 
 use super::{SchemaDetail, Schemas, detail};
 use crate::ports::Freshness;

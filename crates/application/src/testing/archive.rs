@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// An archive in memory. Like a real one it may contain versions newer than a view.
+/// An archive in memory. Like a real archive, it may contain versions newer than a view.
 #[derive(Debug, Default)]
 pub struct MemoryArchive(Mutex<Tables>);
 

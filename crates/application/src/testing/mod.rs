@@ -1,5 +1,5 @@
-//! Fakes of all ports, an application on them, and the contract that they share with real adapters. Only for
-//! tests; production code does not use this module.
+//! Fakes of all ports, an application built on the fakes, and the contract tests that fakes and real adapters must both
+//! pass. Only for tests; production code does not use this module.
 
 mod archive;
 mod clock;
@@ -54,7 +54,7 @@ pub fn application() -> TestApplication {
     application_with(Arc::new(FakeSchemas))
 }
 
-/// An application on the given schema engine and otherwise on fakes.
+/// An application that uses the given schema engine, and fakes for all other ports.
 pub fn application_with(schemas: Arc<dyn crate::ports::SchemaEngine>) -> TestApplication {
     let node = Arc::new(SingleNode::new());
     let clock = Arc::new(FixedClock::new(EPOCH_MS));

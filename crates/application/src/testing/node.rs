@@ -90,7 +90,8 @@ impl SingleNode {
         self.inner().fault = fault;
     }
 
-    /// Applies `command` directly before the next proposal. If several commands are injected, each proposal takes one.
+    /// Applies `command` directly before the next proposal. If several commands are injected, one is applied before
+    /// each proposal.
     pub fn inject_before_next_proposal(&self, command: Stamped<Command>) {
         self.inner().injected.push_back(command);
     }
@@ -192,7 +193,7 @@ impl StateReader for SingleNode {
     }
 }
 
-/// A backup file with one piece.
+/// A backup file that consists of one chunk.
 struct FakeBackup(Option<Vec<u8>>);
 
 #[async_trait]

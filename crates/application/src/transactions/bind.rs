@@ -29,8 +29,8 @@ pub struct BindConfigs {
 }
 
 impl Transactions {
-    /// Binds all live configs of the filter in one transaction, and checks each document against the schema.
-    /// Configs that already have this binding are unchanged. Fails if the others exceed the limits of one
+    /// Binds all live configs of the filter in one transaction, and checks each document against the schema. Configs
+    /// that already have this binding are unchanged. Fails if the remaining configs exceed the limits of one
     /// transaction.
     pub async fn bind(
         &self,
@@ -66,7 +66,7 @@ impl Transactions {
     ) -> Result<Vec<Step>, Error> {
         let BindConfigs { environment, filter, binding, .. } = request;
         let now = self.core.env.clock.now();
-        // The documents are read, and an error quotes them.
+        // Read permission is needed too, because the documents are read and an error may quote them.
         ctx.require_keys(filter, view, Permission::DocumentRead, environment, now)?;
         ctx.require_keys(filter, view, Permission::DocumentWrite, environment, now)?;
         require_environment(view, environment)?;
@@ -77,7 +77,7 @@ impl Transactions {
                 let (at_least, max) = (steps.len() + 1, TRANSACTION_OPERATIONS_MAX);
                 return Err(Error::TooManyChanges { at_least, max });
             }
-            // A missing version was pruned, because a newer one is current.
+            // If the version is missing, a concurrent write superseded it and it was pruned.
             let found = view.archive.config_revision(&config.id, config.version)?.ok_or(Error::Contended)?;
             let content = found.content.unwrap_or_else(Content::empty);
             bytes += content.as_str().len();
@@ -98,7 +98,7 @@ impl Transactions {
     }
 }
 
-/// The live configs of the filter with another binding, sorted by key.
+/// The live configs that match the filter and have a different binding, sorted by key.
 fn differing(view: &View, request: &BindConfigs) -> Vec<Config> {
     let mut found = Vec::new();
     for range in request.filter.ranges() {

@@ -45,15 +45,15 @@ pub struct Promote {
     pub to: EnvironmentId,
     /// The config keys.
     pub filter: KeyFilter,
-    /// The revision after which changes to the source count; `None` for the last promotion.
+    /// Only changes to the source after this revision are promoted; `None` means since the last promotion.
     pub since: Option<Revision>,
     /// `None` refuses the promotion if there is a conflict.
     pub strategy: Option<PromotionStrategy>,
-    /// JSON Pointers to values of the target that do not change.
+    /// JSON Pointers to values of the target that the promotion must not change.
     pub exclude: BTreeSet<String>,
     /// Whether to delete configs that the source deleted.
     pub deletes: bool,
-    /// The revision of the plan: no config of the promotion may have changed since.
+    /// The revision at which the promotion was planned. No config in the promotion may have changed since then.
     pub expected: Option<Revision>,
     /// The change message.
     pub message: Message,
@@ -106,7 +106,7 @@ impl Transactions {
     }
 }
 
-/// The operations that apply the changes. Fails if there are conflicts, and if a config changed after the plan.
+/// The operations that apply the changes. Fails if there are conflicts, or if a config changed after the plan.
 async fn promoted_steps(view: &View, request: &Promote) -> Result<Vec<Step>, Error> {
     let prefer = match request.strategy {
         Some(PromotionStrategy::From | PromotionStrategy::Copy) => Some(MergeSide::Theirs),
@@ -154,8 +154,8 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
     }
 }
 
-/// Fails if the config of the source changed after the revision of the plan. If the config `to` would change, also
-/// fails if a layer or a base near it changed.
+/// Fails if the config of the source changed after the revision of the plan. If the promotion would change the config
+/// `to`, also fails if a layer or a base near `to` changed.
 fn unchanged_since(
     view: &View,
     from: &ConfigId,
@@ -174,8 +174,8 @@ fn unchanged_since(
     }
 }
 
-/// The operation with a precondition on the whole document instead of the environment's own layer, so that a change to
-/// a base after this view outdates the plan too.
+/// Changes the operation's precondition to cover the effective document, not just the environment's own layer. A change
+/// to a base after this view then also invalidates the plan.
 fn guarded(view: &View, mut step: Step) -> Step {
     let id = step.id();
     let tag = view.state.layer_tag(id).filter(|_| is_based(view, &id.environment_id()));

@@ -192,9 +192,9 @@ impl Import {
     }
 }
 
-/// The number of writes before the writes with the key of `next`. The layers of a key must be written together, because
-/// a single layer may not satisfy the schema. Returns the number of all writes if the layers of this key fill a
-/// transaction.
+/// The number of writes in the batch that come before the writes with the key of `next`. All layers of a key must be
+/// written together, because a single layer may not satisfy the schema. If the layers of this key fill a whole
+/// transaction, returns the size of the batch.
 fn whole_keys(batch: &[Write], next: &ConfigRecord) -> usize {
     match batch.iter().rposition(|write| write.record.key != next.key) {
         Some(last) => last + 1,

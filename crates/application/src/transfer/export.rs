@@ -1,4 +1,4 @@
-//! Exporting a view, record by record. Holds names in memory, and never more than one document.
+//! Exporting a view, record by record. Keeps names in memory, but never more than one document at a time.
 
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::layers::{is_based, present};
@@ -38,7 +38,7 @@ pub struct Export {
     ordered: bool,
     /// The environments whose configs are not exported yet, grouped by tree. In each tree, bases are first.
     trees: VecDeque<Vec<EnvironmentId>>,
-    /// The last key of the current tree, the first of `trees`.
+    /// The last exported key of the current tree, which is the first entry of `trees`.
     after: Option<ConfigKey>,
     /// The layers of this key that are not exported yet.
     layers: VecDeque<ConfigId>,
@@ -154,8 +154,8 @@ impl Export {
         Ok(Some(SchemaRecord { name, version, mode, schema: body.schema, newest }))
     }
 
-    /// Sorts the versions by the revisions that registered them. Then a version comes after the versions that it refers
-    /// to, and references without a version resolve to the same version again.
+    /// Sorts the versions by the revisions that registered them. In this order, a version comes after the versions that
+    /// it refers to. On import, a reference without a version then resolves to the same version as in the source.
     async fn order(&mut self) -> Result<(), Error> {
         let mut by_revision = BTreeMap::new();
         for (name, version) in std::mem::take(&mut self.schemas) {
@@ -187,7 +187,7 @@ impl Export {
                 && self.is_effective
                 && is_based(&self.view, environment)
             {
-                // The file contains no bases, so it contains the effective documents.
+                // The file contains no bases, so export the effective documents.
                 if let Some(record) = self.effective(environment)? {
                     self.after = Some(record.key.clone());
                     return Ok(Some(record));

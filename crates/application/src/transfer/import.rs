@@ -27,7 +27,7 @@ pub const IMPORT_PLANNED_BYTES_MAX: usize = 32 * 1024 * 1024;
 pub const IMPORT_SCHEMA_VERSIONS_MAX: usize = 100_000;
 /// Maximum number of configs in an import with the mode `Replace`.
 pub const IMPORT_KEPT_MAX: usize = 200_000;
-/// The size of a record in addition to its document, in bytes.
+/// The overhead of a record on top of its document, in bytes.
 const RECORD_BYTES: usize = 512;
 
 /// How an import treats existing entities.
@@ -35,7 +35,7 @@ const RECORD_BYTES: usize = 512;
 pub enum ImportMode {
     /// Fails if an existing entity differs.
     Create,
-    /// Updates entities that differ and leaves all others.
+    /// Updates entities that differ, and keeps entities that are not in the file.
     #[default]
     Merge,
     /// Updates entities that differ and deletes those that are not in the file.
@@ -59,7 +59,8 @@ pub struct ImportRequest {
     pub source: ExportHeader,
 }
 
-/// An import in progress. Dropping it keeps the changes made so far. Importing the same records again resumes it.
+/// An import in progress. Dropping this value keeps the changes made so far. To resume the import, import the same
+/// records again.
 #[derive(Debug)]
 pub struct Import {
     pub(super) tools: Transfer,
@@ -178,7 +179,7 @@ impl Import {
     }
 
     /// Whether the record is another layer of the last key. The layers of a key must be in one window and one
-    /// transaction. A window can therefore grow to twice its size.
+    /// transaction. A window can therefore grow to twice its normal size.
     fn continues_key(&self, record: &ExportRecord) -> bool {
         let ExportRecord::Config(next) = record else { return false };
         let last = self.window.last();
@@ -192,7 +193,7 @@ impl Import {
         self.report.failed += 1;
     }
 
-    /// Whether the import was stopped by an external failure, so that further records are useless.
+    /// Whether the import was stopped by an external failure, so there is no point in adding more records.
     pub fn is_stopped(&self) -> bool {
         self.report.stopped.is_some()
     }
@@ -252,7 +253,7 @@ impl Import {
         self.known.has_schema(schema)
     }
 
-    /// Checks the window, and executes it if neither it nor an earlier record failed.
+    /// Checks the window. Executes it only if no record has failed so far.
     async fn finish_window(&mut self) {
         let window = std::mem::take(&mut self.window);
         self.window_bytes = 0;

@@ -1,6 +1,6 @@
 //! Export and import of a whole project or environment as records.
 //!
-//! An export reads one view, so it is consistent however long it takes. An import obeys all rules of single
+//! An export reads one view, so it is consistent no matter how long it takes. An import obeys all rules of single
 //! changes. The encoding of records is not defined here.
 
 mod batch;
@@ -93,11 +93,11 @@ pub struct SchemaRecord {
     pub name: SchemaName,
     /// The version number in the source.
     pub version: SchemaVersion,
-    /// How new versions treat documents that do not satisfy them.
+    /// What happens if existing documents do not satisfy a new version.
     pub mode: SchemaMode,
     /// The JSON Schema.
     pub schema: Content,
-    /// Whether this is the newest version of the schema. `None` means that it is, unless the next record is
+    /// Whether this is the newest version of the schema. If `None`, it counts as the newest unless the next record is
     /// another version of the schema.
     pub newest: Option<bool>,
 }
@@ -108,7 +108,7 @@ pub struct ConfigRecord {
     pub environment: EnvironmentName,
     /// The config key.
     pub key: ConfigKey,
-    /// The binding; a pinned version has the number of its [`SchemaRecord`].
+    /// The binding. A pinned version uses the version number of its [`SchemaRecord`] in the file.
     pub binding: Option<Binding>,
     /// Whether the binding is inherited from the base.
     pub inherits_binding: bool,
@@ -165,8 +165,8 @@ impl Transfer {
         Self { core, engine, projects, schemas, transactions }
     }
 
-    /// Exports a project. The caller must have the permission to read all of it: an incomplete export would
-    /// delete the rest when it is imported.
+    /// Exports a project. The caller must be allowed to read the whole project, because importing an incomplete export
+    /// could delete the missing parts.
     pub async fn export_project(
         &self,
         ctx: &RequestContext,

@@ -37,7 +37,7 @@ pub(super) enum ImportAction {
 enum PlannedBinding {
     /// The bound schema version is registered, or the config has no binding.
     Registered(Option<Binding>),
-    /// Its schema version is on an earlier line of the file and not registered yet.
+    /// The bound schema version is on an earlier line of the file and is not registered yet.
     NotRegistered,
 }
 
@@ -94,8 +94,8 @@ impl Import {
             let moved = UpdateEnvironment { id, expected, base, is_abstract, description: None };
             return Ok(Some(ImportAction::Rebase(moved)));
         }
-        // Without all its layers, an environment would have invalid documents. It is abstract until the import is
-        // complete.
+        // Without all its layers, an environment would have invalid documents. So the environment stays abstract until
+        // the import is complete.
         let is_new = !there && base.is_some() && !is_abstract;
         if self.scope.is_none() && (is_new || is_unfinished) {
             self.unfinished.push((line, id.clone()));
@@ -106,8 +106,9 @@ impl Import {
         Ok((!there).then_some(ImportAction::Environment(new)))
     }
 
-    /// Does nothing for a registered version. A version that is not registered is added only after the newest
-    /// registered one. Otherwise, documents would have to satisfy an old version until the next is added.
+    /// Plans a schema version. Does nothing if the version is already registered. A new version is added only if it
+    /// comes after the newest registered version. Otherwise, documents would have to satisfy an old version until the
+    /// next version is added.
     pub(super) async fn plan_schema(
         &mut self,
         view: &View,
@@ -198,8 +199,8 @@ impl Import {
     ) -> Result<Option<ImportAction>, Error> {
         self.within_scope(&record.environment)?;
         let id = self.config_id(record);
-        // The result "unchanged" reveals the document, so it requires the permission to read it. An API key that may
-        // read the whole project need not name an abstract environment in its scope.
+        // The result "unchanged" reveals the document, so it requires read permission. An API key that may read the
+        // whole project need not name an abstract environment in its scope.
         self.require(view, Permission::DocumentRead, Resource::Config(&id)).or_else(|error| {
             match self.require(view, Permission::DocumentRead, Resource::Project(&self.project)) {
                 Ok(()) => Ok(()),

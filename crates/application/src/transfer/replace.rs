@@ -84,8 +84,8 @@ impl Import {
         }
     }
 
-    /// The deletions of one transaction. It deletes all layers of a key, because a document may satisfy its schema only
-    /// with all of them.
+    /// The deletions of one transaction. All layers of a key are deleted together, because a document that lacks some
+    /// of its layers may break its schema.
     fn next_deletions(&self, view: &View, tree: &[EnvironmentId], after: Option<&ConfigKey>) -> Vec<Step> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
         let gone = |config: &&Config| !self.configs_to_keep.contains(&config.id);

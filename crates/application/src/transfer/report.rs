@@ -46,7 +46,8 @@ pub struct ImportReport {
     pub failed: u64,
     /// The first refused records.
     pub failures: Vec<ImportFailure>,
-    /// The reason why the import stopped although no record is wrong. Importing the same records again resumes it.
+    /// The reason why the import stopped although no record is wrong. To resume the import, import the same records
+    /// again.
     pub stopped: Option<Error>,
     /// The newest revision that the import created or read.
     pub revision: Revision,

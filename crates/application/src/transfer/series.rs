@@ -1,5 +1,5 @@
-//! The mapping of a file's schema versions to those of the target, whose numbers may differ. In a dry run,
-//! and until they are registered, versions are only planned.
+//! The mapping of a file's schema versions to the target's schema versions, which may have different numbers. In a dry
+//! run, and until they are registered, versions are only planned.
 
 use crate::Error;
 use crate::ports::{Validator, View};
@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
-/// Maximum number of registered versions that are compared with an imported one; the newest are compared.
+/// Maximum number of registered versions, newest first, that are compared with an imported version.
 const VERSIONS_COMPARED_MAX: usize = 100;
 
 /// A schema version of the file.
@@ -16,7 +16,7 @@ const VERSIONS_COMPARED_MAX: usize = 100;
 pub(super) enum VersionSlot {
     /// Registered under this number.
     Registered(SchemaVersion),
-    /// Planned; the validator checks documents until it is registered.
+    /// Planned; the validator checks documents until the version is registered.
     Planned(Arc<dyn Validator>),
     /// Left out: an old version that does not fit into the target's history.
     Skipped,
@@ -36,7 +36,7 @@ impl fmt::Debug for VersionSlot {
 #[derive(Debug, Default)]
 pub(super) struct Series {
     slots: BTreeMap<SchemaVersion, VersionSlot>,
-    /// The number, in the file, of the last version read.
+    /// The version number that the file gives to the last version read.
     last: Option<SchemaVersion>,
 }
 
@@ -71,13 +71,13 @@ impl fmt::Debug for dyn Validator {
 }
 
 impl ImportIndex {
-    /// The last version read of a schema.
+    /// The last version of a schema that was read from the file.
     pub(super) fn last(&self, name: &SchemaName) -> Option<&VersionSlot> {
         let series = self.series.get(name)?;
         series.slots.get(&series.last?)
     }
 
-    /// The number, in the file, of the last version read of a schema.
+    /// The version number that the file gives to the last version read for a schema.
     pub(super) fn last_number(&self, name: &SchemaName) -> Option<SchemaVersion> {
         self.series.get(name)?.last
     }
@@ -124,7 +124,7 @@ impl ImportIndex {
     }
 }
 
-/// The number under which `body` is already registered: preferably the same number, or the newest.
+/// The version under which `body` is already registered. Prefers the version `number`, and otherwise the newest match.
 pub(super) fn find(
     view: &View,
     schema: &Schema,

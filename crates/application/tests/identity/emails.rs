@@ -115,7 +115,7 @@ async fn only_addresses_that_another_operation_returns_are_visible() {
     };
     check(Permission::UserRead, RoleScope::Platform, Some("a"), everybody).await;
     check(Permission::UserRead, RoleScope::Platform, None, everybody).await;
-    // A platform permission has no effect in a role of a project.
+    // A platform permission has no effect in a role that is granted in a project.
     check(Permission::UserRead, in_project("a"), Some("a"), UNKNOWN_USER).await;
     check(Permission::MemberRead, in_project("a"), Some("a"), &["ann"]).await;
     check(Permission::MemberRead, in_project("a"), Some("b"), UNKNOWN_USER).await;
@@ -137,7 +137,7 @@ async fn users_see_their_own_address() {
     for project in [None, Some("a")] {
         assert_eq!(office.shown(&nil, project).await, (vec!["nil"], 1));
     }
-    // A caller who is not an actor in the response needs no look-up.
+    // No lookup is needed if the caller is not one of the actors in the response.
     office.world.new_user("zoe").await;
     let zoe = office.world.ctx("zoe").await;
     assert_eq!(office.shown(&zoe, None).await, (vec![], 0));

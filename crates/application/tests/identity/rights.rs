@@ -52,7 +52,7 @@ async fn outdated_rights_in_a_token_are_looked_up_again() {
     let world = World::new().await;
     let (ann, _) = world.member("ann", "viewer", in_project("a")).await;
     let signed = world.signed("ann").await;
-    // A change without an outbox entry: only the age of cached rights leads to a new look-up.
+    // The change has no outbox entry, so the rights are looked up again only when the cached rights are too old.
     let binding = application::ports::identity::RoleBinding {
         subject: Subject::User(ann.id.clone()),
         role: role("editor"),
@@ -68,7 +68,7 @@ async fn outdated_rights_in_a_token_are_looked_up_again() {
     assert_eq!(grants(&world.with_token(&signed).await.expect("valid")), 1);
     world.test.clock.advance(1);
     assert_eq!(grants(&world.with_token(&signed).await.expect("valid")), 2);
-    // The result is cached, so the database is not asked for each request.
+    // The result is cached, so the database is not queried for each request.
     world.id.store.set_unavailable(true);
     assert_eq!(grants(&world.with_token(&signed).await.expect("the cached grants")), 2);
     world.id.store.set_unavailable(false);
@@ -132,7 +132,7 @@ async fn grants_beyond_the_limit_of_a_token_are_looked_up() {
         .get(&ctx, &last, Freshness::STALE)
         .await
         .expect("each project is visible to the user");
-    // The database is needed for the look-up, once in ten minutes.
+    // The lookup needs the database, once every ten minutes.
     let signed = world.signed("ann").await;
     world.id.store.set_unavailable(true);
     world.with_token(&signed).await.expect("looked up a moment ago");

@@ -42,7 +42,7 @@ const USE_CASES: [(u8, Permission); 24] = [
     (23, Permission::DocumentRead),
 ];
 
-/// Calls a use case on missing or protected objects, to test only its authorisation.
+/// Calls a use case on objects that are missing or protected, so that only its authorisation is tested.
 async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), Error> {
     let app = &world.test.application;
     let fresh = Freshness::LINEARIZABLE;
@@ -117,8 +117,8 @@ async fn every_use_case_needs_its_permission() {
             Some(&missing),
             "use case {use_case} without {permission:?}: {without:?}"
         );
-        // A rollback also shows the earlier document, a patch the unchanged parts, and a project change the
-        // whole project.
+        // These use cases also need read permission: a rollback returns the earlier document, a patch returns the
+        // unchanged parts, and a project change returns the whole project.
         let also = match use_case {
             17 | 21 => Permission::DocumentRead,
             2 => Permission::ProjectRead,

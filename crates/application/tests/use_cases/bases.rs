@@ -47,7 +47,8 @@ async fn counted<T>(future: impl Future<Output = T>) -> (T, usize) {
     (done, polls)
 }
 
-/// Other changes may be held back during the second check. A comparison of documents yields after each config.
+/// The second check must be short, because other changes may be blocked while it runs. A comparison yields after each
+/// config, so the number of polls shows how much was compared.
 #[tokio::test]
 async fn a_second_check_compares_only_what_changed() {
     let world = World::layered().await;
@@ -62,7 +63,7 @@ async fn a_second_check_compares_only_what_changed() {
     assert!((100..150).contains(&polls), "{polls} polls");
 }
 
-/// A comparison of documents would yield after each config.
+/// A comparison of documents would yield after each config, which would show in the number of polls.
 #[tokio::test]
 async fn a_new_description_compares_no_documents() {
     let world = World::layered().await;
@@ -194,7 +195,8 @@ async fn concurrent_changes_of_an_environment_are_combined() {
     }
 }
 
-/// The documents under both bases were invalid. While `prod` changes its base, its current document becomes valid.
+/// The document of `prod` is invalid under both the old and the new base. While the base is being changed, a concurrent
+/// write makes the current document valid.
 #[tokio::test]
 async fn a_new_base_must_not_break_a_document_that_was_repaired_meanwhile() {
     let world = World::layered().await;
@@ -213,7 +215,7 @@ async fn a_new_base_must_not_break_a_document_that_was_repaired_meanwhile() {
     assert!(matches!(moved, Err(Error::ChangeBreaksDocuments(_))), "{moved:?}");
 }
 
-/// A writer commits before every proposal, until a hold stops it.
+/// A concurrent writer commits before every proposal, until a hold blocks the writer.
 #[tokio::test]
 async fn a_change_of_a_base_completes_despite_constant_writes() {
     let world = World::bound_above().await;
@@ -227,7 +229,7 @@ async fn a_change_of_a_base_completes_despite_constant_writes() {
     assert_eq!(held, None, "released");
 }
 
-/// A writer changes the layer below before every proposal, until a hold stops it.
+/// A concurrent writer changes the layer below before every proposal, until a hold blocks the writer.
 #[tokio::test]
 async fn a_change_of_a_layer_completes_despite_constant_writes_below() {
     let world = World::bound_above().await;
@@ -279,7 +281,7 @@ async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
     assert_eq!(gone.map(|effect| effect.name.as_str()).collect::<Vec<_>>(), ["p/eu/a"]);
 }
 
-/// A node on which a change is committed directly after the next view.
+/// A node that commits a concurrent change right after the next view is taken.
 struct Overtaken {
     node: Arc<SingleNode>,
     rival: Mutex<Option<Stamped<Command>>>,
@@ -302,7 +304,7 @@ impl StateReader for Overtaken {
 }
 
 impl World {
-    /// The application on a node where `rival` is committed directly after the first view.
+    /// The application on a node that commits `rival` right after the first view is taken.
     fn overtaken_by(&self, rival: Stamped<Command>) -> Application {
         let mut ports = self.test.ports.clone();
         ports.state = Arc::new(Overtaken { node: self.test.node.clone(), rival: Mutex::new(Some(rival)) });
@@ -339,7 +341,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     assert_eq!(world.patch_overtaken("eu", Some(removal)).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
 }
 
-/// The first request committed the change after the retry found no receipt.
+/// The retry finds no receipt, and then the first request commits the change.
 #[tokio::test]
 async fn a_concurrent_retry_is_a_replay() {
     let world = World::layered().await;

@@ -110,7 +110,7 @@ async fn a_put_fails_when_its_schema_keeps_changing() {
     assert!(matches!(refused, Err(Error::Contended)), "{refused:?}");
 }
 
-/// A node that is behind decides on the current state.
+/// A node that is behind still checks documents against the current state.
 #[tokio::test]
 async fn a_node_that_is_behind_checks_against_the_current_schema() {
     let world = World::new().await;

@@ -6,8 +6,8 @@ use application::{BaseChange, CreateApiKey, Error, Moment, RequestContext, Writt
 use domain::{Actor, Content, KeyLabel, LayerMode, Permission};
 
 impl World {
-    /// The context of an API key that may read the documents of these environments; of the whole project if there are
-    /// none.
+    /// The context of an API key that may read the documents of these environments, or of the whole project if the list
+    /// is empty.
     async fn reader(&self, environments: &[&str]) -> RequestContext {
         let names = environments.iter().map(|name| environment(name).name).collect();
         let request = CreateApiKey {

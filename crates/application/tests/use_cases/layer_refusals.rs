@@ -71,7 +71,7 @@ async fn a_rollback_restores_a_layer_of_an_inherited_config() {
     assert_eq!(world.show("prod", "a").await.as_deref(), Some(r#"{"x":1,"y":1}"#));
 }
 
-/// These are the configs to change before the schema can be deleted.
+/// The count tells the user how many configs must be changed before the schema can be deleted.
 #[tokio::test]
 async fn a_schema_counts_the_configs_with_an_own_binding() {
     let world = World::layered().await;

@@ -15,7 +15,7 @@ async fn copy_project(world: &World, change_bases: bool) -> ImportReport {
     import_into(world, "q", change_bases, export).await
 }
 
-/// Imports the export into a project, and deletes the rest of the project.
+/// Imports the export into a project, and deletes everything in the project that is not in the export.
 async fn import_into(world: &World, name: &str, change_bases: bool, mut export: Export) -> ImportReport {
     let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
     let source = ExportHeader { project: project("p"), environment: None, revision: Revision(1), own: true };
@@ -59,7 +59,7 @@ async fn a_project_with_layers_is_exported_and_imported() {
         assert_eq!(report.configs.unchanged == 0, changed, "{report:?}");
     }
     assert_eq!(layers_of(&world, "q"), layers_of(&world, "p"));
-    // Another tree is refused instead of being rebuilt.
+    // If the target has different bases, the import is refused instead of changing them.
     let base = BaseChange::Set(Some(environment("default").name));
     world.update_environment("eu", base, None).await.expect("accepted");
     let refused = copy_project(&world, false).await;
@@ -69,7 +69,7 @@ async fn a_project_with_layers_is_exported_and_imported() {
     assert_eq!(layers_of(&world, "q"), layers_of(&world, "p"));
 }
 
-/// The target has its base under another name.
+/// The base has a different name in the target.
 #[tokio::test]
 async fn an_import_replaces_a_base_only_on_request() {
     let world = World::layered().await;
@@ -147,7 +147,7 @@ async fn the_export_of_an_environment_has_effective_documents() {
     assert_eq!(exported(true).await, [r#"a={"y":2}"#]);
 }
 
-/// The layers of a key follow each other, the base first, so that an import writes them together.
+/// The layers of a key are adjacent in the export, base first, so that an import writes them together.
 #[tokio::test]
 async fn the_export_of_a_project_keeps_the_layers_of_a_key_together() {
     let world = World::layered().await;

@@ -1,4 +1,5 @@
-//! Fixtures: the environments `prod` on `default` and `eu` on `prod`, and short forms of requests on layers.
+//! Fixtures: the environment `prod` with the base `default`, `eu` with the base `prod`, and helpers for requests on
+//! layers.
 
 use crate::world::*;
 use application::ports::Freshness;
@@ -18,7 +19,7 @@ pub fn of(name: &str, key: &str) -> ConfigId {
 }
 
 impl World {
-    /// The project with `prod` on `default`, and `eu` on `prod`.
+    /// The project in which `prod` has the base `default`, and `eu` has the base `prod`.
     pub async fn layered() -> Self {
         let world = Self::new().await;
         world.environment("prod", Some("default"), false).await.expect("created");

@@ -289,7 +289,7 @@ async fn the_effective_history_names_the_layer_of_each_change() {
     let world = World::layered().await;
     world.put("a", r#"{"x":1}"#).await;
     world.layer("prod", "a", LayerMode::Merge, r#"{"x":2}"#).await.expect("accepted");
-    // The member is overridden, so that `prod` and `eu` show no difference.
+    // A layer overrides this member, so the documents of `prod` and `eu` do not change.
     world.put("a", r#"{"x":3}"#).await;
     world.put("a", r#"{"x":3,"y":1}"#).await;
     world.layer("eu", "a", LayerMode::Hide, "").await.expect("accepted");

@@ -26,7 +26,7 @@ impl World {
     }
 }
 
-/// A writer commits before every proposal, until a hold stops it.
+/// A concurrent writer commits before every proposal, until a hold blocks the writer.
 #[tokio::test]
 async fn a_schema_change_completes_despite_constant_writes() {
     let world = World::new().await;

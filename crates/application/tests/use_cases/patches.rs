@@ -80,7 +80,7 @@ async fn a_patch_with_an_outdated_version_is_refused() {
     };
     assert_eq!((expected, current), (Some(Version(1)), Version(2)));
     assert!(world.patch("{}", at(3)).await.is_err());
-    // A concurrent write comes first: the expected version is gone.
+    // A concurrent write commits first, so the expected version is no longer current.
     world.test.node.inject_before_next_proposal(world.rival_text(r#"{"rival":1}"#));
     let conflict = world.patch(r#"{"c":1}"#, at(2)).await;
     assert!(matches!(conflict, Err(Error::Rejected(Rejection::VersionConflict { .. }))), "{conflict:?}");

@@ -1,5 +1,5 @@
-//! No committed change makes a document violate its schema, for random changes in random order. At every revision, the
-//! documents equal those of a second implementation of layers.
+//! Property test with random changes in random order: no committed change makes a document violate its schema. At every
+//! revision, the documents match a second implementation of layers.
 
 use crate::world::{World, content, project, schema};
 use application::ports::{Archive, Consensus, ConsensusError, Consistency, Freshness};

@@ -121,7 +121,7 @@ async fn deletions_are_promoted_on_request() {
     assert_eq!((world.show("prod", "new").await, world.show("prod", "own").await.is_some()), (None, true));
     world.layer("staging", "new", LayerMode::Replace, "2").await.expect("accepted");
     world.promoted(promote(&["new"])).await.expect("created again on both sides");
-    // A deletion by the target itself is not undone silently.
+    // If the target itself deleted the config, a promotion does not silently recreate it.
     world.delete_layer("prod", "new").await.expect("accepted");
     world.layer("staging", "new", LayerMode::Replace, "3").await.expect("accepted");
     let refused = world.promoted(promote(&["new"])).await;
@@ -186,7 +186,7 @@ async fn a_promoted_deletion_conflicts_with_changes_of_the_target() {
     assert_eq!((found.total, &found.conflicts[0].key), (1, &config("db").key));
     let kept = world.promoted(deletes(Some(PromotionStrategy::To))).await.expect("decided");
     assert!(kept.item.results.is_empty(), "{kept:?}");
-    // Another order of the members is not a change.
+    // Reordering members is not a change.
     world.merge_layer("prod", r#"{"x":1,"pool":9}"#).await;
     assert_eq!(keys(&world.promoted(deletes(None)).await.expect("no conflict")), ["db"]);
     world.merge_layer("staging", r#"{"pool":9}"#).await;
@@ -211,7 +211,7 @@ async fn a_plan_can_be_promoted_exactly() {
     world.promoted(Promote { expected: Some(planned), ..promote(&[]) }).await.expect("nothing changed since");
 }
 
-/// The promotion has compared the plan with the current state when another request changes the base.
+/// Another request changes the base after the promotion has compared its plan with the current state.
 #[tokio::test]
 async fn a_change_directly_before_the_commit_outdates_a_plan() {
     let world = World::staged().await;
@@ -325,7 +325,8 @@ async fn environments_are_compared_page_by_page() {
         (items.collect::<Vec<_>>().join(" "), next, found.equal, found.page.revision)
     };
     let (items, next, equal, revision) = compared(false, None, None).await;
-    // `b` is equal, and so are `d` and `db`, which are before the next difference.
+    // Three configs are equal: `b`, `d` and `db`. The last two are counted because they come before the next
+    // difference.
     assert_eq!((items.as_str(), next.as_deref(), equal), ("a<> c>", Some("db"), 3));
     world.layer("prod", "f", LayerMode::Replace, "1").await.expect("accepted");
     let (items, next, equal, _) = compared(false, Some("db"), Some(revision)).await;

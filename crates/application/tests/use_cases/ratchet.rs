@@ -1,4 +1,5 @@
-//! Schemas with the mode `ratchet`: failing documents may stay, none may be added, and they are listed.
+//! Schemas with the mode `ratchet`: existing failing documents may stay and are listed, and new failing documents are
+//! refused.
 
 use crate::world::*;
 use application::ports::Freshness;

@@ -44,7 +44,7 @@ async fn documents_must_satisfy_referenced_schemas() {
     let refused = world.put_with("a", "{}", follow("s"), Precondition::Absent).await;
     assert!(matches!(refused, Err(Error::ValidationFailed { .. })), "{refused:?}");
     world.put_with("a", "{\"x\":1}", follow("s"), Precondition::Absent).await.expect("valid");
-    // A newer base has no effect until `s` is registered again.
+    // A newer version of the schema `base` has no effect until `s` is registered again.
     world.update_schema("base", "{\"required\":[\"y\"]}").await.expect("no config is bound to base");
     world.put_with("b", "{\"x\":1}", follow("s"), Precondition::Absent).await.expect("valid");
     let refused = world.update_schema("s", USES_BASE).await;

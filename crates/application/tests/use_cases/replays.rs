@@ -27,7 +27,7 @@ impl World {
     }
 }
 
-/// Versions that the archive pruned after an older view are reported as pruned, not as missing.
+/// A version that was pruned after the view was taken is reported as pruned, not as missing.
 #[tokio::test]
 async fn a_version_pruned_during_a_read_is_reported_as_pruned() {
     let world = World::new().await;

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl World {
-    /// The failures in a backup of the current state whose documents are replaced by these.
+    /// The failures that a backup of the current state has if its documents are replaced with `documents`.
     async fn broken(&self, documents: Vec<ConfigRevision>) -> Vec<DocumentFailure> {
         let (state, archive) = (self.test.node.state(), self.test.node.archive());
         let newest = archive.schema_revision(&schema("s"), SchemaVersion(1)).expect("read");
@@ -101,7 +101,7 @@ async fn a_backup_is_checked_as_its_environments_show_it() {
     let world = World::layered().await;
     world.create_schema("s", r#"{"required":["x"]}"#).await.expect("a schema");
     world.put_with("a", r#"{"x":1}"#, follow("s"), Precondition::Absent).await.expect("valid");
-    // Alone, the layer breaks the schema.
+    // Without its base, the layer would break the schema.
     world.layer("prod", "a", LayerMode::Merge, r#"{"y":2}"#).await.expect("valid");
     let (base, layer) = (world.stored(&config("a")), world.stored(&of("prod", "a")));
     assert!(world.broken(vec![base.clone(), layer.clone()]).await.is_empty());

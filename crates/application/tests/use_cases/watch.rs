@@ -274,7 +274,7 @@ fn change(key: &str, bytes: usize) -> Arc<ConfigRevision> {
     })
 }
 
-/// Reads all pieces of the changes (revision, key, bytes); returns (revision, index, last) of each change.
+/// Reads the changes, given as (revision, key, bytes), batch by batch. Returns (revision, index, last) for each change.
 fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool)>> {
     let environment = environment("default");
     let (mut after, mut pieces) = (ChangePosition::end_of(Revision(0)), Vec::new());
@@ -317,7 +317,8 @@ fn reads_are_bounded_and_may_split_a_revision() {
     assert_eq!(pieces.iter().map(Vec::len).collect::<Vec<_>>(), [CHANGES_READ_MAX, 5]);
     let lasts: Vec<bool> = pieces.iter().flatten().map(|(.., last)| *last).collect();
     assert!(lasts.iter().rev().skip(1).all(|last| !last) && lasts[lasts.len() - 1], "{lasts:?}");
-    // The last change of a full piece still ends its revision if only changes to unwatched keys follow in it.
+    // The last change of a full batch still counts as the end of its revision if the rest of that revision changes only
+    // unwatched keys.
     let mut full: Vec<(u64, &str, usize)> = (0..CHANGES_READ_MAX).map(|_| (1, "w", 1)).collect();
     full.extend([(1, "x", 1), (2, "w", 1)]);
     let pieces = read_all(&full, 2);

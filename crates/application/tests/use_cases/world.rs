@@ -1,4 +1,4 @@
-//! Fixtures: the project `p` with the environment `default`, and short forms of requests.
+//! Fixtures: the project `p` with the environment `default`, and helpers for requests.
 
 use application::testing::{TestApplication, application};
 use application::{

@@ -76,21 +76,21 @@ impl State {
         }
     }
 
-    /// Fails with the rejection that applying the command now, at its own time, would return.
+    /// Fails with the rejection that the command would get if it were applied now, with its own timestamp.
     pub fn would_accept(&self, stamped: &Stamped<Command>) -> Result<(), Rejection> {
         let replayed = stamped.idempotency.is_some_and(|own| self.answer(&own.key, stamped.at).is_some());
         if replayed { Ok(()) } else { decide(self, stamped).map(drop) }
     }
 
-    /// The recorded time of a command with the time `at`: never earlier than the time of the previous command, even
-    /// when a new leader's clock is behind. Reads by time need that order. Expiry is decided by the leader's clock
-    /// alone, so that one wrong clock expires nothing permanently.
+    /// The time to record for a command stamped `at`. It is never earlier than the previous command's time, even if a
+    /// new leader's clock is behind, because reads by time rely on this order. Expiry uses the leader's clock instead
+    /// of the recorded time, so one wrong clock cannot expire anything permanently.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
         at.max(self.header.time)
     }
 
     /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. A project
-    /// never evicts the receipts of a project that has fewer.
+    /// never causes evictions in a project that has fewer receipts.
     fn expired_answers(&self, stamped: &Stamped<Command>) -> Vec<Event> {
         if stamped.idempotency.is_none() {
             return Vec::new();
@@ -111,7 +111,7 @@ impl State {
         gone.into_iter().map(|key| Event::ReceiptExpired { key }).collect()
     }
 
-    /// The receipt of these events, after they were folded in.
+    /// The receipt for these events. Call this after the events are folded into the state.
     pub(super) fn receipt(&self, events: &[Event]) -> Receipt {
         let written = |event: &Event| match event {
             Event::ConfigPut(NewConfigVersion { version, .. }) | Event::ConfigDeleted { version, .. } => {
@@ -212,8 +212,8 @@ impl Commit {
         })
     }
 
-    /// The config versions that these events prune: the config, the first pruned version, and the first that
-    /// stays.
+    /// The config versions that these events prune: the config, the first pruned version, and the first version that is
+    /// kept.
     pub fn pruned(&self) -> impl Iterator<Item = (&ConfigId, Version, Version)> + '_ {
         self.events.iter().filter_map(|event| match event {
             Event::HistoryPruned { id, from, oldest, .. } => Some((id, *from, *oldest)),
@@ -221,7 +221,8 @@ impl Commit {
         })
     }
 
-    /// The schemas that these events delete, with their newest version. The archive removes all versions up to it.
+    /// The schemas that these events delete, each with its newest version. The archive removes all versions up to and
+    /// including that version.
     pub fn schemas_gone(&self) -> impl Iterator<Item = (&SchemaId, SchemaVersion)> + '_ {
         self.events.iter().filter_map(|event| match event {
             Event::SchemaDeleted { id, version } => Some((id, *version)),

@@ -1,4 +1,4 @@
-//! Folding events into the state. Only writes, and cannot fail: all checks are in `decide`.
+//! Folding events into the state. This module only writes and cannot fail: all checks are in `decide`.
 
 use super::State;
 use super::usage::ConfigUsage;
@@ -227,7 +227,7 @@ fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: 
     state.insert_retired(id.clone(), retired);
 }
 
-/// The versions to remove from the count of a config's history.
+/// The pruned versions, to subtract from the size of a config's history.
 struct PruneCount {
     from: Version,
     oldest: Version,
@@ -235,7 +235,7 @@ struct PruneCount {
 }
 
 impl PruneCount {
-    /// The bytes that remain of a history of `versions` versions and `bytes` bytes.
+    /// The bytes that remain after pruning, given a history of `versions` versions and `bytes` bytes.
     fn rest(&self, bytes: u64, versions: u64, gaps: &NumberGaps) -> u64 {
         let gone = gaps.count(self.from.0, self.oldest.0);
         if gone >= versions {

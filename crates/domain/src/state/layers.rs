@@ -13,10 +13,10 @@ use std::ops::Bound;
 pub struct LayerStack<'a> {
     /// The layers that make the document, from the environment down; empty if the config does not exist.
     pub layers: Vec<&'a Config>,
-    /// The highest revision of any layer, deletion or base link from the environment down to the last of `layers`. It
-    /// grows with every change to the document.
+    /// The highest revision of any layer, deletion or base link from the environment down to the last of `layers`. The
+    /// value increases with every change to the document.
     pub revision: Revision,
-    /// The layer whose binding applies. It may be below `layers`.
+    /// The layer whose binding applies. This layer may be below all of `layers`.
     pub bound: Option<&'a Config>,
 }
 
@@ -60,8 +60,8 @@ impl State {
         self.environments(project).any(|found| !found.links.is_empty() && found.linked() > since)
     }
 
-    /// The configs whose documents are checked against the schema of this layer: its own config, and those above that
-    /// inherit the binding. Configs of abstract environments are not checked.
+    /// The configs whose documents are checked against this layer's schema: the layer's own config, and the configs
+    /// above that inherit the binding. Configs of abstract environments are not checked.
     pub fn bound_by(&self, layer: &Config) -> Vec<ConfigId> {
         let viewers = self.subtree(&layer.id.environment_id()).into_iter().filter(|id| !self.is_abstract(id));
         let configs = viewers.map(|viewer| ConfigId { environment: viewer.name, ..layer.id.clone() });
@@ -108,15 +108,15 @@ impl State {
         found
     }
 
-    /// The environments *near* this one: its chain and its subtree. Their layers of a key can affect that key's
-    /// effective documents in this environment and in the environments above it.
+    /// The environments *near* this one: its chain and its subtree. A layer in any of these environments can affect the
+    /// effective documents in this environment or above it.
     pub fn near(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let mut near = self.subtree(id);
         near.extend(self.chain(id).into_iter().skip(1));
         near
     }
 
-    /// The number of environments above, which inherit the layer.
+    /// The number of environments above the layer's environment. These environments inherit the layer.
     pub(super) fn seen_above(&self, id: &ConfigId) -> u64 {
         if self.above.is_empty() { 0 } else { self.subtree(&id.environment_id()).len() as u64 - 1 }
     }
@@ -147,7 +147,7 @@ impl State {
                 break;
             };
             if !decided {
-                // Count this even if the environment has no base now, because it may have had a base earlier.
+                // Include the last base change even if the environment has no base now: it may have had a base earlier.
                 revision = revision.max(environment.linked());
             }
             let Some(base) = environment.base() else { break };
@@ -163,7 +163,7 @@ impl State {
         stack.exists().then_some(LayerTag { version, revision: stack.revision })
     }
 
-    /// The keys of the live layers in these environments from `from` on, in order and each once.
+    /// The keys of the live layers in these environments, starting at `from`, sorted and without duplicates.
     pub fn layer_keys<'a>(
         &'a self,
         environments: &'a [EnvironmentId],

@@ -49,8 +49,7 @@ pub struct Header {
     pub audit_head: Digest,
     /// The active format version.
     pub active_version: u32,
-    /// The recorded time of the last accepted command. It never decreases, whatever the clock of a leader
-    /// says.
+    /// The recorded time of the last accepted command. It never decreases, even if a leader's clock is behind.
     #[serde(default)]
     pub time: Timestamp,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -98,7 +97,7 @@ pub struct State {
     followers_by_age: OrdMap<SchemaId, OrdSet<(Revision, ConfigId)>>,
     /// Derived: the stored receipts by their revision, the oldest first.
     answers_by_age: OrdMap<Revision, Digest>,
-    /// Derived: the same for each project, and for the platform.
+    /// Derived: the stored receipts by revision, for each project and for the platform.
     answers_by_project: OrdMap<Option<ProjectName>, OrdMap<Revision, Digest>>,
 }
 
@@ -202,7 +201,8 @@ impl State {
         self.schemas.range(start..).map(|(_, s)| s).take_while(move |s| s.id.project == *project)
     }
 
-    /// Whether one of `from` is `to` or refers to it, directly or through others, in any version.
+    /// Whether any schema in `from` is `to` or refers to `to`, directly or indirectly. References in all versions
+    /// count.
     pub fn schemas_lead_to(&self, from: impl Iterator<Item = SchemaId>, to: &SchemaId) -> bool {
         let (mut open, mut seen): (Vec<_>, _) = (from.collect(), BTreeSet::new());
         while let Some(id) = open.pop() {
@@ -256,7 +256,7 @@ impl State {
         self.retired_configs.get(id).cloned()
     }
 
-    /// The deleted configs of an environment from `from` on, sorted by key.
+    /// The deleted configs of an environment starting at `from`, sorted by key.
     pub fn retired_configs_from<'a>(
         &'a self,
         environment: &'a EnvironmentId,
@@ -270,7 +270,7 @@ impl State {
             })
     }
 
-    /// The configs of an environment from `from` on, sorted by key.
+    /// The configs of an environment starting at `from`, sorted by key.
     pub fn configs_from<'a>(
         &'a self,
         environment: &'a EnvironmentId,
@@ -282,7 +282,7 @@ impl State {
             .take_while(move |c| c.id.project == environment.project && c.id.environment == environment.name)
     }
 
-    /// The configs bound to a schema after `after`, pinned ones included, in order.
+    /// The configs bound to a schema, including pinned configs, in order, starting after `after`.
     pub fn bound_after<'a>(
         &'a self,
         schema: &SchemaId,
@@ -295,7 +295,7 @@ impl State {
             .filter_map(|id| self.config(id))
     }
 
-    /// The configs that follow the newest version of a schema, after `after`, in order.
+    /// The configs that follow the newest version of a schema, in order, starting after `after`.
     pub fn followers_after<'a>(
         &'a self,
         schema: &SchemaId,
@@ -329,8 +329,8 @@ impl State {
         self.api_keys.get(key)
     }
 
-    /// The API keys that an actor created, directly or through API keys that it created, in all projects and
-    /// of the platform.
+    /// The API keys that an actor created, directly or through other API keys that the actor created. Covers all
+    /// projects and the platform.
     pub fn api_keys_made_by(&self, maker: &Actor) -> Vec<&ApiKey> {
         let mut by_maker: BTreeMap<&Actor, Vec<&ApiKey>> = BTreeMap::new();
         for key in self.api_keys.values() {
@@ -345,7 +345,7 @@ impl State {
         made
     }
 
-    /// The number of API keys that expire after `from` and not after `until`.
+    /// The number of API keys that expire between `from` (exclusive) and `until` (inclusive).
     pub fn api_keys_expiring(&self, from: Timestamp, until: Timestamp) -> u64 {
         let expires = |key: &&ApiKey| key.expires_at.is_some_and(|at| from < at && at <= until);
         self.api_keys.values().filter(expires).count() as u64
@@ -378,7 +378,7 @@ impl State {
     }
 }
 
-/// The bound on config ids for a bound on the keys of an environment.
+/// Converts a bound on the keys of an environment into a bound on config ids.
 fn config_bound(environment: &EnvironmentId, from: Bound<&crate::ConfigKey>) -> Bound<ConfigId> {
     let id = |key: crate::ConfigKey| ConfigId {
         project: environment.project.clone(),

@@ -21,7 +21,7 @@ pub struct Restore {
     /// The time of the restore.
     pub at: Timestamp,
     /// Configs to delete, because their documents break their schemas. Their history stays. If the base still has such
-    /// a config, the environment hides it.
+    /// a config, the environment gets a layer that hides it.
     pub invalid: Vec<ConfigId>,
 }
 
@@ -67,8 +67,9 @@ impl State {
     }
 
     /// The next revision after changes were lost. Clients may have seen the lost revisions and versions, so these
-    /// numbers are never reused: revisions continue at the time `at` in microseconds. No cluster makes a million
-    /// revisions per second, so a second restore of the same backup does not reuse them either.
+    /// numbers must never be reused. Revisions therefore continue at the time `at`, expressed in microseconds. No
+    /// cluster makes a million revisions per second, so a second restore of the same backup does not reuse numbers
+    /// either.
     pub(super) fn revision_after_loss(&self, at: Timestamp) -> Revision {
         let by_time = u64::try_from(at.0).unwrap_or(0).saturating_mul(MICROSECONDS);
         Revision(by_time.max(self.revision().0).saturating_add(RESTORED_REVISIONS_SKIPPED))
@@ -84,9 +85,9 @@ impl State {
         self.header.read_only = false;
     }
 
-    /// The layers to remove so that no environment shows these configs. The value says whether a layer that hides the
-    /// config takes its place. Layers above that merge with a removed layer are removed too, because on their own they
-    /// would produce a different document.
+    /// The layers to remove so that no environment shows these configs. The map value is true if the layer must be
+    /// replaced by a layer that hides the config. Layers above that merge with a removed layer are removed too, because
+    /// on their own they would produce a different document.
     fn to_remove(&self, invalid: &[ConfigId]) -> BTreeMap<ConfigId, bool> {
         let mut found = BTreeMap::new();
         for id in invalid {
@@ -105,7 +106,7 @@ impl State {
         found
     }
 
-    /// The removal of a layer; `None` if there is none.
+    /// The event that removes a layer; `None` if there is nothing to remove.
     fn removal(
         &self,
         id: ConfigId,
@@ -137,7 +138,7 @@ impl State {
     }
 }
 
-/// The administrator key, under an id that no key of the backup has.
+/// The new administrator key, with an id that no key in the backup uses.
 fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
     let id = ApiKeyId::parse(&format!("restore-{revision}")).expect("a word and a number are an id");
     ApiKey {

@@ -1,6 +1,6 @@
 //! The rows in which the state is stored, streamed to other nodes, and hashed.
 //!
-//! One list of tables serves all three purposes, so no table can be missing from one of them.
+//! One list of tables serves all three purposes, so no table can be left out of storage, streaming or hashing.
 
 use super::{Header, State};
 use crate::{
@@ -57,8 +57,8 @@ pub enum RowKey {
 }
 
 impl RowKey {
-    /// The key as bytes, unique over all tables: a tag for the table, then each part followed by a zero byte,
-    /// which parts never contain.
+    /// The key as bytes, unique across all tables: a table tag, then each part followed by a zero byte. Parts never
+    /// contain a zero byte.
     pub fn to_bytes(&self) -> Vec<u8> {
         let digest;
         let number;
@@ -215,7 +215,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             }
             Event::ConfigPut(NewConfigVersion { id, binding, near, kind, .. }) => {
                 keys.push(RowKey::Config(id.clone()));
-                // These kinds change a live config, which has no such row.
+                // These kinds of change apply to a live config, which has no tombstone row.
                 if !matches!(kind, ChangeKind::Update | ChangeKind::Patch | ChangeKind::Rollback { .. }) {
                     keys.push(RowKey::RetiredConfig(id.clone()));
                 }

@@ -4,7 +4,7 @@ use super::State;
 use crate::{ConfigId, NumberGaps, Version};
 
 impl State {
-    /// The version numbers that a config skips, live or deleted.
+    /// The version numbers that a live or deleted config skips.
     pub fn version_gaps(&self, id: &ConfigId) -> NumberGaps {
         self.versions(id).1
     }
@@ -16,7 +16,8 @@ impl State {
     }
 
     /// The number after `last` in a series of versions. The first version after a restore is at least the revision of
-    /// the restore. No version is greater than the revision that made it, so no client has seen it with other contents.
+    /// the restore. A version is never greater than the revision that created it, so no client has seen the new number
+    /// with other contents.
     pub(super) fn next_number(&self, last: u64) -> u64 {
         (last + 1).max(self.header.gaps.resumed_at())
     }

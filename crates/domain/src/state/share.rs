@@ -1,4 +1,4 @@
-//! Shared memory of equal names.
+//! Lets equal names share one allocation.
 
 use crate::Config;
 
@@ -12,7 +12,7 @@ pub(super) fn share_names(config: &mut Config, near: &Config) {
     share(&mut config.binding, &near.binding);
 }
 
-/// Replaces the value by a clone of `near` if they are equal, so that they share their allocations.
+/// Replaces the value by a clone of `near` if they are equal, so that both share one allocation.
 fn share<T: Clone + PartialEq>(value: &mut T, near: &T) {
     if value == near {
         value.clone_from(near);

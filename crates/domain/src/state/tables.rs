@@ -19,7 +19,7 @@ impl State {
                 let followers = self.followers_by_age.entry(schema.clone()).or_default();
                 followers.insert((config.revision, config.id.clone()));
             }
-            // Inserting an existing entry would copy the path to it.
+            // Inserting an existing entry would needlessly copy the tree nodes on its path.
             if self.bound.get(&schema).is_none_or(|bound| !bound.contains(&config.id)) {
                 self.bound.entry(schema).or_default().insert(config.id.clone());
             }
@@ -42,7 +42,7 @@ impl State {
     }
 
     pub(super) fn remove_retired(&mut self, id: &ConfigId) -> Option<DeletedConfig> {
-        // Removing a missing entry would copy the path to its position.
+        // Removing a missing entry would needlessly copy the tree nodes on its path.
         if !self.retired_configs.contains_key(id) {
             return None;
         }
@@ -94,8 +94,8 @@ impl State {
         }
     }
 
-    /// Removes a config from the derived indexes of bound configs, except from the index for `next`, the schema of its
-    /// next version.
+    /// Removes a config from the derived indexes of bound configs. Keeps it in the index for `next`, the schema of the
+    /// config's next version.
     pub(super) fn unbind(&mut self, config: &Config, next: Option<&SchemaName>) {
         let Some(binding) = config.binding.as_ref() else { return };
         let (schema, stays) = (config.id.schema_id(&binding.schema), next == Some(&binding.schema));

@@ -1,4 +1,4 @@
-//! Totals of the layers of each environment, kept so that a change of a base does not have to read configs.
+//! Totals of the layers of each environment. With these totals, changing a base does not need to read the configs.
 
 use super::State;
 use crate::layer::LayerTotals;

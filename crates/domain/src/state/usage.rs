@@ -3,7 +3,7 @@
 use super::State;
 use crate::{Config, DeletedConfig, HistorySize, ProjectName, Schema, Usage};
 
-/// The share of one config, live or deleted, in the usage of its project.
+/// What one live or deleted config adds to the usage of its project.
 #[derive(Default)]
 pub(super) struct ConfigUsage {
     documents: u64,
@@ -24,7 +24,7 @@ impl ConfigUsage {
 }
 
 impl State {
-    /// Replaces the share `before` of a config in the usage of its project by `now`.
+    /// Updates the usage of a project: subtracts a config's previous usage `before` and adds `now`.
     pub(super) fn count(&mut self, project: &ProjectName, now: &ConfigUsage, before: &ConfigUsage) {
         let old = self.usage(project);
         let moved = |old: u64, now: u64, before: u64| (old + now).saturating_sub(before);

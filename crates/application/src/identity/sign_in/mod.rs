@@ -34,7 +34,7 @@ pub struct SignIn {
     pub(super) bootstrap: Option<Digest>,
 }
 
-/// The steps after the first one: the second factor, and the session.
+/// The steps of a sign-in after the first step: checking the second factor and opening the session.
 #[derive(Clone, Debug)]
 pub(super) struct SignInSteps {
     pub(super) challenges: Challenges,
@@ -55,9 +55,9 @@ impl SignIn {
 
     /// Authenticates an access token.
     ///
-    /// - Rights that are too old are looked up again; only then is the database needed, so only then can
-    ///   [`Error::IdentityUnavailable`] occur.
-    /// - Does not check the epoch: every use case does so against the replicated state.
+    /// - Rights that are too old are looked up again. Only that lookup needs the database and can fail with
+    ///   [`Error::IdentityUnavailable`].
+    /// - Does not check the epoch: every use case checks it against the replicated state.
     pub async fn authenticate(&self, token: &str) -> Result<AuthenticatedUser, Error> {
         self.steps.sessions.tokens.authenticate(token).await
     }

@@ -34,8 +34,8 @@ impl SignIn {
         Ok(user)
     }
 
-    /// Registers a user, if the registration mode allows it. In open mode the response reveals whether an
-    /// address is in use, because there is no confirmation by e-mail that could hide it.
+    /// Registers a user, if the registration mode allows it. In open mode the response reveals whether an address is in
+    /// use, because there is no confirmation by e-mail that could hide this fact.
     pub async fn register(&self, caller: &AnonymousCaller, request: Register) -> Result<User, Error> {
         match (self.registrations.mode, &request.invitation) {
             (RegistrationMode::Closed, _) | (RegistrationMode::Invitation, None) => {

@@ -19,8 +19,8 @@ pub enum AuditOutcome {
     Failure,
 }
 
-/// An audit record before it has a number. Its fields are texts, because the chain seals them as they were written, and
-/// a record must stay readable after the rules for ids or actions have changed.
+/// An audit record before it has a number. Its fields are plain strings, because the chain hashes them exactly as
+/// written, and because a record must stay readable after the rules for ids or actions have changed.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct NewAuditRecord {
     /// The time of the action.
@@ -89,7 +89,7 @@ pub struct AuditQuery {
     pub until: Option<Timestamp>,
 }
 
-/// The start of a page: only records with lower numbers, because the newest come first.
+/// A page cursor. The page has only records with lower numbers, because the newest records come first.
 pub type AuditCursor = u64;
 
 /// The progress of copying the replicated audit chain.
@@ -132,7 +132,7 @@ pub trait AuditLog: Send + Sync {
     /// The records from the number `from` on, in order, at most `limit`. For verification of the chain.
     async fn chain(&self, from: u64, limit: u32) -> Result<ChainPage, IdentityError>;
 
-    /// Removes the oldest records up to `through` and stores its head, so that the rest can still be
-    /// verified. Returns the number of removed records; 0 if the record does not exist.
+    /// Removes the oldest records up to `through` and stores the head of that record, so that the rest of the chain can
+    /// still be verified. Returns the number of removed records; 0 if the record does not exist.
     async fn prune(&self, through: ChainPosition) -> Result<u64, IdentityError>;
 }

@@ -24,7 +24,7 @@ pub struct Invitation {
 /// An invitation to create.
 pub type NewInvitation = Invitation;
 
-/// The authority by which a user registers.
+/// What authorises a user to register.
 #[derive(Clone, Debug)]
 pub enum RegisterBy {
     /// The bootstrap token: the first user becomes platform administrator. Fails with `Taken(FirstUser)` if
@@ -66,8 +66,8 @@ pub struct PendingEpoch {
     pub user: UserId,
 }
 
-/// The outbox of epochs to raise in the replicated state. An entry is written in the transaction that takes
-/// rights from the user, and removed after the epoch was raised. Raising an epoch twice is harmless.
+/// The outbox of epochs to raise in the replicated state. An entry is written in the transaction that revokes rights of
+/// the user, and removed after the epoch was raised. Raising an epoch twice is harmless.
 #[async_trait]
 pub trait EpochOutbox: Send + Sync {
     /// The oldest entries, at most `limit`.

@@ -8,7 +8,7 @@ use secrecy::SecretString;
 /// The stored second factor of a user.
 #[derive(Clone, Debug)]
 pub struct SecondFactor {
-    /// The shared secret, sealed with the key of the cluster.
+    /// The shared secret, sealed with the cluster key.
     pub sealed: Vec<u8>,
     /// Whether the user has confirmed it with a code.
     pub confirmed: bool,
@@ -24,8 +24,9 @@ pub trait SecondFactorStore: Send + Sync {
     /// The second factor of a user.
     async fn get(&self, user: &UserId) -> Result<Option<SecondFactor>, IdentityError>;
 
-    /// Whether the user must have a second factor. The account can require it, and so can an organisation in which the
-    /// user has a role (directly, through a group, or in one of its projects). False for unknown users.
+    /// Whether the user must have a second factor. A second factor can be required by the account, or by an
+    /// organisation in which the user has a role (directly, through a group, or in one of its projects). False for
+    /// unknown users.
     async fn is_required(&self, user: &UserId) -> Result<bool, IdentityError>;
 
     /// Stores a new, unconfirmed secret and replaces an earlier unconfirmed secret. Fails with `Taken(SecondFactor)` if
@@ -43,11 +44,11 @@ pub trait SecondFactorStore: Send + Sync {
         keep: Option<&SessionId>,
     ) -> Result<bool, IdentityError>;
 
-    /// Marks the code of `step` as used. False if the code of this or a later step was already used; of concurrent
-    /// calls exactly one succeeds.
+    /// Marks the code of `step` as used. False if the code of this or a later step was already used; if several calls
+    /// race, exactly one succeeds.
     async fn use_step(&self, user: &UserId, step: i64) -> Result<bool, IdentityError>;
 
-    /// Consumes a recovery code. False if it does not exist; of concurrent calls exactly one succeeds.
+    /// Consumes a recovery code. False if it does not exist; if several calls race, exactly one succeeds.
     async fn use_recovery(&self, user: &UserId, code: &Digest) -> Result<bool, IdentityError>;
 
     /// Replaces the recovery codes of a user. Fails with `Missing(SecondFactor)`.
@@ -70,10 +71,11 @@ pub struct TotpSecret {
 
 /// Generates secrets and checks codes. Pure computation.
 pub trait Totp: Send + Sync {
-    /// A new secret of the user, which authenticators label with `account`. It is sealed for this user only.
+    /// Generates a secret for the user. Authenticator apps label the secret with `account`. The secret is sealed for
+    /// this user only.
     fn generate(&self, user: &UserId, account: &str) -> TotpSecret;
 
-    /// The time step of a code, which may be at most one step away from the time `at`. `None` if the code is
-    /// wrong or the secret was not sealed for this user.
+    /// Checks a code and returns its time step. The step may differ by at most one from the step of the time `at`.
+    /// `None` if the code is wrong or the secret was not sealed for this user.
     fn check(&self, user: &UserId, sealed: &[u8], code: &str, at: Timestamp) -> Option<i64>;
 }

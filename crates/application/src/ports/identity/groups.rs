@@ -51,8 +51,8 @@ pub trait GroupStore: Send + Sync {
         limit: u32,
     ) -> Result<Vec<UserId>, IdentityError>;
 
-    /// Sets the user's membership in the groups `mapped` of an identity provider: the user becomes a member of the
-    /// groups in `present` and leaves the other mapped groups. Returns the changes.
+    /// Sets the user's memberships in `mapped`, the groups that are mapped from an identity provider. The user joins
+    /// the groups in `present` and leaves the other mapped groups. Returns the changes.
     async fn mirror(
         &self,
         user: &UserId,

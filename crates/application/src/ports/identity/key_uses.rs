@@ -1,5 +1,5 @@
-//! The time of the last use of each API key. Stored outside of the replicated state, which reads must not
-//! write.
+//! The time of the last use of each API key. It is stored outside the replicated state, because a read must not cause a
+//! replicated write.
 
 use super::IdentityError;
 use async_trait::async_trait;
@@ -20,6 +20,6 @@ pub trait KeyUseStore: Send + Sync {
         last: &ApiKeyId,
     ) -> Result<Vec<(ApiKeyId, Timestamp)>, IdentityError>;
 
-    /// Deletes up to `limit` uses from before `before`. Returns the number.
+    /// Deletes up to `limit` uses that are older than `before`. Returns the number of deleted uses.
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError>;
 }

@@ -1,5 +1,5 @@
-//! Ports for users and their credentials: stores, and cryptography. Requests with an API key do not need
-//! these stores to read and write configs, except for the e-mail addresses of actors that the key may see.
+//! Ports for users and their credentials: stores, and cryptography. A request with an API key can read and write
+//! configs without these stores. It uses them only to look up the e-mail addresses of actors that the key may see.
 
 mod audit;
 mod directory;

@@ -55,8 +55,8 @@ pub enum OwnerChange {
 /// Stores organisations.
 ///
 /// - A change of rights adds every affected user to the epoch outbox in the same transaction.
-/// - The same applies to a change after which users must first set up a second factor: requiring a second factor, and
-///   moving a project to an organisation that requires it.
+/// - So does a change that forces users to set up a second factor: making an organisation require a second factor, or
+///   moving a project to such an organisation.
 #[async_trait]
 pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
@@ -85,7 +85,8 @@ pub trait OrganisationStore: Send + Sync {
     /// The projects of an organisation, sorted by name.
     async fn projects(&self, name: &OrganisationName) -> Result<Vec<ProjectName>, IdentityError>;
 
-    /// The projects (possibly nonexistent) that have an owner, roles or invitations, with their owners, sorted by name.
+    /// The projects that have an owner, roles or invitations, each with its owner, sorted by name. Some of these
+    /// projects may no longer exist.
     async fn named_projects(&self) -> Result<Vec<(ProjectName, Option<OrganisationName>)>, IdentityError>;
 
     /// Removes all records of a deleted project or environment, so that they do not apply to a later resource of the

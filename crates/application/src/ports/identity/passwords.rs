@@ -85,8 +85,8 @@ impl PasswordFault {
     }
 }
 
-/// Checks new passwords (NIST SP 800-63B-4 section 3.1.1.2): by length and a blocklist, without rules on
-/// composition. Pure computation.
+/// Checks new passwords (NIST SP 800-63B-4 section 3.1.1.2): by length and a blocklist, with no composition rules. Pure
+/// computation.
 pub trait PasswordRules: Send + Sync {
     /// Checks a new password. It must have `min` to `max` code points and must not be derived from `context`:
     /// the user's address and name, and names of projects. The name of the service is always checked.

@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use domain::{Digest, Email, GroupName, ProviderName, Timestamp, UserId};
 use secrecy::SecretString;
 
-/// The identity of a user at a provider. Not the e-mail address, which may be reassigned.
+/// The identity of a user at a provider. The e-mail address is not used, because it may be reassigned.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ExternalIdentity {
     pub issuer: String,
@@ -21,7 +21,7 @@ pub struct ExternalProfile {
     pub email: Option<Email>,
     /// The display name.
     pub name: Option<String>,
-    /// The groups, by the provider's names.
+    /// The user's groups, as the provider names them.
     pub groups: Vec<String>,
 }
 
@@ -35,7 +35,7 @@ pub struct PendingSignIn {
     pub nonce: SecretString,
     /// The code verifier (RFC 7636).
     pub verifier: SecretString,
-    /// The expiry time, from which the provider's callback is refused.
+    /// The expiry time. From then on, the provider's callback is refused.
     pub expires_at: Timestamp,
 }
 
@@ -81,7 +81,7 @@ pub trait IdentityProviders: Send + Sync {
         at: Timestamp,
     ) -> Result<ExternalProfile, ProviderError>;
 
-    /// The mapping of groups: the provider's name, and the group of this platform.
+    /// The group mapping, as pairs of the provider's group name and the group on this platform.
     fn groups(&self, provider: &ProviderName) -> Vec<(String, GroupName)>;
 }
 
@@ -94,6 +94,6 @@ pub trait ExternalIdentityStore: Send + Sync {
     /// Stores a pending sign-in. The oldest are removed beyond [`crate::identity::PENDING_MAX`].
     async fn keep(&self, pending: &PendingSignIn) -> Result<(), IdentityError>;
 
-    /// Removes and returns a pending sign-in that has not expired. Of concurrent calls exactly one gets it.
+    /// Removes and returns a pending sign-in that has not expired. If several calls race, exactly one gets the sign-in.
     async fn take(&self, state: &Digest, at: Timestamp) -> Result<Option<PendingSignIn>, IdentityError>;
 }

@@ -32,8 +32,8 @@ pub enum Subject {
 pub struct RoleBinding {
     /// The holder.
     pub subject: Subject,
-    /// The role: on the platform any except `viewer`, `editor` and `admin`; elsewhere any except
-    /// `platform-admin`.
+    /// The role. On the platform, any role except `viewer`, `editor` and `admin` is allowed. Elsewhere, any role except
+    /// `platform-admin` is allowed.
     pub role: RoleName,
     pub scope: RoleScope,
     /// The environments in its scope; `None` means all.

@@ -2,7 +2,7 @@
 
 use secrecy::SecretString;
 
-/// The purpose of a sealed text. A text sealed for one purpose does not open for another.
+/// The purpose of a sealed text. A text sealed for one purpose cannot be opened for another purpose.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum SealedFor {
     /// A sign-in that waits for the second factor.
@@ -11,7 +11,7 @@ pub enum SealedFor {
     PasswordReset,
 }
 
-/// Encrypts and authenticates short texts with the key of the cluster. The result differs each time.
+/// Encrypts and authenticates short texts with the cluster key. Sealing the same text twice gives different results.
 pub trait Sealer: Send + Sync {
     /// Seals a text. The result is URL-safe and at most four times as long as `plain`, plus 128 bytes.
     fn seal(&self, purpose: SealedFor, plain: &str) -> SecretString;

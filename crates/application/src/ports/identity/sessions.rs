@@ -34,7 +34,7 @@ pub struct Session {
     pub ends_at: Timestamp,
 }
 
-/// The credentials that the user presented to open a session. They must still be current at that moment.
+/// The credentials that the user presented to open a session. They must still be current when the session is opened.
 #[derive(Clone, Debug, Default)]
 pub struct PresentedCredentials {
     /// The stored hash of the checked password; `None` if no password was checked.
@@ -73,7 +73,7 @@ pub struct Rotate {
     pub at: Timestamp,
     /// The new time at which the session ends unless it is refreshed.
     pub idle_at: Timestamp,
-    /// The grace period, in milliseconds. Within it, the same client may present the previous token again and
+    /// The grace period, in milliseconds. Within this period, the same client may present the previous token again and
     /// gets the same next token, because the first response may have been lost.
     pub grace_ms: i64,
 }
@@ -81,7 +81,7 @@ pub struct Rotate {
 /// The result of presenting a refresh token.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum Rotation {
-    /// The token was current, and its successor is current now; or the grace period applied.
+    /// The token was valid and was replaced by its successor, or it was presented again within the grace period.
     Rotated {
         session: Session,
         /// Whether the token was used before, within the grace period.
@@ -103,7 +103,7 @@ pub trait SessionStore: Send + Sync {
     ///   factor that was not checked.
     async fn open(&self, new: &NewSession) -> Result<Vec<SessionId>, IdentityError>;
 
-    /// Uses a refresh token. Of concurrent calls with the same token, exactly one counts as the first use.
+    /// Uses a refresh token. If several calls race with the same token, exactly one counts as the first use.
     async fn rotate(&self, rotate: &Rotate) -> Result<Rotation, IdentityError>;
 
     /// The live sessions of a user, the newest first.

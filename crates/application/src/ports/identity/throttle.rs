@@ -18,8 +18,8 @@ pub struct ThrottleRule {
     pub window_ms: i64,
 }
 
-/// Maximum time that an attempt may be pending before it counts as a failure, in milliseconds. Its node has
-/// probably stopped.
+/// Maximum time that an attempt may be pending before it counts as a failure, in milliseconds. After this time, the
+/// node that began the attempt has probably stopped.
 pub const PENDING_MS_MAX: i64 = 30_000;
 
 /// An attempt that is limited by one or more rules.
@@ -44,8 +44,8 @@ pub trait ThrottleStore: Send + Sync {
     ///
     /// - Returns the remaining delay in milliseconds if a key is delayed; then nothing is counted.
     /// - Runs in one transaction, so concurrent attempts are all counted.
-    /// - If a key is delayed only because of pending attempts, waits for their outcome up to a deadline,
-    ///   because concurrent correct sign-ins are not failures.
+    /// - If a key is delayed only by pending attempts, waits for their outcome, up to a deadline. Concurrent sign-ins
+    ///   with correct credentials must not count as failures.
     async fn begin(&self, attempt: &ThrottledAttempt) -> Result<Option<i64>, IdentityError>;
 
     /// Reports success: resets the key `reset_on_success`, and withdraws this attempt from the other keys.

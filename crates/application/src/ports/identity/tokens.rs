@@ -25,7 +25,7 @@ pub struct AccessClaims {
     pub id: String,
 }
 
-/// The reason why an access token is refused. Clients get it as the detail of the problem.
+/// The reason why an access token is refused. Clients see the reason in the `detail` of the error response.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum TokenFault {
     /// The token is malformed, too long, or has a wrong type, algorithm, key, issuer or audience.
@@ -54,13 +54,13 @@ pub trait AccessTokens: Send + Sync {
 /// The kind of an opaque token. A token of one kind is never accepted as another.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum TokenKind {
-    /// Extends a session, once.
+    /// A single-use token that extends a session.
     Refresh,
     /// Permits a user to register.
     Invitation,
     /// Identifies a pending sign-in through an identity provider.
     ProviderState,
-    /// Replaces the second factor, once.
+    /// A single-use code that is accepted instead of the second factor.
     Recovery,
 }
 
@@ -81,7 +81,7 @@ pub trait OpaqueTokens: Send + Sync {
     /// The digest of a token of this kind; `None` if it is malformed.
     fn digest(&self, kind: TokenKind, secret: &str) -> Option<Digest>;
 
-    /// The successor of a refresh token. Deterministic, and computable only with the key of the cluster.
-    /// `None` if the token is malformed.
+    /// The successor of a refresh token. Deterministic, and computable only with the cluster key. `None` if the token
+    /// is malformed.
     fn successor(&self, refresh: &str) -> Option<OpaqueToken>;
 }

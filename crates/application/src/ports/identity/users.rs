@@ -76,7 +76,7 @@ pub enum SessionsOnPassword<'a> {
     EndExcept(&'a SessionId),
 }
 
-/// Stores user accounts. A change that takes rights or sessions from a user adds the user to the outbox
+/// Stores user accounts. A change that revokes rights or sessions of a user adds the user to the outbox
 /// ([`super::EpochOutbox`]) in the same transaction.
 #[async_trait]
 pub trait UserStore: Send + Sync {

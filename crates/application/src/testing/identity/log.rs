@@ -13,7 +13,7 @@ use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
 use std::future::poll_fn;
 use std::task::Poll;
 
-/// How often the fake polls for pending attempts before it gives up.
+/// How many times the fake polls for pending attempts before it gives up.
 const POLLS_MAX: u32 = 1000;
 
 /// The delay after these failures, in milliseconds; 0 for none.

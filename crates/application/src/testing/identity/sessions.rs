@@ -11,7 +11,7 @@ use crate::{ResourceKind, UniqueField};
 use async_trait::async_trait;
 use domain::{Digest, SessionId, Timestamp, UserId};
 
-/// The relation of a presented token to a session.
+/// How a presented token relates to a session.
 enum PresentedCredentials {
     Newest,
     Repeated,

@@ -14,7 +14,7 @@ use domain::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// All identity stores in memory. Each sees the changes of the others at once.
+/// All identity stores in memory. Each store sees the changes of the other stores immediately.
 #[derive(Debug, Default)]
 pub struct MemoryIdentityStore(Mutex<Inner>);
 
@@ -34,7 +34,7 @@ struct Away;
 pub(super) struct SessionRow {
     pub(super) session: Session,
     pub(super) newest: Digest,
-    /// The used tokens, the latest last.
+    /// The used tokens, oldest first.
     pub(super) used: Vec<Digest>,
     /// The time and the client of the last rotation.
     pub(super) rotated: Option<(Timestamp, crate::ports::identity::ClientInfo)>,

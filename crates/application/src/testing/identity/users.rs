@@ -74,7 +74,7 @@ impl UserStore for MemoryIdentityStore {
                 tables.email_is_free(email, Some(id))?;
                 user.email = email.clone();
             }
-            // A session without the second factor that is now required must not continue.
+            // A second factor is now required, so invalidate the access tokens that were issued without it.
             if change.second_factor_required == Some(true) && !user.second_factor_required {
                 tables.raise([id.clone()]);
             }

@@ -70,7 +70,7 @@ async fn check_records_make_a_chain(stores: &Stores) {
     assert_eq!((after.end, after.records), (place(&records[3]), vec![]), "after the end");
 }
 
-/// More records than a store writes with one statement.
+/// Writes more records than a store inserts with one statement.
 async fn check_many_records_keep_their_order(stores: &Stores) {
     let project = |n: u32| (!n.is_multiple_of(3)).then(|| format!("p{n}"));
     let written: Vec<NewAuditRecord> = (0..150)

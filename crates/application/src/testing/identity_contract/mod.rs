@@ -131,7 +131,7 @@ impl Stores {
         pending.into_iter().map(|one| one.user).collect()
     }
 
-    /// Empties the outbox and compares its users.
+    /// Empties the outbox and checks that it contained exactly the expected users.
     #[track_caller]
     pub(crate) fn expect_raised(
         &self,

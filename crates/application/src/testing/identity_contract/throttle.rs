@@ -59,7 +59,7 @@ async fn check_old_failures_do_not_count(stores: &Stores) {
         assert_eq!(begin(stores, &["k"], ms).await, None);
     }
     assert_eq!(begin(stores, &["k"], 5_001).await, Some(99));
-    // The first failure left the window, so two count, and the third has no delay.
+    // The first failure is now outside the window. Two failures count, so the third attempt is not delayed.
     assert_eq!(begin(stores, &["k"], 10_000).await, None);
     assert_eq!(begin(stores, &["k"], 10_000).await, Some(100));
     assert_eq!(begin(stores, &["k"], 20_000).await, None);
@@ -124,7 +124,8 @@ async fn check_pending_attempts_are_waited_for(stores: &Stores) {
     for one in &first {
         begun(stores, one).await;
     }
-    // Twelve concurrent attempts while the first are pending: each waits, and none is refused.
+    // Twelve concurrent attempts begin while the first attempts are still pending. Each attempt waits, and none is
+    // refused.
     let others = together((0..12).map(|n| async move {
         let one = pending(&[&format!("name-{n}"), "network"], 3);
         begun(stores, &one).await;

@@ -60,7 +60,7 @@ async fn check_addresses_are_unique(stores: &Stores) {
 }
 
 async fn check_lists(stores: &Stores) {
-    // Ordered by bytes, whatever the collation of a database.
+    // Ordered by bytes, regardless of the database's collation.
     for name in ["b", "a-b", "ab", "a", "c0"] {
         stores.new_user(name).await;
     }

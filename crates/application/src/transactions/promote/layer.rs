@@ -89,8 +89,8 @@ impl PromotedLayer<'_> {
         self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)
     }
 
-    /// The source's layer before the changes: at the given revision, or at the last promotion. `None` if it did not
-    /// exist or was pruned. The whole layer then counts as a change.
+    /// The source's layer before the changes: at the given revision, or at the last promotion. `None` if the layer did
+    /// not exist or was pruned. In that case the whole layer counts as a change.
     async fn base(&self) -> Result<Option<ConfigRevision>, Error> {
         if let Some(revision) = self.request.since {
             return match history::as_of(self.view, &self.from, Instant { revision, time: None }).await {
@@ -122,8 +122,8 @@ impl PromotedLayer<'_> {
         }
     }
 
-    /// Whether the source deleted the config and created it again since `base`. The target has then followed the
-    /// deletion.
+    /// Whether the source deleted and recreated the config since `base`. If so, the target's deletion is assumed to
+    /// mirror the source's deletion.
     async fn was_recreated(&self, base: Option<&ConfigRevision>) -> Result<bool, Error> {
         let (Some(base), Some(source)) = (base, self.view.state.config(&self.from)) else { return Ok(false) };
         let mut before = source.version;
@@ -139,8 +139,8 @@ impl PromotedLayer<'_> {
         Ok(false)
     }
 
-    /// The deletion of a config that the source deleted since `base`. If the target has other content than `base`, this
-    /// is a conflict, because the deletion would remove values of the target.
+    /// The operation that deletes a config that the source deleted since `base`. If the target's content differs from
+    /// `base`, this is a conflict, because the deletion would remove the target's own values.
     fn deletion(
         &self,
         base: Option<&ConfigRevision>,
@@ -185,7 +185,7 @@ impl PromotedLayer<'_> {
         if theirs.mode == LayerMode::Hide {
             return Ok(Some(whole(theirs)));
         }
-        // A copy is a merge of all differences.
+        // To copy, use the target as the common ancestor, so that the merge applies every difference.
         let base = if self.copies() { ours } else { base.filter(|base| base.mode == theirs.mode) };
         let excluded = self.request.exclude.clone();
         let mut merge = ThreeWayMerge::new(excluded, prefer).map_err(|(pointer, rule)| Error::Invalid {

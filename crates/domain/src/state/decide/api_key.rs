@@ -46,7 +46,7 @@ impl Decision<'_> {
         Ok(vec![Event::ApiKeyRevoked { key: key.clone() }])
     }
 
-    /// The new secret gives all rights of the key, so the principal must have them too.
+    /// The new secret grants all rights of the key, so the principal must already have these rights.
     pub(super) fn rotate_api_key(
         &self,
         key: &KeyRef,
@@ -78,7 +78,7 @@ impl Decision<'_> {
         if may.map_err(Rejection::Denied)? { Ok(()) } else { Err(Rejection::GrantExceedsOwn) }
     }
 
-    /// The new key; fails if its id or its secret is already in use.
+    /// Builds the new key. Fails if its id or its secret is already in use.
     pub(super) fn free_api_key(
         &self,
         project: Option<ProjectName>,

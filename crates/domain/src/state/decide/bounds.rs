@@ -18,9 +18,9 @@ struct Growth {
     bytes: i64,
     history_versions: i64,
     history_bytes: i64,
-    /// The number of times that environments above inherit new layers.
+    /// The number of newly inherited layers, counted once for each environment above.
     inherited: i64,
-    /// Whether a document is written, not only deleted.
+    /// Whether the events write a document, rather than only delete documents.
     writes: bool,
 }
 
@@ -53,8 +53,9 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    /// Rejects events that would exceed a quota of their project. Events that do not increase a usage pass even above
-    /// its quota. An exceeded history quota rejects every write, even if it adds no history.
+    /// Rejects events that would exceed a quota of their project. Events that do not increase a usage are accepted even
+    /// if that usage is above its quota. The exception is the history: above a history quota, every write is rejected,
+    /// even a write that adds no history.
     pub(super) fn within_quotas(&self, events: &[Event]) -> Result<(), Rejection> {
         for (name, growth) in self.growth(events) {
             let Some(project) = self.state.project(name) else { continue };
@@ -109,7 +110,7 @@ impl Decision<'_> {
         growth
     }
 
-    /// Rejects a change that adds this many effective documents to the project if it would exceed the quota.
+    /// Rejects the change if `more` additional effective documents would exceed the project's quota.
     pub(super) fn room_for_effective(&self, name: &ProjectName, more: i64) -> Result<(), Rejection> {
         let Some(project) = self.state.project(name) else { return Ok(()) };
         let (used, max) = (self.state.usage(name), project.quotas.effective_documents());
@@ -120,7 +121,7 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Rejects another schema version if the project would exceed a quota.
+    /// Rejects a new schema version if the project would exceed a quota.
     pub(super) fn room_for_schema(&self, name: &ProjectName, schema: &Content) -> Result<(), Rejection> {
         let Some(project) = self.state.project(name) else { return Ok(()) };
         let (used, quotas, bytes) = (self.state.usage(name), &project.quotas, schema.as_str().len() as u64);
@@ -133,7 +134,7 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Skips versions that were pruned before and never prunes the newest, so that an outdated plan is
+    /// Skips versions that are already pruned, and never prunes the newest version. An outdated plan is therefore
     /// harmless.
     pub(super) fn prune_history(&self, pruned: &[PruneRange]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
@@ -149,7 +150,7 @@ impl Decision<'_> {
             let oldest = (*oldest).min(newest).min(last);
             if oldest > from {
                 count += gaps.count(from.0, oldest.0);
-                // The size applies only to exactly the versions that it was computed for.
+                // Use the size only if it was computed for exactly these versions.
                 let bytes = bytes.filter(|_| *counted_from == from && wanted == oldest);
                 events.push(Event::HistoryPruned { id: id.clone(), from, oldest, bytes });
             }

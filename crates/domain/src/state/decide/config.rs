@@ -19,7 +19,7 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    /// Decides every operation on the state before the transaction, so no two may concern the same config.
+    /// Decides every operation on the state before the transaction, so no two operations may concern the same config.
     pub(super) fn transact(
         &self,
         operations: &[Operation],
@@ -77,7 +77,7 @@ impl Decision<'_> {
             BindingChange::Inherit => (None, environment.base().is_some()),
         };
         let schema = self.state.effective_schema(id, binding.as_ref())?;
-        // The environment may become a base at the end of the hold.
+        // The hold applies even without layers, because the blocking request may make this environment a base.
         self.not_held(&id.project)?;
         let near = if self.is_layered(environment) {
             self.near_schemas(id, binding.as_ref())?
@@ -176,8 +176,8 @@ impl Decision<'_> {
         Version(self.state.next_number(last.unwrap_or_default().0))
     }
 
-    /// The current config if the precondition is met. In an environment with a base, this is the environment's own
-    /// layer.
+    /// Checks the precondition and returns the current config. In an environment with a base, returns the environment's
+    /// own layer.
     fn met(
         &self,
         environment: &Environment,

@@ -31,8 +31,8 @@ impl Decision<'_> {
     }
 
     /// Changing the base, or making an abstract environment concrete, changes the effective documents of the
-    /// environment and of those above it. The change must have been checked, and nothing in the tree may have changed
-    /// since.
+    /// environment and of the environments above it. The change must have been checked, and nothing in the tree may
+    /// have changed since.
     pub(super) fn define_environment(&self, new: &EnvironmentDefinition) -> Result<Vec<Event>, Rejection> {
         let EnvironmentDefinition { id, expected, base, is_abstract, description } = new;
         let (version, before) = if expected.0 == 0 {
@@ -67,8 +67,8 @@ impl Decision<'_> {
         })])
     }
 
-    /// Rejects the base if the shape of the tree, the permission to read the base or the quota forbids it. The
-    /// permission is needed because inheriting a document reveals it.
+    /// Rejects the base if it would form a cycle, exceed a limit or a quota, or if the principal may not read it. Read
+    /// permission is required because inheriting a document reveals it.
     fn may_have_base(&self, id: &EnvironmentId, base: Option<&EnvironmentName>) -> Result<(), Rejection> {
         let Some(base) = base.map(|base| id.sibling(base)) else {
             let needing = self.state.needs_base(id);
@@ -94,13 +94,13 @@ impl Decision<'_> {
         self.room_for_effective(&id.project, seen(&below).cast_signed() - gone.cast_signed())
     }
 
-    /// The number of environments from `top` down to `id`, which is below it.
+    /// The number of environments from `top` down to `id`, inclusive. `id` must be in the chain of `top`.
     fn height(&self, top: &EnvironmentId, id: &EnvironmentId) -> usize {
         self.state.chain(top).iter().take_while(|below| *below != id).count() + 1
     }
 
-    /// Rejects the change unless it was checked and nothing that the check read has changed since: the layers and bases
-    /// of the environments above and below, and the schemas of the project.
+    /// Rejects the change if it was not checked, or if an input of the check has changed since. The inputs are the
+    /// layers and bases of the environments above and below, and the schemas of the project.
     fn tree_unchanged(&self, id: &EnvironmentId, base: Option<&EnvironmentName>) -> Result<(), Rejection> {
         let changed = || Rejection::TreeChanged(id.clone());
         let checked = self.checked.ok_or_else(changed)?;
@@ -118,7 +118,7 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Removes the environment from the scopes of the project's API keys: a key must not reach a later
+    /// Removes the environment from the scopes of the project's API keys: a key must not gain access to a later
     /// environment of the same name.
     pub(super) fn delete_environment(&self, id: &EnvironmentId) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::EnvironmentDelete, Resource::Environment(id))?;

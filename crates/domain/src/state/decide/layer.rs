@@ -25,8 +25,8 @@ impl Decision<'_> {
         }
     }
 
-    /// Rejects a checked change if the environment got or lost its base since the check. Without a base, no other rule
-    /// compares the check with later changes to the config.
+    /// Rejects a checked change if the environment gained or lost its base after the check. This is needed because in
+    /// an environment without a base, no other rule detects that the check is outdated.
     pub(super) fn has_same_base(&self, environment: &Environment, id: &ConfigId) -> Result<(), Rejection> {
         match self.checked {
             Some(checked) if environment.linked() > checked => Err(Rejection::LayersChanged(id.clone())),
@@ -34,7 +34,7 @@ impl Decision<'_> {
         }
     }
 
-    /// Whether the environment may have a layer of this mode.
+    /// Checks that the environment may have a layer of this mode.
     pub(super) fn may_have_mode(
         environment: &Environment,
         id: &ConfigId,
@@ -46,8 +46,8 @@ impl Decision<'_> {
         environment.base().map(|_| ()).ok_or_else(|| Rejection::BaseRequired(id.clone()))
     }
 
-    /// Rejects a write that would hide a config that the base does not have. Not used for a transaction, which may
-    /// create that config, or for a copy of a layer, because the base may have lost the config since.
+    /// Rejects a write that would hide a config that the base does not have. Transactions skip this rule, because they
+    /// may create that config. Copied layers skip it too, because the config may have been deleted from the base since.
     pub(super) fn has_something_to_hide(&self, id: &ConfigId) -> Result<(), Rejection> {
         let environment = self.state.environment(&id.environment_id());
         let Some(base) = environment.and_then(Environment::base) else { return Ok(()) };
@@ -96,7 +96,7 @@ impl Decision<'_> {
     }
 }
 
-/// The schema that the binding follows.
+/// The schema that the binding follows; `None` if the binding is pinned or absent.
 fn followed(binding: Option<&Binding>) -> Option<SchemaName> {
     binding.filter(|binding| binding.pinned.is_none()).map(|binding| binding.schema.clone())
 }

@@ -1,4 +1,5 @@
-//! Decisions on which nodes may be members, and on the cluster as a whole. Consensus changes the membership itself.
+//! Decisions on which nodes may be members, and on the cluster as a whole. The actual membership change is made by the
+//! consensus layer.
 
 use super::{Decision, within};
 use crate::access::{Permission, Resource};
@@ -36,7 +37,7 @@ impl Decision<'_> {
         Ok(vec![Event::ReadOnlySet { on }])
     }
 
-    /// A version that is already active changes nothing.
+    /// Changes nothing unless the version is higher than the active version.
     pub(super) fn activate_version(&self, version: u32) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
         let is_new = version > self.state.header.active_version;

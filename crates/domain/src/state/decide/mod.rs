@@ -1,4 +1,5 @@
-//! Deciding a command. Only reads the state; every refusal is a value. One file for each family of commands.
+//! Deciding a command. This module only reads the state, and returns every refusal as a value. Each family of commands
+//! has its own file.
 
 mod api_key;
 mod bounds;
@@ -96,7 +97,7 @@ impl Decision<'_> {
         Ok(raised.collect())
     }
 
-    /// An anchor that is behind the current one is outdated and ignored.
+    /// Ignores an anchor that is behind the current anchor, because it is outdated.
     fn anchor_audit(&self, cut: AuditPosition, end: AuditPosition) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let late = |last: &AuditAnchor| cut.number < last.cut.number || end.number < last.end.number;
@@ -105,8 +106,8 @@ impl Decision<'_> {
         Ok(if replaced { Vec::new() } else { vec![Event::AuditAnchored { anchor }] })
     }
 
-    /// Also activates the format version of the command, because the log now contains it. The only member supports this
-    /// version, and nodes with an older release cannot join.
+    /// Also activates the format version that this command requires, because the log now contains the command. This is
+    /// safe: the only member supports that version, and nodes with an older release cannot join.
     fn recover(&self) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let Some(cluster_id) = self.state.header.cluster_id.clone() else { return Ok(Vec::new()) };

@@ -8,7 +8,7 @@ use crate::{
     SchemaUse, SchemaVersion,
 };
 
-/// Maximum number of referring schemas that a rejected deletion names.
+/// Maximum number of referring schemas that are listed when a deletion is rejected.
 const USERS_LISTED_MAX: usize = 10;
 
 impl Decision<'_> {
@@ -34,8 +34,8 @@ impl Decision<'_> {
         })])
     }
 
-    /// Rejects the version if a document that follows the schema was written after the revision `checked`.
-    /// Not under [`SchemaMode::Ratchet`], where documents may fail.
+    /// Rejects the version if a document that follows the schema was written, or a base changed, after the revision
+    /// `checked`. This does not apply under [`SchemaMode::Ratchet`], which allows failing documents.
     pub(super) fn update_schema(&self, update: &SchemaUpdate) -> Result<Vec<Event>, Rejection> {
         let SchemaUpdate { id, schema, dialect, mode, expected, checked, uses } = update;
         self.require(Permission::SchemaWrite, Resource::Project(&id.project))?;
@@ -84,8 +84,8 @@ impl Decision<'_> {
         Ok(vec![Event::SchemaDeleted { id: id.clone(), version: current.latest }])
     }
 
-    /// Whether the references still resolve to the same versions and do not lead back to the schema. A cycle
-    /// would make its schemas impossible to delete.
+    /// Checks that the references still resolve to the same versions and form no cycle. Schemas in a cycle could never
+    /// be deleted.
     fn references_hold(&self, id: &SchemaId, uses: &[SchemaUse]) -> Result<(), Rejection> {
         if uses.len() > SCHEMA_REFS_MAX {
             let (limit, max) = (Limit::ReferencesPerSchema, SCHEMA_REFS_MAX as u64);

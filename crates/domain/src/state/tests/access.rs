@@ -1,4 +1,4 @@
-//! Tests of authorisation, one case a line.
+//! Tests of authorisation, one case per line.
 
 use super::*;
 use crate::access::{Denial, Permission, Principal, Resource, Scope, authorize, holds, identify, may_grant};
@@ -32,7 +32,7 @@ fn prefixes(texts: &[&str]) -> BTreeSet<String> {
     texts.iter().map(|text| (*text).to_owned()).collect()
 }
 
-/// A principal without resolved rights of a user.
+/// A principal without resolved user rights.
 fn alone(actor: &Actor) -> Principal<'_> {
     Principal { actor, user_rights: None }
 }

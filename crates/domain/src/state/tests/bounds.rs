@@ -174,7 +174,8 @@ fn the_size_of_the_history_is_counted() {
     accept(&mut state, put_text("a", "4444", Precondition::Absent));
     accept(&mut state, put_text("a", "5", Precondition::Present));
     assert_eq!(history(&state), (5, 10));
-    // With a matching size exactly those bytes are subtracted; otherwise all versions count as equally large.
+    // If the size was computed for these versions, exactly that size is subtracted. Otherwise all versions count as
+    // equally large.
     accept(&mut state, prune(1, 2, Some(1)));
     assert_eq!(history(&state), (4, 9));
     accept(&mut state, prune(1, 3, Some(1)));
@@ -202,13 +203,13 @@ fn writes_above_the_history_quota_are_refused() {
     accept(&mut state, put_text("a", "1", Precondition::Present));
     let full = exceeded(Limit::HistoryBytes, HISTORY_ROW_BYTES + 5, HISTORY_ROW_BYTES + 5);
     assert_eq!(reject(&mut state, put_text("a", "2", Precondition::Present)), full);
-    // Even a write that adds no history is rejected above the history quota, or deletes would bypass it.
+    // Above the history quota, even a write that adds no history is rejected. Otherwise deletes could bypass the quota.
     accept(&mut state, put_text("b", "1", Precondition::Absent));
     accept(&mut state, delete(&id("b")));
     let over = exceeded(Limit::HistoryBytes, HISTORY_ROW_BYTES + 5, 3 * HISTORY_ROW_BYTES + 6);
     assert_eq!(reject(&mut state, put_text("c", "1", Precondition::Absent)), over);
     accept(&mut state, delete(&id("a")));
-    // Pruning frees the usage.
+    // Pruning frees quota.
     accept(&mut state, prune(0, 99, None));
     accept(&mut state, quota(None, Some(3)));
     accept(&mut state, put_text("c", "1", Precondition::Absent));

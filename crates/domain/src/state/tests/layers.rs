@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use std::ops::Bound;
 
-/// The environment with this base; `expected` is 0 to create it.
+/// A command that defines the environment with this base. `expected` is 0 to create the environment.
 pub(super) fn defined(name: &str, expected: u64, base: Option<&str>) -> Command {
     Command::DefineEnvironment(EnvironmentDefinition {
         id: environment("p", name),
@@ -75,7 +75,7 @@ fn chains_and_trees_have_limits() {
     }
     let too_long = reached(Limit::EnvironmentsPerChain, ENVIRONMENTS_PER_CHAIN_MAX);
     refuses_tree(&mut state, defined("five", 0, Some("four")), &too_long);
-    // The environments above move too.
+    // The environments above `prod` move with it, so they count towards the chain length.
     refuses_tree(&mut state, defined("prod", 1, Some("staging")), &too_long);
     for n in 5..ENVIRONMENTS_PER_TREE_MAX {
         let checked = state.revision();
@@ -158,7 +158,8 @@ fn a_receipt_contains_only_the_current_base() {
     assert_eq!((stored.links.len(), stored.base()), (3, found.base()));
 }
 
-/// When `prod` loses its base, `top` has nothing to merge with. Its document changes, although no layer changed.
+/// When `prod` loses its base, `top` has nothing to merge with. The document of `top` changes, although no layer
+/// changed.
 #[test]
 fn removing_a_base_below_changes_the_tag() {
     let mut state = tree();
@@ -267,7 +268,7 @@ fn a_quota_limits_inherited_documents() {
     refuses_tree(&mut state, defined("more", 0, Some("default")), &quota(3));
 }
 
-/// The environment's layer of the key `a`, and those below, resolved step by step.
+/// The layers of the key `a`, from the environment down, resolved step by step.
 fn naive(state: &State, id: &ConfigId) -> Vec<ConfigId> {
     let Some(environment) = state.environment(&id.environment_id()) else { return Vec::new() };
     let below = || {

@@ -106,7 +106,7 @@ proptest! {
         assert_same(&state, &restored)?;
     }
 
-    /// Exactly the touched rows are stored after a command, so a changed row that is not listed would be lost.
+    /// Only the touched rows are stored after a command, so a changed row that is missing from the list would be lost.
     #[test]
     fn touched_rows_cover_every_change(steps in steps()) {
         let mut stored = BTreeMap::new();
@@ -205,7 +205,7 @@ proptest! {
                     }
                     Event::ApiKeyRevoked { key } => alive.retain(|_, (known, _)| known != key),
                     Event::ApiKeyRotated { key, hash, previous_until, .. } => {
-                        // Of the earlier secrets, at most the latest stays valid for an overlap.
+                        // Only the most recent previous secret can stay valid during the overlap.
                         let goes_on = |ends: &Option<Timestamp>| ends.is_none() && previous_until.is_some();
                         alive.retain(|_, (known, ends)| known != key || goes_on(ends));
                         let before = alive.values_mut().filter(|(known, _)| known == key);
@@ -228,8 +228,8 @@ proptest! {
         })?;
     }
 
-    /// A config that follows a schema was checked against the version that is current when its put or update
-    /// is accepted.
+    /// When a put or a schema update is accepted, each config that follows the schema was checked against the current
+    /// version.
     #[test]
     fn accepted_checks_are_fresh(steps in steps()) {
         let mut number = 0;

@@ -1,5 +1,5 @@
-//! References between schemas: they stay at their version, form no cycle, and prevent the deletion of their
-//! target.
+//! References between schemas: a reference keeps its resolved version, cannot form a cycle, and prevents the deletion
+//! of its target.
 
 use super::*;
 use crate::{Schema, SchemaCreation, SchemaUpdate, SchemaUse};

@@ -1,4 +1,4 @@
-//! Random commands over a few names, so that they often interact; about half of them are likely to be valid.
+//! Random commands. They use only a few names, so they often interact. About half of them are likely to be valid.
 
 use super::{config, content, environment, project, schema};
 use crate::limits::RECEIPT_LIFETIME_MS;
@@ -75,7 +75,7 @@ pub fn all_schemas() -> impl Iterator<Item = SchemaId> {
 }
 
 impl CommandRecipe {
-    /// A command that is accepted at the beginning.
+    /// A command that is valid at the start of a sequence.
     fn first(what: u8) -> Self {
         let (project, environment, name, secret, detail, binding, actor) = (0, 0, 0, 5, 0, 0, 0);
         Self { what, project, environment, name, secret, detail, binding, aimed: true, actor }
@@ -100,7 +100,7 @@ impl CommandRecipe {
         if self.detail == 7 && self.binding == 2 { RECEIPT_LIFETIME_MS } else { 10 }
     }
 
-    /// Few keys and few requests, so that they repeat and conflict.
+    /// Uses few distinct keys and requests, so that retries and conflicts occur.
     fn idempotency(&self) -> Option<Idempotency> {
         let key = Digest::of(&[&[self.name]]);
         (self.secret == 4).then(|| Idempotency { key, request: Digest::of(&[&[self.what % 4]]) })
@@ -267,7 +267,7 @@ impl CommandRecipe {
         Command::DefineEnvironment(EnvironmentDefinition { id, expected, base, is_abstract, description })
     }
 
-    /// The command as a use case proposes it: a change to a layered environment has the revision of its check.
+    /// The command as a use case proposes it: a change to a layered environment carries the revision of its check.
     fn checked(&self, state: &State, command: Command) -> Command {
         let is_layered = match &command {
             Command::DefineEnvironment(_) => true,
@@ -333,7 +333,7 @@ impl CommandRecipe {
                 binding: change,
                 checked: if self.aimed || self.secret > 3 { right } else { wrong },
                 expected: self.precondition(state),
-                // A peer may send any kind; the recorded kind must still be right.
+                // A peer may send any change kind. The recorded kind must still be correct.
                 kind: match self.secret {
                     0 => ChangeKind::Create,
                     1 => ChangeKind::Delete,
@@ -358,7 +358,7 @@ impl CommandRecipe {
         Command::ChangeProject { name, display_name: None, quotas, retention }
     }
 
-    /// The step's put between operations on the two other keys.
+    /// A transaction with the step's put, a check before it, and sometimes a delete after it.
     fn transact(&self, state: &State) -> Command {
         let Command::PutConfig { write, message } = self.put(state) else {
             unreachable!("expected a put");

@@ -1,4 +1,4 @@
-//! Recorded times, with wrong clocks of leaders.
+//! Recorded times when a leader's clock is wrong.
 
 use super::*;
 
@@ -47,7 +47,7 @@ fn a_leader_with_a_wrong_clock_expires_nothing_permanently() {
         let command = by(actor.clone(), put(&id, BindingChange::Keep, None, Precondition::Absent), at);
         matches!(state.apply(&command).outcome, Outcome::Accepted { .. })
     };
-    // A leader whose clock is a day ahead commits one command of the system.
+    // A leader whose clock is a day ahead commits one system command.
     state.apply(&by(Actor::System, create_project("q"), 90_000_000));
     assert!(write(&mut state, "a", 5000), "by the clock of this leader the key is valid");
     assert!(!write(&mut state, "b", 10_000));

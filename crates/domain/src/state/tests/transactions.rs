@@ -101,7 +101,7 @@ fn a_retry_changes_nothing_and_gets_the_stored_receipt() {
     assert!(matches!(late, Outcome::Accepted { .. }));
 }
 
-/// A revoked API key gets no receipts of its earlier requests.
+/// A retry with a revoked API key does not get the stored receipt.
 #[test]
 fn a_retry_with_a_revoked_key_is_denied() {
     let mut state = with_project();
@@ -146,7 +146,7 @@ fn receipts_are_bounded_and_the_oldest_are_evicted() {
         let command = put(&id("a"), BindingChange::Keep, None, Precondition::Present);
         keyed(command, &format!("k{n}"), "r", 0)
     };
-    // The receipt of another project is older than all of these.
+    // The other project's receipt is older than all receipts of this project.
     accept(&mut state, create_project("q"));
     let other = || {
         keyed(

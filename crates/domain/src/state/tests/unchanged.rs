@@ -7,7 +7,7 @@ fn id(key: &str) -> ConfigId {
     config("p", "default", key)
 }
 
-/// A put of the document `1` that creates no version if the config already has it.
+/// A put of the document `1` that creates no version if the config already has this document.
 fn quiet(key: &str, expected: Precondition) -> Command {
     let mut command = put(&id(key), BindingChange::Keep, None, expected);
     if let Command::PutConfig { write: ConfigWrite { keep_same, .. }, .. } = &mut command {
