@@ -1,4 +1,4 @@
-//! The client address. Only the forwarding header entries that trusted proxies wrote are used.
+//! The client address. Entries in forwarding headers are used only if a trusted proxy wrote them.
 
 use axum::extract::{ConnectInfo, Request};
 use domain::KeyRef;

@@ -1,5 +1,5 @@
-//! Compression of responses (gzip, zstd) on request: lists, exports and the `OpenAPI` document. Single
-//! configs are never compressed, because their strong entity tag identifies bytes (RFC 9110 section 8.8.3).
+//! Compression of responses (gzip, zstd) on request: lists, exports and the `OpenAPI` document. Single configs are
+//! never compressed, because their strong entity tag identifies the exact bytes (RFC 9110 section 8.8.3).
 
 use axum::body::{Body, HttpBody as _, to_bytes};
 use axum::extract::FromRequestParts;

@@ -71,7 +71,7 @@ fn set(headers: &mut HeaderMap, name: &str, value: &str, seconds: i64, same_site
     }
 }
 
-/// The CSRF token of the session with this refresh token; required in every change.
+/// The CSRF token of the session with this refresh token. Every change must include the token.
 pub(crate) fn csrf_token(refresh: &str) -> String {
     Digest::of(&[b"guardian csrf token\0", refresh.as_bytes()]).to_string()
 }
@@ -90,8 +90,8 @@ pub(crate) fn check_change(headers: &HeaderMap, uri: &Uri) -> Result<(), Problem
     }
 }
 
-/// Whether the request comes from a page of this host without TLS, although clients use TLS. An attacker on
-/// the network can inject such a page.
+/// Whether the request comes from a plain-HTTP page of this host, although clients use TLS. An attacker on the network
+/// can inject such a page.
 pub(crate) fn is_of_unsafe_page(headers: &HeaderMap, uri: &Uri, https: bool) -> bool {
     let origin = headers.get(ORIGIN).and_then(|value| value.to_str().ok());
     let host = headers.get(HOST).and_then(|value| value.to_str().ok());
@@ -99,7 +99,7 @@ pub(crate) fn is_of_unsafe_page(headers: &HeaderMap, uri: &Uri, https: bool) -> 
     https && origin.is_some_and(|origin| origin.strip_prefix("http://").is_some_and(|own| Some(own) == host))
 }
 
-/// Refuses a request from another site. With `silent`, accepts a request without an origin.
+/// Refuses a request from another site. If `silent` is true, accepts a request that states no origin.
 pub(crate) fn check_origin(headers: &HeaderMap, uri: &Uri, silent: bool) -> Result<(), Problem> {
     let text = |name: &HeaderName| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
     let own = match (text(&FETCH_SITE), text(&ORIGIN)) {

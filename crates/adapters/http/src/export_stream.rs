@@ -82,8 +82,8 @@ impl ExportSlots {
     }
 }
 
-/// The body with these chunks, generated as fast as the client reads. It is aborted on an error of the source
-/// and when the client exceeds a time limit.
+/// A body that streams these chunks as fast as the client reads. The body is aborted if the source fails or the client
+/// exceeds a time limit.
 pub(crate) fn body(slot: ExportSlot, chunks: impl Stream<Item = io::Result<Bytes>> + Send + 'static) -> Body {
     let (sender, receiver) = channel(PARTS_WAITING_MAX);
     tokio::spawn(async move {

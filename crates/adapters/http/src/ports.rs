@@ -121,7 +121,7 @@ pub trait LogControl: Send + Sync {
     fn recent(&self) -> Vec<String>;
 }
 
-/// The log control of this node, if it has one.
+/// The log control of this node, if there is one.
 #[derive(Clone, Default)]
 pub struct NodeLog(pub Option<Arc<dyn LogControl>>);
 

@@ -16,7 +16,7 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Other names of the probes, and the routes that they stand for.
+/// Aliases of the probe paths, and the routes that they map to.
 pub(crate) const ALIASES: [(&str, &str); 3] =
     [("/live", "/livez"), ("/ready", "/readyz"), ("/health", "/startupz")];
 
@@ -58,7 +58,7 @@ async fn livez(State(api): State<Api>) -> Result<Response, Problem> {
 
 /// Check whether the node should receive traffic
 ///
-/// A refusal names the reason, such as members that do not respond, and has the `checks` too. Also at `/ready`.
+/// A refusal includes the `checks` and the reason, such as members that do not respond. Also at `/ready`.
 #[utoipa::path(get, path = "/readyz", tag = "operations", security(()), params(ReadyQuery),
     extensions(("x-handling" = json!("probe"))),
     responses((status = 200, description = "The node is ready", body = Health), ReadinessRefusals))]
@@ -109,7 +109,7 @@ async fn metrics(State(api): State<Api>, headers: HeaderMap) -> Response {
     Reply::body(StatusCode::OK, kind, Body::from((api.ports.metrics)(format))).done()
 }
 
-/// Whether the client names `OpenMetrics`, and does not prefer the text format.
+/// Whether the client accepts `OpenMetrics` explicitly, and does not prefer the text format.
 fn prefers_openmetrics(headers: &HeaderMap) -> bool {
     let (mut open, mut text) = (0.0_f32, 0.0_f32);
     let lines = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok());

@@ -49,7 +49,8 @@ impl Reply {
         Ok(reply.mode(changed))
     }
 
-    /// The response to a change without a body, unless it was a dry run or configs lost their schemas.
+    /// An empty response (204) to a change. Returns 200 with a body instead after a dry run, or if configs lost their
+    /// schemas.
     pub(crate) fn gone<T>(changed: &ChangeResult<T>) -> Result<Self, Problem> {
         if matches!(changed.mode, CommitMode::DryRun(_)) || !changed.unbound.is_empty() {
             return Self::changed(StatusCode::OK, &NoBody {}, changed);
@@ -92,7 +93,7 @@ impl Reply {
         Self(response)
     }
 
-    /// Sets the strong entity tag: a version, or the tag of a config; not on a dry run.
+    /// Sets the strong entity tag: a version, or the tag of a config. Does nothing on a dry run.
     pub(crate) fn etag(self, tag: impl Display) -> Self {
         if self.is_dry_run() {
             return self;
@@ -100,12 +101,12 @@ impl Reply {
         self.header(ETAG, HeaderValue::try_from(format!("\"{tag}\"")))
     }
 
-    /// Sets a weak entity tag, given in quotes, of a response that contains several versions.
+    /// Sets a weak entity tag, for a response that contains several versions. `opaque` includes the quotes.
     pub(crate) fn weak_etag(self, opaque: &str) -> Self {
         self.header(ETAG, HeaderValue::try_from(format!("W/{opaque}")))
     }
 
-    /// Sets the path of a created resource; not on a dry run.
+    /// Sets the path of a created resource. Does nothing on a dry run.
     pub(crate) fn location(self, path: String) -> Self {
         if self.is_dry_run() {
             return self;
@@ -124,7 +125,7 @@ impl Reply {
         self.header::<()>(CACHE_CONTROL, Ok(HeaderValue::from_static("private, no-cache")))
     }
 
-    /// As [`Self::revalidated`], also in shared caches.
+    /// As [`Self::revalidated`], but shared caches may store the response too.
     pub(crate) fn public(self) -> Self {
         self.header::<()>(CACHE_CONTROL, Ok(HeaderValue::from_static("no-cache")))
     }

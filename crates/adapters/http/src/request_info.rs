@@ -75,8 +75,8 @@ impl RequestInfo {
         *self.slot.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
     }
 
-    /// Releases the slot. The access log needs this request until its client has read the response, which may take
-    /// long.
+    /// Releases the slot. Waiting for the drop would hold the slot too long: the access log keeps this struct until the
+    /// client has read the response.
     pub(crate) fn release_slot(&self) {
         drop(self.slot.lock().unwrap_or_else(PoisonError::into_inner).take());
     }
@@ -94,8 +94,8 @@ impl RequestInfo {
         }
     }
 
-    /// The refusal of a request over a rate limit. The headers of the response state the limit, unless an
-    /// earlier count already set it.
+    /// The refusal of a request over a rate limit. The response headers describe this limit, unless the request was
+    /// already counted against a limit.
     pub(crate) fn rate_limited(&self, exceeded: LimitExcess) -> Problem {
         let _ = self.limit_state.set(exceeded.limit_state);
         exceeded.into()

@@ -45,8 +45,8 @@ struct Accounts {
     total: usize,
 }
 
-/// The share of the limits that a response uses, released on drop. It is in the extensions of the response;
-/// the connection keeps it until the response is sent.
+/// A response's share of the budget, released on drop. The reservation is stored in the response's extensions, and the
+/// connection keeps it until the response is sent.
 #[derive(Clone)]
 pub struct ResponseReservation {
     // Shared, because extensions must be `Clone`.
@@ -72,7 +72,7 @@ impl ResponseBudget {
         Self { rules, accounts: Arc::default() }
     }
 
-    /// Whether a response of this size counts.
+    /// Whether a response of this size counts towards the budget.
     pub(crate) fn counts(bytes: usize) -> bool {
         bytes > UNCOUNTED_BYTES
     }

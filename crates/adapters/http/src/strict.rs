@@ -1,5 +1,5 @@
-//! Strict JSON deserialization: structs only from objects. A derived `Deserialize` also accepts an array of
-//! the fields in order, and `{"put": null}` for a unit variant, which the API contract does not permit.
+//! Strict JSON deserialization: a struct must be a JSON object. A derived `Deserialize` also accepts an array of the
+//! fields in order, and `{"put": null}` for a unit variant. The API contract permits neither form.
 
 use serde::de::{
     self, Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error as _, IntoDeserializer, MapAccess,

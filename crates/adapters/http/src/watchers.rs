@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
-/// Minimum limit of watchers per principal at a node, if the project's limit permits it.
+/// Lower bound of the per-principal watcher limit on a node. Applies only if the project's limit is high enough.
 const WATCHERS_OF_ONE_MIN: usize = 8;
 /// Maximum number of cached encoded events.
 const TEXTS_MAX: usize = 64;
@@ -37,12 +37,12 @@ pub(crate) struct Watchers {
 struct CachedEvent {
     place: ChangePosition,
     last_of_revision: bool,
-    /// The config of the event. A change to a base is an event in several environments at the same position.
+    /// The config of the event. One change to a base causes events in several environments, all at the same position.
     id: ConfigId,
     text: Bytes,
 }
 
-/// Encoded newest events; all watchers of a key receive the same text.
+/// A cache of the newest encoded events. All watchers of a key receive the same text.
 #[derive(Default)]
 struct EventCache {
     newest: VecDeque<CachedEvent>,
@@ -112,8 +112,8 @@ impl Watchers {
         Ok(WatchSlot { _place: place, _project: of_project, _actor: of_actor, observer, stopping })
     }
 
-    /// The encoded event of a change. Only the last event of a revision has an id: a watch is resumed between
-    /// revisions.
+    /// The encoded event of a change. Only the last event of a revision has an id, because a watch can resume only
+    /// between revisions.
     pub(crate) fn text(&self, change: &ConfigChange) -> Result<Bytes, Problem> {
         let is_change = |cached: &&CachedEvent| {
             cached.place == change.place
@@ -155,7 +155,7 @@ impl WatchSlot {
     /// Waits until the node stops.
     pub(crate) async fn stopped(&mut self) {
         if self.stopping.wait_for(|stopping| *stopping).await.is_err() {
-            // The sender is gone: the stop is never signalled.
+            // The sender was dropped, so the stop signal will never arrive.
             std::future::pending::<()>().await;
         }
     }

@@ -16,7 +16,7 @@ use url::Url;
 
 /// Maximum age of cached metadata and keys.
 const CACHE_LIFETIME: Duration = Duration::from_hours(1);
-/// Minimum interval between fetches of keys for tokens with an unknown key; any client can send such tokens.
+/// Minimum interval between key fetches that tokens with an unknown key trigger. Any client can send such tokens.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
 /// The fields of the provider metadata (OpenID Connect Discovery section 3) that Guardian uses.
@@ -69,7 +69,7 @@ impl Discovery {
         Self { issuer, client, known: Mutex::default() }
     }
 
-    /// The metadata, from the cache. Expired metadata are used if the provider is unavailable.
+    /// Returns the cached metadata. Expired metadata is still used if the provider is unavailable.
     pub(crate) async fn get(&self) -> Result<Arc<DiscoveredProvider>, ProviderError> {
         let asked = Instant::now();
         let mut known = self.known.lock().await;
@@ -123,7 +123,7 @@ impl Discovery {
         let mut client = self.client.clone();
         let direct =
             [&metadata.token_endpoint, &metadata.jwks_uri].into_iter().chain(&metadata.userinfo_endpoint);
-        // Only the user's browser visits the authorization endpoint; it is checked as well.
+        // Guardian never calls the authorization endpoint, but checks it too, because the user's browser visits it.
         for endpoint in direct.chain([&metadata.authorization_endpoint]) {
             if !client.permit(endpoint) {
                 return Err(invalid("its configuration names an endpoint that is not allowed"));

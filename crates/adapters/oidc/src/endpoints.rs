@@ -36,7 +36,7 @@ pub(crate) async fn exchange(
     let secret = settings.client_secret.as_ref().map(SecretString::expose_secret);
     let mut basic = None;
     match secret {
-        // Both parts are encoded (RFC 6749 section 2.3.1).
+        // The client id and the secret are both URL-encoded (RFC 6749 section 2.3.1).
         Some(secret) if discovered.metadata.accepts_basic() => {
             basic = Some((encoded(&settings.client_id), encoded(secret)));
         }
@@ -54,7 +54,7 @@ pub(crate) async fn exchange(
     parse("the token endpoint", &response.body)
 }
 
-/// The error for a response of the token endpoint other than 200 (RFC 6749 section 5.2).
+/// Converts a non-200 response of the token endpoint to an error (RFC 6749 section 5.2).
 fn of_exchange(response: &ProviderResponse) -> ProviderError {
     #[derive(Deserialize)]
     struct OauthError {
@@ -68,7 +68,7 @@ fn of_exchange(response: &ProviderResponse) -> ProviderError {
             }
             _ => refused("the request"),
         },
-        // A failing provider returns a response without an OAuth error.
+        // A response without an OAuth error means that the provider itself failed.
         Err(_) => unavailable("the token endpoint failed"),
     }
 }

@@ -5,7 +5,7 @@
 use crate::http::HttpFault;
 use application::ports::identity::ProviderError;
 
-/// A fixed cause.
+/// An error cause with a fixed message.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 struct Cause(&'static str);

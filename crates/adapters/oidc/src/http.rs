@@ -69,9 +69,9 @@ impl ProviderClient {
         Self { client, hosts: authority(issuer).into_iter().collect(), loopback_http }
     }
 
-    /// Permits the host of an endpoint; returns false if the endpoint is refused. It must use TLS. An IP
-    /// address is permitted only if it is the issuer's own, so that a provider cannot direct requests into a
-    /// network.
+    /// Permits the host of an endpoint; returns false if the endpoint is refused. The endpoint must use TLS. An IP
+    /// address is permitted only if it is the issuer's, so that a provider cannot direct requests to internal
+    /// addresses.
     pub(crate) fn permit(&mut self, endpoint: &Url) -> bool {
         let Some(authority) = authority(endpoint) else { return false };
         let known = self.hosts.contains(&authority);

@@ -13,8 +13,7 @@ use serde::Deserialize;
 use serde_json::Number;
 use sha2::{Digest as _, Sha256, Sha384, Sha512};
 
-/// Maximum difference by which a provider's clock may be ahead, in milliseconds. Does not extend the lifetime
-/// of a token.
+/// How far a provider's clock may be ahead, in milliseconds. Does not extend the lifetime of a token.
 const LEEWAY_MS: i64 = 60_000;
 /// Maximum length of a subject, in bytes (`OpenID` Connect Core section 2).
 const SUBJECT_BYTES_MAX: usize = 255;

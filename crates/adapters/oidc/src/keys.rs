@@ -5,8 +5,8 @@ use jsonwebtoken::{Algorithm, AlgorithmFamily, DecodingKey};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// The published keys. A key that cannot be read is left out: providers publish keys of types that not every
-/// client supports.
+/// The published keys. Keys that cannot be parsed are skipped, because providers may publish key types that some
+/// clients do not support.
 #[derive(Clone, Debug)]
 pub(crate) struct KeySet(Vec<Jwk>);
 

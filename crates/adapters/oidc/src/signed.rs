@@ -53,8 +53,8 @@ struct Header {
 }
 
 impl Header {
-    /// Whether it is the header of a JWT with claims, without extensions. The type may have the prefix
-    /// `application/` (RFC 7515 section 4.1.9).
+    /// Whether this is the header of a plain JWT without extensions. The type may have the prefix `application/` (RFC
+    /// 7515 section 4.1.9).
     fn is_plain(&self) -> bool {
         let typ = self.typ.as_ref().map(|typ| typ.to_ascii_lowercase());
         let jwt = typ.is_none_or(|typ| typ == "jwt" || typ == "application/jwt");
@@ -68,7 +68,7 @@ pub(crate) fn verify(token: &str, keys: &KeySet) -> Result<VerifiedPayload, Sign
     let (header, payload) = message.split_once('.').ok_or(SignedFault::Malformed)?;
     let decode = |part: &str| URL_SAFE_NO_PAD.decode(part).map_err(|_| SignedFault::Malformed);
     let (header, payload) = (decode(header)?, decode(payload)?);
-    // serde would also accept a list.
+    // Require a JSON object: serde would also accept an array.
     if !header.starts_with(b"{") {
         return Err(SignedFault::Malformed);
     }

@@ -8,7 +8,7 @@ use std::io;
 
 /// Maximum number of entries in a batch.
 const ENTRIES_MAX: usize = 512;
-/// The size at which a batch ends, in bytes. Applying can only pause between two batches.
+/// A batch ends when its commands reach this size, in bytes. The applier can pause only between batches.
 const BYTES_DUE: usize = 8 * 1024 * 1024;
 
 /// Waits for an entry, then returns all ready entries within the batch limits. Empty at the end of the stream.

@@ -1,4 +1,5 @@
-//! The start of a delta snapshot. The network layer gets it from the receiver; the store writes the later history.
+//! The start of a delta snapshot. The network layer gets the start from the receiver, and the store writes the history
+//! after that point.
 
 use domain::{Digest, Revision};
 

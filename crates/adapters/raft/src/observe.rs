@@ -5,7 +5,8 @@ use std::fmt;
 use std::time::Duration;
 use tracing::Span;
 
-/// Receives events, and provides the trace context of proposals. Called from hot paths, so it must only count.
+/// Receives events, and provides the trace context of proposals. Called from hot paths, so implementations must only
+/// update counters.
 pub trait Observer: Send + Sync + fmt::Debug {
     /// Applied a batch of `entries` in `seconds`.
     fn applied(&self, entries: usize, seconds: f64);
@@ -16,7 +17,7 @@ pub trait Observer: Send + Sync + fmt::Debug {
     /// Flushed appended log entries to disk, `seconds` after the request.
     fn log_flushed(&self, flushed: AppendSize, seconds: f64);
 
-    /// Made a snapshot in `seconds`, after which the log can be purged.
+    /// Built a snapshot in `seconds`. The log can now be purged.
     fn snapshot_built(&self, seconds: f64);
 
     /// Installed a snapshot of the leader in place of this node's state.
@@ -67,7 +68,7 @@ pub struct AppendSize {
     pub bytes: usize,
 }
 
-/// A step of a log entry, which ended now.
+/// A processing step of a log entry that has just ended.
 #[derive(Clone, Copy, Debug)]
 pub struct TracedStep {
     /// Its name: `append` until the entry is on disk, `flush` for the write that includes it, or `apply`.

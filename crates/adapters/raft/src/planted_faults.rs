@@ -58,7 +58,7 @@ pub(crate) fn altered(state: &State, mut command: Stamped<Command>) -> Stamped<C
     command
 }
 
-/// Whether a planted fault hides all changes after the check of a layer or a base.
+/// Whether a planted fault hides all the changes that were made after a layer or a base was checked.
 fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     let changed: Vec<&ConfigId> = match command {
         Command::DefineEnvironment(_) => return is(Fault::BaseUnchecked),
@@ -81,7 +81,7 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     !is_relinked && !newer.is_empty() && newer.iter().all(|(own, near)| is_overlooked(state, own, near))
 }
 
-/// Whether the planted fault hides a change to the layer `near` from the check of a layer of the environment `own`.
+/// Whether the planted fault makes the check of a layer in the environment `own` miss a change to the layer `near`.
 fn is_overlooked(state: &State, own: &EnvironmentId, near: &ConfigId) -> bool {
     let place = |from: &EnvironmentId, to: &EnvironmentId| state.chain(from).iter().position(|id| id == to);
     let environment = near.environment_id();
@@ -109,7 +109,7 @@ fn repinned(state: &State, mut command: Stamped<Command>) -> Stamped<Command> {
     command
 }
 
-/// Skips the next entry, or applies the last one twice.
+/// Corrupts the marker, so that the node skips the next entry or applies the last entry twice.
 pub(crate) fn misremembered(mut marker: Marker) -> Marker {
     if let Some(applied) = &mut marker.applied {
         applied.index = applied.index.saturating_add(u64::from(is(Fault::SkipEntry)));

@@ -31,18 +31,19 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// The file name of the last snapshot that was written for another member, or of one that is being installed.
+/// The name of the current snapshot file: the last one written for another member, or the one being installed.
 pub(crate) const CURRENT: &str = "current.snap";
-/// Pause before checking again for space to apply entries.
+/// Pause before checking again whether there is disk space to apply entries.
 const ROOM_INTERVAL: Duration = Duration::from_millis(200);
 /// The file name of a snapshot in progress.
 pub(crate) const BUILDING: &str = "building.tmp";
 /// Maximum number of entries that are kept for a member that receives a snapshot.
 const AWAITED_ENTRIES_MAX: u64 = 1_000_000;
-/// Maximum size of these entries, in bytes.
+/// Maximum total size of the entries that are kept for a member that receives a snapshot, in bytes.
 const AWAITED_BYTES_MAX: u64 = 2 * 1024 * 1024 * 1024;
 
-/// If the last snapshot file did not fit on the disk: its minimum size in bytes, and the time.
+/// Set if the last snapshot file did not fit on the disk: the file's minimum size in bytes, and the time of the
+/// failure.
 type SpaceShortage = Option<(u64, Instant)>;
 
 /// The state machine of one node.
@@ -59,7 +60,8 @@ pub struct StateMachine {
     covered: Arc<Mutex<Option<LogId>>>,
     /// The log index of the last snapshot that this process built.
     built: watch::Sender<u64>,
-    /// Held while a snapshot file is written. One value for whole snapshots, and one for deltas.
+    /// Held while a snapshot file is written. Contains the last space shortage for full snapshots, and the last for
+    /// deltas.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
     /// The transfers of snapshots to other members.
     transfers: TaskTracker,
@@ -198,7 +200,7 @@ impl StateMachine {
         if self.space.level() == Level::Ample || !self.transfers.is_empty() {
             return Ok(());
         }
-        // An installation holds the lock for minutes.
+        // Do not wait for the lock: a snapshot installation can hold it for minutes.
         let Ok(_covered) = self.covered.try_lock() else { return Ok(()) };
         let path = self.dir.join(CURRENT);
         match snapshot::head(&path) {
@@ -271,8 +273,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         }
     }
 
-    /// Without disk space, or while a member needs the log, skips a snapshot that is not forced; openraft requests it
-    /// again.
+    /// Skips a snapshot that is not forced if there is no disk space or a member still needs the log. openraft requests
+    /// the snapshot again later.
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Self> {
         if !force && self.keeps_log() {
             tracing::debug!("snapshot postponed: a member needs the log after the last one");
@@ -321,7 +323,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         Ok(())
     }
 
-    /// The last snapshot file, if the log continues from it, or else a snapshot of the state on disk.
+    /// The last snapshot file, if it is at least as new as the last snapshot. Otherwise, a snapshot of the state on
+    /// disk.
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let work = move |store: &Store| -> io::Result<Option<RaftSnapshot>> {

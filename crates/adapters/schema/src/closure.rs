@@ -7,7 +7,7 @@ use domain::{Content, ProjectName, SchemaId, SchemaName, SchemaUse, SchemaVersio
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// One schema of a closure. The first document of a closure is the root schema.
+/// One schema of a closure: a root schema and all schemas that it references. The root schema comes first.
 #[derive(Clone, Debug)]
 pub(crate) struct ClosureSchema {
     /// Name and version; `None` for the root schema.
@@ -20,7 +20,7 @@ pub(crate) struct ClosureSchema {
 }
 
 impl ClosureSchema {
-    /// The root document. `uses` are its resolved references; empty for an offered schema.
+    /// The root document. `uses` are its resolved references; empty for a schema that is not registered yet.
     pub(crate) fn first(text: Content, uses: &[SchemaUse]) -> Self {
         Self { is: None, text, newest: newest(uses), entry: String::new() }
     }
@@ -58,7 +58,7 @@ pub(crate) struct UnloadedSchema {
 pub(crate) struct Source<'a> {
     pub project: &'a ProjectName,
     pub archive: &'a dyn Archive,
-    /// For an offered schema: its id and the state in which its references are resolved.
+    /// For a schema that is not registered yet: its id, and the state in which its references are resolved.
     pub offered: Option<(&'a SchemaId, &'a State)>,
 }
 
@@ -90,8 +90,8 @@ impl Source<'_> {
         Ok(())
     }
 
-    /// Resolves the wanted version. Only references of an offered schema can be invalid; those of committed
-    /// schemas are already resolved.
+    /// Resolves the wanted version. Only a schema that is not registered yet can have invalid references. The
+    /// references of committed schemas are already resolved.
     fn version(&self, wanted: &UnloadedSchema) -> Result<SchemaVersion, SchemaFault> {
         let name = &wanted.name;
         let Some((own, state)) = self.offered.filter(|_| wanted.from == 0) else {

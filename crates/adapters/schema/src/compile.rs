@@ -32,7 +32,7 @@ pub(crate) enum CompileStep {
     Wants(Vec<UnloadedSchema>),
 }
 
-/// Compiles the first document, using the others for its references. Returns the violations of the schema.
+/// Compiles the first document. The other documents resolve its references. Fails with the schema's violations.
 pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Violation>> {
     let (mut values, mut left) = (Vec::with_capacity(documents.len()), SCHEMA_NODES_MAX);
     for document in documents {
@@ -80,7 +80,7 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
 const SHORT_BYTES_MAX: usize = 2048;
 
 impl CompiledProgram {
-    /// Whether a small document is valid, if a check finds this out in microseconds. `false` means invalid or unknown.
+    /// Whether a short check (microseconds) proves that a small document is valid. `false` means invalid or unknown.
     pub(crate) fn passes_short_check(&self, document: &Content) -> bool {
         let text = document.as_str();
         text.len() <= SHORT_BYTES_MAX

@@ -35,7 +35,7 @@ struct Costs<'a> {
     program: &'a Program,
     /// For each sub-schema, the sub-schemas of the project that it applies to the same value.
     in_place: Vec<Vec<usize>>,
-    /// For each sub-schema, the evaluations of the value itself.
+    /// For each sub-schema, how often it evaluates the value itself.
     here: Vec<u64>,
     depth: Vec<usize>,
     inner: Vec<Inner>,
@@ -63,7 +63,7 @@ impl<'a> Costs<'a> {
         }
     }
 
-    /// Sums the sub-schemas that apply in place, innermost first.
+    /// Sums the costs of sub-schemas that apply to the same value, innermost first.
     fn fold_in_place(&mut self) -> Result<(), Violation> {
         let nodes = self.program.nodes.len();
         let mut waiting: Vec<usize> = self.in_place.iter().map(Vec::len).collect();

@@ -84,7 +84,7 @@ fn contents(uri: &str) -> Option<String> {
     Some(resolver.lookup(uri).ok()?.contents().to_string())
 }
 
-/// The library's type of the dialect.
+/// Converts a dialect to the library's `Draft` type.
 pub(crate) fn draft(dialect: Dialect) -> Draft {
     match dialect {
         Dialect::Draft4 => Draft::Draft4,

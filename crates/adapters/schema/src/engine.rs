@@ -1,5 +1,5 @@
-//! The schema engine: compiles schemas, caches them, and validates documents. All but short checks run on the threads
-//! of the pool.
+//! The schema engine: compiles schemas, caches them, and validates documents. All work except short checks runs on the
+//! thread pool.
 
 use crate::closure::{ClosureSchema, Source};
 use crate::compile::{CompileStep, CompiledProgram, compile};
@@ -18,9 +18,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// Capacity of the cache of compiled schemas, in bytes (estimated).
 pub const CACHE_WEIGHT_MAX: u64 = 256 * 1024 * 1024;
-/// Number of parts into which a survey is divided.
+/// Number of concurrent parts of a survey, which validates many stored documents against one schema.
 const SURVEY_PARTS: usize = 2;
-/// Documents to check, and approximate steps to take, before another project gets its turn.
+/// Limits of one turn, in documents and in approximate steps. After that, another project gets its turn.
 const TURN_DOCUMENTS: usize = 64;
 const TURN_STEPS: u64 = CHECK_STEPS_MAX / 20;
 
@@ -171,7 +171,7 @@ impl Validator for CachedValidator {
 }
 
 impl CachedValidator {
-    /// Validates documents in sequence, in turns shared with other projects.
+    /// Validates documents one after another, taking turns with other projects.
     async fn survey_part(
         &self,
         archive: &Arc<dyn Archive>,
@@ -190,7 +190,7 @@ impl CachedValidator {
     }
 }
 
-/// Reads and validates the documents of one turn; at least one.
+/// Reads and validates the documents of one turn, at least one document.
 fn survey_turn(
     compiled: &CompiledProgram,
     archive: &dyn Archive,

@@ -18,8 +18,8 @@ const D7: Dialect = Dialect::Draft7;
 const D19: Dialect = Dialect::Draft201909;
 const D20: Dialect = Dialect::Draft202012;
 
-/// Every keyword that contains sub-schemas, with the first and the last dialect that has it. All others
-/// (`enum`, `const`, `examples`, `default`, …) contain data.
+/// Every keyword that contains sub-schemas, with the first and the last dialect that has the keyword. All other
+/// keywords (`enum`, `const`, `examples`, `default`, …) contain data.
 const HOLDING_SCHEMAS: [(&str, Form, Dialect, Dialect); 22] = [
     ("$defs", Form::SchemaReference, D19, D20),
     ("additionalItems", Form::Schemas, D4, D19),

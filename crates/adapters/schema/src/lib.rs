@@ -1,4 +1,4 @@
-//! JSON Schema: compiles offered schemas and validates documents.
+//! JSON Schema: compiles submitted schemas and validates documents.
 //!
 //! Schemas are untrusted tenant input. Each is checked before use:
 //!
@@ -10,9 +10,9 @@
 //! A check counts its steps ([`CHECK_STEPS_MAX`]) and runs on a dedicated thread pool that projects share
 //! fairly. This crate opens no file and no connection.
 //!
-//! The evaluation is written here because no library offers all three: exact number comparison, a count of
-//! every step, and one implementation for both the cost bound and the evaluation. The `jsonschema` library
-//! validates schemas against meta-schemas and checks formats.
+//! This crate has its own evaluator, because no library offers all of these: exact number comparison, a count of every
+//! step, and one implementation for both the cost bound and the evaluation. The `jsonschema` library validates schemas
+//! against meta-schemas and checks formats.
 
 mod closure;
 mod compile;

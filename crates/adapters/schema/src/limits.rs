@@ -1,4 +1,4 @@
-//! Limits of an offered schema as JSON: size, nesting, number of values.
+//! Limits on the JSON of a submitted schema: size, nesting, number of values.
 
 use crate::value::{Json, JsonFault};
 use domain::Content;

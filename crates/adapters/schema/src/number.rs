@@ -6,7 +6,7 @@ use std::fmt;
 
 /// Maximum number of digits of a number that a schema examines.
 pub const NUMBER_DIGITS_MAX: usize = 1000;
-/// Maximum absolute exponent of such a number.
+/// Maximum absolute exponent of a number that a schema examines.
 pub const NUMBER_EXPONENT_MAX: i64 = 1000;
 
 /// `digits * 10^exponent`, without leading or trailing zeros; zero has no digits.

@@ -209,7 +209,7 @@ impl PoolState {
             drop(queues);
             if !job.cancelled.load(Ordering::Relaxed) {
                 let Job { cancelled, work } = job;
-                // On a panic the dropped channel notifies the caller.
+                // If the job panics, its channel is dropped, which notifies the caller.
                 drop(catch_unwind(AssertUnwindSafe(|| work(&cancelled))));
             }
             queues = self.lock();
@@ -266,7 +266,7 @@ mod tests {
             let pool = Arc::new(Pool::new());
             let mut held = Vec::new();
             let full = async {
-                // Threads take some jobs before the queue is full.
+                // Threads take some jobs out of the queue, so keep adding jobs until it is full.
                 while pool.shared.lock().total < PROJECT_WAITING_MAX {
                     let (shared, (keep, until)) = (pool.clone(), mpsc::sync_channel(1));
                     let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });

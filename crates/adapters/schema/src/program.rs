@@ -31,7 +31,7 @@ pub(crate) struct SubSchema {
     /// Index of its schema resource.
     pub resource: usize,
     pub content: SubSchemaContent,
-    /// The sub-schemas that it applies to the same value; one that is applied twice is listed twice.
+    /// The sub-schemas that it applies to the same value. A sub-schema that is applied twice is listed twice.
     pub in_place: Vec<usize>,
     /// The sub-schemas that it applies to members and elements.
     pub inner: Vec<(ValuePart, usize)>,
@@ -160,7 +160,7 @@ pub(crate) enum Anchor {
 /// A format check.
 pub(crate) struct Format {
     pub name: Box<str>,
-    /// `None` for regular expressions, which are checked here.
+    /// `None` for regular expressions, which this crate checks itself.
     pub library: Option<Arc<jsonschema::Validator>>,
 }
 
@@ -191,7 +191,7 @@ impl SchemaResource {
 /// A source document of a program.
 #[derive(Clone, Debug)]
 pub(crate) struct SourceDocument {
-    /// The document, for violations; `None` for a meta-schema.
+    /// The document, used to report violations; `None` for a meta-schema.
     pub schema: Option<ClosureSchema>,
     pub dialect: Dialect,
 }

@@ -112,8 +112,8 @@ impl Json {
         }
     }
 
-    /// A total order that agrees with equality. `charge` receives the steps and returns `false` to stop; the
-    /// result is then meaningless.
+    /// A total order that is consistent with equality. `charge` receives the number of steps. If it returns `false`,
+    /// the comparison stops and its result is meaningless.
     pub(crate) fn compare(&self, other: &Self, charge: &mut impl FnMut(u64) -> bool) -> Ordering {
         if !charge(1) {
             return Ordering::Equal;
@@ -204,7 +204,7 @@ impl fmt::Display for Json {
     }
 }
 
-/// Writes the text in pieces, so that truncating a message of a large document stays cheap.
+/// Writes the text character by character, so that a truncated message about a large document stays cheap.
 fn write_text(f: &mut fmt::Formatter<'_>, text: &str) -> fmt::Result {
     write!(f, "\"")?;
     for character in text.chars() {

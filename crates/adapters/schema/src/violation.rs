@@ -9,7 +9,7 @@ pub const VIOLATIONS_MAX: usize = 100;
 /// Maximum length of a message, in characters; longer ones are truncated.
 pub const MESSAGE_CHARS_MAX: usize = 200;
 
-/// A violation at a place of an offered schema.
+/// A violation at a location in a submitted schema.
 pub(crate) fn in_schema(pointer: &str, keyword: &str, message: impl fmt::Display) -> Violation {
     Violation {
         pointer: pointer.to_owned(),

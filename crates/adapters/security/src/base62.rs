@@ -2,7 +2,7 @@
 
 /// The characters, in the order of their values.
 const ALPHABET: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-/// The largest multiple of 62 in a byte. Larger bytes are dropped, because they would bias the distribution.
+/// The largest multiple of 62 that fits in a byte. Bytes from this value up are dropped to avoid modulo bias.
 const FAIR_BYTES: u8 = 248;
 /// Random bytes per draw.
 const DRAW_BYTES: usize = 64;

@@ -14,7 +14,7 @@ const CHARS: usize = 20;
 const GROUP_CHARS: usize = 5;
 /// Maximum length of an input, in bytes.
 const TEXT_BYTES_MAX: usize = 64;
-/// Separates the digest from digests of other kinds.
+/// Domain separation: keeps these digests distinct from other kinds of digest.
 const KIND: &[u8] = b"guardian recovery code v1 ";
 
 /// A new code.

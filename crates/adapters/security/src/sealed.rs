@@ -8,7 +8,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use secrecy::SecretString;
 use secrecy::zeroize::Zeroizing;
 
-/// The format version. Format: this byte, the mark of the key, the nonce, the ciphertext with its tag.
+/// The format version. Layout: this byte, the key's mark (a short key id), the nonce, the ciphertext with its tag.
 const FORM: u8 = 1;
 const MARK_BYTES: usize = 4;
 const NONCE_BYTES: usize = 12;
@@ -28,7 +28,7 @@ pub(crate) fn seal(keys: &ClusterKeys, bound: &[u8], plain: &[u8]) -> Vec<u8> {
     [&[FORM][..], &key.mark, &nonce, &text].concat()
 }
 
-/// Decrypts with the key that the mark names; `None` for an invalid input or another context.
+/// Decrypts with the key that the mark identifies; `None` if the input is invalid or the context differs.
 pub(crate) fn open(keys: &ClusterKeys, bound: &[u8], sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let (head, text) = sealed.split_at_checked(HEAD_BYTES)?;
     let (mark, nonce) = head.strip_prefix(&[FORM])?.split_at(MARK_BYTES);

@@ -86,7 +86,7 @@ impl AdmissionStore for Database {
             check_role_fits(&mut transaction, role, scope).await?;
         }
         let (kind, scope) = new.role.as_ref().map_or(("", ""), |(_, scope)| scope_columns(scope));
-        // Expired invitations, and the one that is replaced, do not count towards the limit.
+        // Expired invitations and the invitation being replaced do not count towards the limit.
         let clear = "DELETE FROM invitations
                      WHERE expires_at <= $1 OR (email = $2 AND scope_kind = $3 AND scope = $4)";
         transaction.execute(clear, &values![new.created_at, new.email.as_str(), kind, scope]).await?;

@@ -54,8 +54,8 @@ impl RowsInsert {
         Self {
             rows,
             postgres: text(&|number| format!("${number}")),
-            // SQLite searches the name of each parameter in the list of all names. With 960 names this takes longer
-            // than the insert itself. `?` has no name.
+            // Use unnamed parameters (`?`). SQLite looks up each named parameter in the list of all names. With 960
+            // names, this takes longer than the insert itself.
             sqlite: text(&|_| "?".to_owned()),
         }
     }

@@ -48,7 +48,7 @@ fn record(row: &Row) -> Result<AuditRecord, SqlError> {
     })
 }
 
-/// Splits a filter into an exact text or a prefix. At most one of the two is `Some`.
+/// Returns a filter as `(exact text, prefix)`. A trailing `*` makes it a prefix. At most one of the two is `Some`.
 fn exactly_or_prefix(text: Option<&str>) -> (Option<&str>, Option<&str>) {
     match text.map(|text| text.strip_suffix('*').ok_or(text)) {
         None => (None, None),

@@ -53,18 +53,18 @@ impl Kind {
     }
 }
 
-/// In SQLite a deferred transaction that reads first and then writes could fail because another one wrote
-/// meanwhile.
+/// SQLite takes the write lock at once. A deferred transaction that reads and then writes could fail, if another
+/// transaction wrote in between.
 const BEGIN: Statement = Statement { postgres: "BEGIN", sqlite: "BEGIN IMMEDIATE" };
 const COMMIT: Statement = Statement { postgres: "COMMIT", sqlite: "COMMIT" };
 const ROLLBACK: Statement = Statement { postgres: "ROLLBACK", sqlite: "ROLLBACK" };
 
 /// A connection that is returned to the pool only if it is usable.
 ///
-/// If a statement is cancelled while it runs (request dropped, or time-out), the state of the connection is
-/// unknown and it is closed. A dropped transaction is rolled back.
+/// If a running statement is cancelled (dropped request or timeout), the connection is closed, because its state is
+/// unknown. A dropped transaction is rolled back.
 pub(crate) struct Connection {
-    /// `None` only while the connection is dropped.
+    /// `None` only during `drop`.
     kind: Option<Kind>,
     answer_limit: Duration,
     observer: QueryObserver,
@@ -186,8 +186,8 @@ impl Connection {
     }
 }
 
-// A connection that hangs must be closed, but a transaction of the pool does not release its connection. So
-// transactions are begun and ended by plain statements.
+// Transactions use plain statements instead of sqlx's `Transaction` type. A connection that hangs must be closed, and
+// that type does not give up its connection.
 impl Drop for Connection {
     fn drop(&mut self) {
         let Some(mut kind) = self.kind.take() else { return };

@@ -31,7 +31,7 @@ pub struct Database {
     pools: Pools,
     settings: DatabaseSettings,
     migrate: bool,
-    /// Set once the schema version was checked. Nothing is read or written before.
+    /// Set once the schema version has been checked. Nothing is read or written until then.
     prepared: Arc<OnceCell<()>>,
     observer: QueryObserver,
     /// Sign-ins that wait for pending attempts.
@@ -61,8 +61,8 @@ enum Pools {
 }
 
 impl Database {
-    /// Opens the database; with `migrate`, brings its schema up to date first. Otherwise the schema must have
-    /// the version of this release already. One version newer is accepted in both cases.
+    /// Opens the database. With `migrate`, first brings the schema up to date. Otherwise the schema must already have
+    /// the version of this release. In both cases, a schema that is one version newer is accepted.
     pub async fn open(settings: &DatabaseSettings, migrate: bool) -> Result<Self, OpenError> {
         let database = Self::open_later(settings, migrate)?;
         database.prepare().await?;
@@ -147,8 +147,8 @@ impl Database {
         }
     }
 
-    /// Reads. Retries on another connection if one is dead, but not if none is available or the response
-    /// takes too long.
+    /// Runs a read. If the connection is dead, retries on another connection. Does not retry if no connection is
+    /// available or the response takes too long.
     pub(crate) async fn read(
         &self,
         statement: impl Into<Statement>,
@@ -184,7 +184,7 @@ impl Database {
         Ok(connection)
     }
 
-    /// Begins a transaction that changes users, groups, organisations or roles: one at a time.
+    /// Begins a transaction that changes users, groups, organisations or roles. Such transactions run one at a time.
     pub(crate) async fn begin_directory(&self) -> Result<Connection, SqlError> {
         let mut transaction = self.begin().await?;
         transaction.lock_directory().await?;
@@ -249,7 +249,7 @@ fn postgres_pool(settings: &DatabaseSettings) -> Result<PgPool, OpenError> {
         .max_connections(settings.connections_max)
         .acquire_timeout(settings.acquire_timeout)
         .max_lifetime(LIFETIME_MAX)
-        // Set on each connection rather than by start-up options, which some poolers refuse.
+        // Set the timeouts after connecting, because some connection poolers refuse start-up options.
         .after_connect(move |connection, _| {
             let [statement, idle] = limits.clone();
             Box::pin(async move {

@@ -1,4 +1,4 @@
-//! E-mail addresses in bulk.
+//! Bulk look-up of email addresses.
 
 use crate::Database;
 use crate::error::SqlError;
@@ -9,8 +9,8 @@ use async_trait::async_trait;
 use domain::{Email, ProjectName, UserId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The users with the given ids. The ids are one value, as JSON, so the statement does not depend on their
-/// number.
+/// Selects the users with the given ids. The ids are passed as one JSON array, so the same statement works for any
+/// number of ids.
 macro_rules! select_emails {
     ($ids:literal) => {
         concat!(

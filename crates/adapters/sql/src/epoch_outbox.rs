@@ -9,8 +9,7 @@ use crate::statement::values;
 use application::ports::identity::{IdentityError, RoleScope, Subject};
 use domain::{OrganisationName, ProjectName, RoleName, UserId};
 
-/// Adds the users in `touched` to the outbox, and the members of the groups in `touched` and of their
-/// subgroups.
+/// Adds to the outbox the users in `touched`, and the members of the groups in `touched` and of their subgroups.
 macro_rules! raise_touched {
     ($touched:literal) => {
         concat!(

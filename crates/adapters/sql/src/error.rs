@@ -25,7 +25,7 @@ pub(crate) enum SqlError {
 }
 
 impl SqlError {
-    /// A stored value is not allowed.
+    /// The error for an invalid stored value.
     pub(crate) fn corrupt(column: &str) -> Self {
         Self::Failed(format!("the column {column} has an invalid value"))
     }
@@ -65,7 +65,7 @@ impl From<sqlx::Error> for SqlError {
 fn is_not_now(error: &dyn sqlx::error::DatabaseError) -> bool {
     let Some(code) = error.code() else { return false };
     if error.try_downcast_ref::<sqlx::postgres::PgDatabaseError>().is_some() {
-        // A wrong password (class 28) may be temporary while it is being changed, so it is safe to wait.
+        // Treat a wrong password (class 28) as temporary too, because the password may be in the middle of a change.
         return NOT_NOW.iter().any(|class| code.starts_with(class))
             || NOT_NOW_EXACT.contains(&&*code)
             || code.starts_with("28");
@@ -83,7 +83,7 @@ impl From<SqlError> for IdentityError {
     }
 }
 
-/// Converts violated constraints to the error of the statement at hand.
+/// Converts a constraint violation to the error that it means for a particular statement.
 pub(crate) trait Meaning<T> {
     /// A violated unique constraint means that the value of `field` is in use.
     fn or_taken(self, field: UniqueField) -> Result<T, IdentityError>;

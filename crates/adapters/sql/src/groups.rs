@@ -21,7 +21,8 @@ fn group(row: &Row) -> Result<Group, SqlError> {
     })
 }
 
-/// A group with its ancestors and their distances. Cycles cannot be stored, and would terminate here anyway.
+/// Selects a group and its ancestors, with their distances. The depth limit would end the query even on a cycle,
+/// although cycles cannot be stored.
 const AROUND: &str = "
     WITH RECURSIVE around (name, depth) AS (
         SELECT name, CAST(1 AS BIGINT) FROM user_groups WHERE name = $1
@@ -31,7 +32,7 @@ const AROUND: &str = "
     )
     SELECT name, depth FROM around";
 
-/// The number of levels of a group with its subgroups.
+/// Selects the number of levels in the tree of a group and its subgroups.
 const HEIGHT: &str = "
     WITH RECURSIVE within (name, depth) AS (
         SELECT name, CAST(1 AS BIGINT) FROM user_groups WHERE name = $1
@@ -115,7 +116,7 @@ impl GroupStore for Database {
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError> {
         let mut transaction = self.begin_directory().await?;
         let guard = Guard::before(&mut transaction).await?;
-        // The members of the group and its subgroups, before the group is deleted.
+        // Add the members of the group and its subgroups to the epoch outbox before the group is deleted.
         raise_subject(&mut transaction, &Subject::Group(name.clone())).await?;
         let name = &values![name.as_str()];
         transaction

@@ -1,8 +1,8 @@
 //! Users, roles, sessions and the audit log in SQL: PostgreSQL for clusters, embedded SQLite for a single
 //! node.
 //!
-//! One type, [`Database`], implements all stores of `application::ports::identity`. Statements are written
-//! once, in the common dialect of both databases; where they must differ, both texts are next to each other.
+//! One type, [`Database`], implements all stores of `application::ports::identity`. Statements are written once, in SQL
+//! that both databases accept. Where the dialects differ, the two versions are side by side.
 //! This crate contains no authentication logic and does not access the replicated state.
 
 mod admissions;

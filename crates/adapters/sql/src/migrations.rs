@@ -10,7 +10,7 @@ use sqlx::{ConnectOptions, Connection as _, SqlSafeStr};
 use std::path::Path;
 use std::time::Duration;
 
-/// The version, the name, and the text for each database.
+/// Each migration: its version, its name, and its SQL for both databases.
 const MIGRATIONS: &[(i64, &str, Statement)] = &[
     (
         1,
@@ -81,8 +81,8 @@ pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
     }
 }
 
-/// Runs in one transaction: SQLite admits one writer, so concurrent migrations wait and then find nothing to
-/// do.
+/// Migrates a SQLite file in one transaction. SQLite allows one writer, so concurrent migrations wait and then find
+/// nothing to do.
 async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), OpenError> {
     make_private(path).map_err(|error| OpenError::Unavailable(Box::new(error)))?;
     let options = sqlite_options(settings, path).busy_timeout(NEW_FILE_PAUSE * NEW_FILE_TRIES);
@@ -131,8 +131,8 @@ const HAS_TABLE: Statement = Statement {
     sqlite: "SELECT name FROM sqlite_master WHERE type = 'table' AND name = '_sqlx_migrations'",
 };
 
-/// Checks that this release can use the schema: its version is the newest that the release knows, or the next
-/// one, because no migration breaks the previous release (`migrations/README.md`).
+/// Checks that this release can use the schema. The schema version must be the newest that the release knows, or one
+/// higher. One higher is safe, because no migration breaks the previous release (`migrations/README.md`).
 pub(crate) async fn check(connection: &mut Connection) -> Result<(), OpenError> {
     let mut found = Vec::new();
     if connection.any(HAS_TABLE, &[]).await? {
@@ -156,7 +156,7 @@ pub(crate) async fn check(connection: &mut Connection) -> Result<(), OpenError> 
 mod tests {
     use super::*;
 
-    /// Checks that a folder contains exactly the files of the list.
+    /// Checks that a folder contains exactly the migrations in `MIGRATIONS`.
     fn check_folder(folder: &str) {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../migrations").join(folder);
         let mut files: Vec<_> = std::fs::read_dir(path)

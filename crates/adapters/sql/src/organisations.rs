@@ -100,7 +100,7 @@ impl OrganisationStore for Database {
             let values = values![project.as_str(), name.as_str()];
             transaction.execute(insert, &values).await.or_missing(ResourceKind::Organisation)?;
         }
-        // The users who lose the project and those who gain it.
+        // Raise the epochs of the users who lose the project and of those who gain it.
         for name in from.into_iter().chain(to) {
             raise_scope(&mut transaction, &RoleScope::Organisation(name.clone())).await?;
         }

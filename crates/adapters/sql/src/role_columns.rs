@@ -1,4 +1,4 @@
-//! Subjects and scopes as two columns each, actors as one, and checks that roles and organisations exist.
+//! Stores a subject or a scope in two columns, and an actor in one. Also checks that roles and organisations exist.
 
 use crate::connection::Connection;
 use crate::error::SqlError;

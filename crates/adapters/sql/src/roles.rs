@@ -98,8 +98,8 @@ pub(crate) async fn insert(transaction: &mut Connection, binding: &RoleBinding) 
     Ok(())
 }
 
-/// Removes an environment from the role bindings of its project; deletes bindings without any other
-/// environment. Needs the directory lock.
+/// Removes an environment from the role bindings of its project. Deletes bindings that have no environment left. Needs
+/// the directory lock.
 pub(crate) async fn narrow(transaction: &mut Connection, id: &EnvironmentId) -> Result<(), IdentityError> {
     let find = "SELECT subject_kind, subject, environments, key_prefixes FROM bindings
                 WHERE scope_kind = 'project' AND scope = $1 AND environments IS NOT NULL";

@@ -14,7 +14,7 @@ use application::UniqueField;
 use application::ports::identity::{IdentityError, Rotate, Rotation, Session};
 use domain::{Digest, SessionId};
 
-/// Stores the session of a token.
+/// Stores which session a token belongs to.
 pub(crate) async fn remember(
     transaction: &mut Connection,
     token: Digest,
@@ -37,8 +37,7 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
         return Ok(Rotation::Unknown);
     };
     let id = row.parsed("session_id", SessionId::parse)?;
-    // Locked in a separate statement, because a join would return the row as it was before the wait for the
-    // lock.
+    // Lock the session in a separate statement. A join would return the row as it was before waiting for the lock.
     let hold = for_update!(
         "SELECT id, user_id, address, user_agent, device, method, created_at, last_used_at, idle_at, ends_at,
                 newest, previous, rotated_address, rotated_agent

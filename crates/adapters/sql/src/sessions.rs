@@ -42,8 +42,8 @@ const PRUNE: Statement = Statement {
                  SELECT id FROM sessions WHERE idle_at < $1 OR ends_at < $1 ORDER BY id LIMIT $2)",
 };
 
-/// Checks that the presented credentials are current. Fails with `StaleCredentials`. The row of the user must
-/// be locked, as every change to its password or second factor locks it.
+/// Checks that the presented credentials are current. Fails with `StaleCredentials`. The caller must lock the user's
+/// row. Every change to the password or the second factor takes the same lock.
 async fn still_holds(
     transaction: &mut Connection,
     user: &UserId,

@@ -2,7 +2,7 @@
 
 use domain::{Digest, Timestamp};
 
-/// A statement in both dialects, which are mostly equal.
+/// A statement in both SQL dialects. The two texts are usually the same.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Statement {
     pub(crate) postgres: &'static str,

@@ -31,7 +31,8 @@ async fn hold(transaction: &mut Connection, key: &str, at: Timestamp) -> Result<
     Ok(())
 }
 
-/// The remaining delays of a key, in milliseconds: by failures alone, and including pending attempts.
+/// The remaining delays of a key, in milliseconds. `failed` counts only failures; `pending` also counts pending
+/// attempts.
 #[derive(Clone, Copy, Default)]
 struct Waits {
     failed: i64,
@@ -61,7 +62,7 @@ async fn waits(
     Ok(Waits { failed, pending })
 }
 
-/// The remaining delay after these failures, the latest of them at `newest`.
+/// The remaining delay after this number of failures. `newest` is the time of the latest failure.
 fn wait(failures: u64, newest: Option<i64>, rule: &ThrottleRule, at: Timestamp) -> i64 {
     let (Some(newest), true) = (newest, failures > u64::from(rule.free)) else { return 0 };
     let delay = delay_ms(rule, failures - u64::from(rule.free));

@@ -39,7 +39,7 @@ pub(crate) fn user(row: &Row) -> Result<User, SqlError> {
     })
 }
 
-/// Creates a user. Needs the directory lock, for the limit.
+/// Creates a user. Needs the directory lock to enforce the limit on users.
 pub(crate) async fn insert(transaction: &mut Connection, new: &NewUser) -> Result<User, IdentityError> {
     if transaction.count("SELECT COUNT(*) AS n FROM users", &[]).await? >= USERS_MAX {
         return Err(IdentityError::Full(IdentityLimit::Users, USERS_MAX));
@@ -141,7 +141,7 @@ impl UserStore for Database {
             transaction.execute("DELETE FROM invitations WHERE invited_by = $1", &values![giver]).await?;
             raise_user(&mut transaction, id).await?;
         }
-        // A session without the second factor that is now required must not continue.
+        // A second factor is now required, so sessions without one must not continue.
         if after.second_factor_required && !before.second_factor_required {
             raise_user(&mut transaction, id).await?;
         }

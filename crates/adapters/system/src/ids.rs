@@ -1,4 +1,4 @@
-//! Identifiers without coordination: UUIDs of version 7 (RFC 9562), which sort by time.
+//! Identifiers that need no coordination between nodes: version 7 UUIDs (RFC 9562), which sort by time.
 
 use application::ports::IdGenerator;
 use domain::{ApiKeyId, RequestId, SessionId, UserId};

@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 #[derive(Debug)]
 pub(crate) struct Caches {
     requests: IntCounterVec,
-    /// Held during a report, so that two scrapes do not add the same requests.
+    /// Held during a report, so that two concurrent scrapes do not count the same look-ups twice.
     reporting: Mutex<()>,
 }
 

@@ -12,7 +12,7 @@ pub struct IdentityGauges {
     pub hashes_running: u64,
     /// Waiting password hashes.
     pub hashes_waiting: u64,
-    /// Revisions of this node's state that are not in the audit yet.
+    /// The number of revisions in this node's state that are not in the audit log yet.
     pub audit_lag: u64,
 }
 

@@ -34,7 +34,7 @@ pub struct Metrics {
 }
 
 impl Metrics {
-    /// All metrics at zero. `version` is the version of the program; `commit` is empty if the build does not name it.
+    /// Creates all metrics at zero. `version` is the program's version; `commit` is empty if the build did not set it.
     pub fn new(version: &str, commit: &str) -> Result<Self, MetricsError> {
         let registry = Registry::new()?;
         let build = gauges(
@@ -88,7 +88,7 @@ impl Metrics {
         self.http.refused(code, limit);
     }
 
-    /// Counts a use case on a config. Both labels are fixed words, such as `put` and `ok`.
+    /// Counts an operation on a config. Both labels are fixed words, such as `put` and `ok`.
     pub fn config_operation(&self, operation: &'static str, status: &'static str) {
         self.configs.operation(operation, status);
     }
@@ -168,7 +168,7 @@ impl Metrics {
         self.peers.report(peers);
     }
 
-    /// Records the response of a member to a heartbeat.
+    /// Records the round-trip time of a heartbeat to a member.
     pub fn peer_answered(&self, peer: &str, seconds: f64) {
         self.peers.answered(peer, seconds);
     }
@@ -178,12 +178,12 @@ impl Metrics {
         self.raft.applied(seconds, entries);
     }
 
-    /// Records the outcome of a proposal.
+    /// Records the time from a proposal to its outcome.
     pub fn proposed(&self, seconds: f64) {
         self.raft.proposed(seconds);
     }
 
-    /// Records the wait of a linearizable read.
+    /// Records how long a linearizable read waited.
     pub fn read_confirmed(&self, seconds: f64) {
         self.raft.read_confirmed(seconds);
     }
@@ -208,7 +208,7 @@ impl Metrics {
         self.raft.snapshot(seconds);
     }
 
-    /// Counts a snapshot of the leader that replaced the state of this node.
+    /// Counts a snapshot from the leader that replaced the state of this node.
     pub fn snapshot_installed(&self) {
         self.raft.snapshot_installed();
     }
@@ -253,7 +253,7 @@ impl Metrics {
         self.disk.report(gauges);
     }
 
-    /// Sets the lookups in a cache since the start of the process. `cache` is a fixed word, such as `schemas`.
+    /// Sets the hits and misses of a cache since the process started. `cache` is a fixed word, such as `schemas`.
     pub fn cache(&self, cache: &'static str, hits: u64, misses: u64) {
         self.caches.report(cache, hits, misses);
     }

@@ -41,7 +41,7 @@ impl NewTraces {
     fn admits(&self, now_ms: u64) -> bool {
         let end = now_ms + ADVANCE_MS;
         let next = |used: u64| {
-            // The stored time is in the future if the clock has been set back.
+            // The stored time is beyond the burst allowance only if the clock was set back. Then start from now.
             let used = if used > end { now_ms } else { used.max(now_ms) };
             Some(used + TRACE_MS).filter(|used| *used <= end)
         };

@@ -1,9 +1,9 @@
-//! Converts the Prometheus text format to `OpenMetrics` 1.0. Two differences matter here: the family of a counter has
-//! no suffix, and the text has an end marker.
+//! Converts the Prometheus text format to `OpenMetrics` 1.0. Two differences matter here: the family name of a counter
+//! has no `_total` suffix, and the text ends with `# EOF`.
 
 use std::fmt::Write as _;
 
-/// Converts a text whose help texts contain no quotation marks.
+/// Converts a metrics page. Its help texts must not contain quotation marks.
 pub(crate) fn openmetrics(text: &str) -> String {
     let mut converted = String::with_capacity(text.len());
     for line in text.lines() {

@@ -51,7 +51,7 @@ pub(crate) struct Raft {
     term: IntGauge,
     leader_changes: IntCounter,
     applied_index: IntGauge,
-    /// Without labels; a vector, because the series is absent until a value is known.
+    /// Has no labels. It is a vector, so that the series is absent until a value is known.
     committed_index: IntGaugeVec,
     commits: IntCounter,
     snapshots: IntCounter,

@@ -1,4 +1,4 @@
-//! The newest log lines in memory, for support.
+//! Keeps the newest log lines in memory, for diagnostics.
 
 use std::collections::VecDeque;
 use std::io;

@@ -46,8 +46,7 @@ static LIMITS: OnceLock<RequestTraces> = OnceLock::new();
 pub struct Traces(Option<SdkTracerProvider>);
 
 impl Traces {
-    /// Starts the export if the environment names a receiver. Over gRPC, the export must start in the context of a
-    /// runtime.
+    /// Starts the export if the environment names a receiver. For gRPC, this must be called inside a Tokio runtime.
     pub(crate) fn from_environment(node: &str) -> Result<Self, ExporterBuildError> {
         let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
         if !is_wanted(variable) {
@@ -77,7 +76,7 @@ impl Traces {
         Some(TRACER.get_or_init(|| provider.tracer(SERVICE)))
     }
 
-    /// Exports the last spans. Blocks for at most two seconds; must not be called in a runtime.
+    /// Exports the last spans. Blocks for at most two seconds; must not be called inside a Tokio runtime.
     pub fn finish(self) {
         let finished = self.0.map(|provider| provider.shutdown_with_timeout(FINISHED_WITHIN));
         if let Some(Err(error)) = finished {
@@ -181,7 +180,7 @@ pub fn traceparent(span: &Span) -> Option<String> {
     ids.is_sampled().then(|| format!("00-{}-{}-01", ids.trace_id(), ids.span_id()))
 }
 
-/// Exports a step of a proposal that ended now, as a part of the trace of `traceparent`. `entries` is the number of log
+/// Exports a proposal step that has just ended, as part of the trace of `traceparent`. `entries` is the number of log
 /// entries that shared the step.
 pub fn proposal_step(traceparent: &str, name: &'static str, took: Duration, entries: usize) {
     if let Some(tracer) = TRACER.get() {
@@ -204,7 +203,7 @@ fn now() -> SystemTime {
     SystemTime::now()
 }
 
-/// The time since 1970.
+/// Converts a time to milliseconds since 1970.
 fn milliseconds(time: SystemTime) -> u64 {
     let since = time.duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or_default()

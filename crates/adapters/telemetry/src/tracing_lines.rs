@@ -1,4 +1,4 @@
-//! Logging: one line per event on standard error; standard output is free for the output of commands.
+//! Logging: one line per event on standard error. Standard output is reserved for the output of commands.
 
 use crate::recent::{self, RecentWriter};
 use crate::traces::{self, Traces};
@@ -61,8 +61,8 @@ pub enum TracingError {
     Traces(#[source] ExporterBuildError),
 }
 
-/// Sets up logging for the process, once, and the export of traces if the environment asks for it. Example of a filter:
-/// `info,openraft=warn`. `node` is the name of the node in traces. Must be called in the context of a runtime.
+/// Sets up logging, and trace export if the environment asks for it. Call it once per process, inside a Tokio runtime.
+/// `filter` is a log filter such as `info,openraft=warn`. `node` is the name of the node in traces.
 pub fn init_tracing(format: LogFormat, filter: &str, node: &str) -> Result<Traces, TracingError> {
     let (filtering, handle) = reload::Layer::new(parse(filter)?);
     let exported = Traces::from_environment(node).map_err(TracingError::Traces)?;

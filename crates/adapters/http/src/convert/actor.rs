@@ -2,7 +2,7 @@
 
 use guardian_api::{AuditRecordBody, HistoryItem, SchemaItem};
 
-/// An item of a response that names its actor.
+/// A response item that has an actor.
 pub(crate) trait NamesActor {
     fn actor(&self) -> &str;
 

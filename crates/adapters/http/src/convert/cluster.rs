@@ -74,7 +74,7 @@ pub(crate) fn new_member(body: &NewMemberBody) -> Result<NewMember, Problem> {
     })
 }
 
-/// The message of a rule without the name of its subject.
+/// Removes the subject ("a member id") from the start of a validation message.
 fn rule(message: &str) -> String {
     message.strip_prefix("a member id ").unwrap_or(message).to_owned()
 }

@@ -15,10 +15,10 @@ use guardian_api::{
     PromotionStrategyBody,
 };
 
-/// Maximum number of excluded values of a promotion.
+/// Maximum number of values that a promotion may exclude.
 const EXCLUDED_MAX: usize = 128;
 
-/// The difference of a config between the environments `names`. Slow for large documents.
+/// How a config differs between the two environments in `names`. Slow for large documents.
 pub(crate) fn difference_body(
     config: &ComparedConfig,
     names: [&EnvironmentName; 2],

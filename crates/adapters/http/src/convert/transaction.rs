@@ -11,7 +11,7 @@ use guardian_api::{
     TransactionOperationResultBody,
 };
 
-/// The step; `number` is its index, from 0.
+/// Converts one step of a transaction; `number` is its zero-based index.
 pub(crate) fn step(
     body: TransactionOperationBody,
     number: usize,

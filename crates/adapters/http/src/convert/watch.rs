@@ -22,7 +22,7 @@ pub(crate) fn watch_meta(config: &ConfigRevision) -> WatchMeta {
     }
 }
 
-/// The name of the event of a change, and its data as JSON.
+/// The event name for a change, and the event data as JSON.
 pub(crate) fn changed(config: &ConfigRevision) -> Result<(&'static str, Vec<u8>), Problem> {
     let meta = watch_meta(config);
     let (event, data) = match &config.content {

@@ -102,7 +102,8 @@ function show(api) {
   openTarget();
 }
 
-// Opens the element that the URL's fragment names and scrolls to it. It did not exist when the page was loaded.
+// Opens the element that the URL's fragment names and scrolls to it. The browser could not, because the element did not
+// exist when the page loaded.
 function openTarget() {
   const target = document.getElementById(decodeURIComponent(location.hash.slice(1)));
   if (!target) return;

@@ -1,4 +1,5 @@
-//! The text of a problem's code at `/problems/<code>`, the `type` of every problem: as JSON, plain text or HTML.
+//! Serves the explanation of a problem code as JSON, plain text or HTML. The `type` of every problem points here, to
+//! `/problems/<code>`.
 
 use super::page;
 use crate::problem::{Code, Problem};
@@ -15,7 +16,7 @@ pub(super) async fn problem_type(Path(name): Path<String>, headers: HeaderMap) -
     };
     let accepted = headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let (status, title, explanation) = (code.status(), code.title(), code.explanation());
-    // Browsers name text/html; other clients get JSON unless they request text.
+    // Browsers ask for text/html; other clients get JSON unless they request text.
     Ok(if accepted.contains("text/html") {
         let (title, explanation) = (escaped(title), escaped(explanation));
         let heading = format!("<h1>{title}</h1>\n<p><code>{name}</code>, status {status}</p>");

@@ -1,5 +1,5 @@
-//! Data of the access log. The connection puts an [`AccessRecord`] into the extensions of the request and the
-//! edge fills it. It is logged when the last byte is sent or the client disconnects.
+//! Data of the access log. The connection puts an [`AccessRecord`] into the extensions of the request and the edge
+//! fills it in. The record is logged when the last byte is sent or the client disconnects.
 
 use crate::request_info::RequestInfo;
 use axum::extract::{MatchedPath, Request};
@@ -38,7 +38,7 @@ impl LoggedRequest {
         &self.info.trace_id
     }
 
-    /// The method, at most 16 bytes of it.
+    /// The method, truncated to 16 bytes.
     pub fn method(&self) -> &str {
         let method = self.method.as_str();
         method.get(..METHOD_BYTES_MAX).unwrap_or(method)
@@ -49,7 +49,7 @@ impl LoggedRequest {
         self.route.as_ref().map_or("unmatched", MatchedPath::as_str)
     }
 
-    /// The client address, past trusted proxies.
+    /// The address of the client behind any trusted proxies.
     pub fn client(&self) -> Option<IpAddr> {
         self.info.client.address
     }

@@ -13,7 +13,7 @@ const PROJECTS: &str = "/api/v1/projects/";
 /// Maximum length of a recorded path, in bytes; a config key has at most 255.
 const PATH_BYTES_MAX: usize = 512;
 
-/// The request, for the record of its refusal.
+/// The request data that the audit record of a refusal needs.
 pub(super) struct AuditedRequest {
     method: Method,
     uri: Uri,
@@ -27,7 +27,7 @@ impl AuditedRequest {
         Self { method: request.method().clone(), uri: request.uri().clone(), audited }
     }
 
-    /// Records a refusal unless the use case already did. All operations that open a session record their own.
+    /// Records a refusal unless the use case already did. All operations that open a session record their own refusals.
     pub(super) fn refused(&self, api: &Api, info: &RequestInfo, code: Code) {
         let noted = matches!(
             code,

@@ -88,7 +88,7 @@ where
         let limit =
             handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + asked_wait(request.uri()));
         let (answering, progress) = (self.inner.call(request), InProgress(info.clone()));
-        // A change that outlasts its client or its timeout keeps its slot.
+        // A change keeps its slot if it continues after a disconnect or a timeout.
         let answering = async move {
             let answer = answering.await;
             drop(progress);
@@ -129,8 +129,8 @@ impl Drop for InProgress {
     }
 }
 
-/// Runs a change to its end; `None` if it panics. The change continues after a timeout or a disconnect, because it may
-/// have two steps, such as a change to a user and its audit record.
+/// Runs a change to completion; `None` if it panics. The change continues after a timeout or a disconnect, because it
+/// may have two steps, such as a change to a user and its audit record.
 async fn to_its_end<T: Send + 'static>(
     change: impl Future<Output = T> + Send + 'static,
     limit: Duration,
@@ -139,8 +139,8 @@ async fn to_its_end<T: Send + 'static>(
     tokio::time::timeout(limit, DetachOnDrop(Some(change))).await
 }
 
-/// A future that continues in a task if it is dropped before its end. Without a timeout or a disconnect it needs no
-/// task.
+/// A future that moves to a spawned task if it is dropped before completion. So a task is needed only after a timeout
+/// or a disconnect.
 struct DetachOnDrop<T: Send + 'static>(Option<BoxFuture<'static, T>>);
 
 impl<T: Send + 'static> Future for DetachOnDrop<T> {

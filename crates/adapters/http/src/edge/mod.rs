@@ -125,7 +125,7 @@ async fn cluster_id(api: &Api, headers: &HeaderMap) -> Option<HeaderValue> {
     }
     let found = api.app.cluster.id().await?;
     let value = HeaderValue::from_str(found.as_str()).ok()?;
-    // The id never changes, so the first value is right.
+    // The id never changes, so the first value stays valid.
     Some(api.cluster_id.get_or_init(|| value).clone())
 }
 

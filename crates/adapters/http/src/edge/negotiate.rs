@@ -30,8 +30,8 @@ fn came_by_http11(request: &Request) -> bool {
     request.version() == Version::HTTP_11 && request.extensions().get::<ConnectInfo<SocketAddr>>().is_some()
 }
 
-/// Refuses a response that the client does not accept. `produces` are the available media types; empty for a
-/// response without a body.
+/// Refuses a request if the client accepts none of the available media types. `produces` lists these types, and is
+/// empty for a response without a body.
 pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Problem> {
     let lines: Vec<&str> = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok()).collect();
     let ranges: Vec<Range<'_>> =

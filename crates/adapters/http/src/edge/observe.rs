@@ -8,7 +8,7 @@ use http::{Method, StatusCode};
 use std::sync::Arc;
 use tokio::time::Instant;
 
-/// nginx's status for a client that disconnected before the response; observed, never sent.
+/// nginx's status for a client that disconnected before the response; reported to the observer, but never sent.
 const CLIENT_CLOSED_REQUEST: u16 = 499;
 
 /// Reports the start and the end of a request to the observer, even if the client disconnects.
@@ -73,7 +73,7 @@ impl Drop for RequestObserver {
     }
 }
 
-/// The method as a label. HTTP methods are free text, so unknown ones are `OTHER`.
+/// The method as a label. HTTP methods are free text, so unknown methods become `OTHER`.
 fn method_label(method: &Method) -> &'static str {
     const KNOWN: [Method; 7] = [
         Method::GET,

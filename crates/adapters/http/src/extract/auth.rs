@@ -21,7 +21,7 @@ pub(crate) struct RequestHead {
 }
 
 impl RequestHead {
-    /// Refuses a request from another site. With `silent`, accepts a request without an origin.
+    /// Refuses a request from another site. If `silent` is true, accepts a request that states no origin.
     pub(crate) fn check_origin(&self, silent: bool) -> Result<(), Problem> {
         cookie::check_origin(&self.headers, &self.uri, silent)
     }

@@ -22,16 +22,16 @@ use std::time::Duration;
 pub(crate) const BODY_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Maximum size of a transaction's body, in bytes.
 pub(crate) const TRANSACTION_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Maximum number of bytes read from a refused body. A client that is still sending when the connection
-/// closes does not receive the refusal.
+/// Maximum number of bytes read from a refused body. The body is drained because a client that is still sending when
+/// the connection closes would miss the refusal.
 const DRAIN_BYTES_MAX: usize = 2 * TRANSACTION_BYTES_MAX;
 /// Maximum time for reading a refused body.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum buffer allocated before the first byte arrives.
 const BODY_RESERVE_MAX: usize = 64 * 1024;
 
-/// A JSON body of at most `BYTES` bytes. `ENVELOPE` is the number of levels around a document, which may have
-/// the maximum nesting.
+/// A JSON body of at most `BYTES` bytes. `ENVELOPE` is the number of JSON levels that wrap a document in the body.
+/// These levels do not count towards the document's nesting limit.
 pub(crate) struct BoundedBody<const BYTES: usize, const ENVELOPE: usize>(Bytes);
 
 /// The body of most changes: a document in an object.
@@ -90,7 +90,7 @@ impl<const BYTES: usize, const ENVELOPE: usize> FromRequest<Api> for BoundedBody
 pub(super) struct BodyLimits {
     /// Maximum size, in bytes.
     pub(super) bytes: usize,
-    /// Levels around a document.
+    /// Number of JSON levels that wrap a document in the body.
     pub(super) envelope: usize,
 }
 
@@ -171,7 +171,7 @@ pub(super) async fn refuse(headers: &HeaderMap, chunks: &mut BodyDataStream) {
     }
 }
 
-/// Refuses a byte order mark, which JSON does not permit (RFC 8259 section 8.1) and editors hide.
+/// Refuses a byte order mark. JSON does not permit the mark (RFC 8259 section 8.1), and editors do not show it.
 pub(super) fn no_mark(text: &[u8]) -> Result<(), Problem> {
     const MARKS: [(&[u8], &str); 3] =
         [(b"\xef\xbb\xbf", "UTF-8"), (b"\xff\xfe", "UTF-16"), (b"\xfe\xff", "UTF-16")];

@@ -136,8 +136,8 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Takes a slot until the request is answered. Watches and imports have other limits, and reads with `wait` take a slot
-/// themselves, because they release it while they wait.
+/// Takes a request slot, which is held until the request is answered. Watches and imports have other limits. A read
+/// with `wait` takes its own slot, because it releases the slot while waiting.
 async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
@@ -169,7 +169,7 @@ impl Hash for ActorKey<'_> {
     }
 }
 
-/// Whether the request has a possible credential.
+/// Whether the request has a credential, valid or not.
 pub(crate) fn has_credential(headers: &HeaderMap, extensions: &Extensions) -> bool {
     !by_cookie(headers)
         || cookie::get(headers, cookie::ACCESS).is_some()

@@ -1,4 +1,4 @@
-//! The request of a change: caller, dry run, idempotency key.
+//! The context of a change request: caller, dry run, idempotency key.
 
 use super::{BoundedBody, Caller, DryRunQuery, MessageQuery, Query};
 use crate::problem::{Code, Problem};
@@ -14,8 +14,8 @@ use http::{HeaderMap, HeaderName};
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
-/// Extractor: the context of a change. Use [`Self::with`] for a request with a body, so that another body
-/// under the same idempotency key is refused.
+/// Extractor: the context of a change. Use [`Self::with`] for a request with a body, so that a different body with the
+/// same idempotency key is refused.
 pub(crate) struct Change {
     /// The `message` parameter; every change accepts it and the audit records it.
     message: Option<Message>,
@@ -73,7 +73,7 @@ impl FromRequestParts<Api> for Change {
     }
 }
 
-/// Method, target and relevant headers, each terminated by a zero byte, which none of them contains.
+/// The method, the target and the relevant headers. Each part ends with a zero byte, which cannot occur inside a part.
 fn head(parts: &Parts) -> Vec<u8> {
     let mut target = canonical(parts.uri.path());
     if let Some(query) = parts.uri.query() {

@@ -86,7 +86,8 @@ pub(crate) struct DiffQuery {
     pub(crate) to_version: Option<Version>,
 }
 
-/// The change message of a request whose body has no member for it: a patch, a file, or no body.
+/// The change message as a query parameter, for requests that cannot have it in the body: patches, files, and requests
+/// without a body.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]

@@ -168,7 +168,7 @@ pub(crate) fn subject(text: &str) -> Result<Subject, NameError> {
     }
 }
 
-/// The holder of a role as in paths.
+/// The holder of a role, in the form that paths use.
 pub(crate) fn subject_text(subject: &Subject) -> String {
     match subject {
         Subject::User(user) => user.to_string(),

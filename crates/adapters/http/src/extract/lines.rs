@@ -1,4 +1,4 @@
-//! A streamed body of lines (NDJSON). Size, line length and time are bounded; it is never held as a whole.
+//! A streamed body of lines (NDJSON). Size, line length and time are bounded; the whole body is never held in memory.
 
 use super::body::{drain, no_mark, refuse};
 use crate::problem::{Code, Problem};
@@ -21,7 +21,7 @@ pub(crate) const LINE_BYTES_MAX: usize = 2 * 1024 * 1024;
 const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// Minimum number of bytes per [`PROGRESS_MAX`], so that a slow client does not occupy an import slot.
 const PROGRESS_BYTES_MIN: usize = 64 * 1024;
-/// Maximum time for [`PROGRESS_BYTES_MIN`].
+/// Time within which the client must send [`PROGRESS_BYTES_MIN`] bytes.
 const PROGRESS_MAX: Duration = Duration::from_mins(1);
 /// Minimum time that the client has for its next chunk.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
@@ -50,7 +50,7 @@ pub(crate) struct Lines {
 }
 
 impl Lines {
-    /// The next non-blank line, with its number from 1.
+    /// The next non-blank line, with its 1-based line number.
     pub(crate) async fn next(&mut self) -> Result<Option<(u64, Bytes)>, Problem> {
         loop {
             let Some(text) = self.cut() else {
@@ -82,7 +82,7 @@ impl Lines {
         }
     }
 
-    /// Removes a complete line from the buffer; the last line may lack its end.
+    /// Removes a complete line from the buffer; the last line may have no line terminator.
     fn cut(&mut self) -> Option<Bytes> {
         let line = if self.ended {
             self.codec.decode_eof(&mut self.buffer)

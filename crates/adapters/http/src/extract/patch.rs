@@ -15,7 +15,7 @@ const ACCEPT_PATCH: HeaderName = HeaderName::from_static("accept-patch");
 const ACCEPTED: HeaderValue =
     HeaderValue::from_static("application/merge-patch+json, application/json-patch+json");
 
-/// Limits of a patch: a value of maximum nesting inside an operation inside a list.
+/// Limits of a patch. The body may be nested one level deeper than a document.
 const LIMITS: BodyLimits = BodyLimits { bytes: BODY_BYTES_MAX, envelope: 1 };
 
 /// A patch body within the limits, and its format.

@@ -1,4 +1,4 @@
-//! Query parameters. Their documentation also says which names an operation accepts: the edge refuses all others.
+//! Query parameters. An operation accepts only the parameters that it documents; the edge refuses all others.
 
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::{Code, Problem};
@@ -124,7 +124,7 @@ impl KeyQuery {
         Ok(KeyFilter::new(self.key.clone(), self.prefix.clone()))
     }
 
-    /// The filter as text that a page token is bound to; unambiguous, because no key contains a line end.
+    /// The filter as text, to bind a page token to it. The text is unambiguous, because no key contains a line break.
     pub(crate) fn text(&self) -> String {
         let keys = self.key.iter().map(|key| format!("={key}"));
         let prefixes = self.prefix.iter().map(|prefix| format!("^{prefix}"));
@@ -309,7 +309,7 @@ pub(super) fn consistency<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
     one_of(deserializer, &values)
 }
 
-/// Reads a revision from 0.
+/// Reads a revision; 0 is allowed.
 pub(super) fn revision_or_zero<'de, D: Deserializer<'de>>(d: D) -> Result<Option<Revision>, D::Error> {
     whole_number(d, 0, NUMBER_MAX).map(|number| Some(Revision(number)))
 }

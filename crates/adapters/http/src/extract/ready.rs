@@ -5,7 +5,7 @@ use crate::ports::Traffic;
 use serde::{Deserialize, Deserializer};
 use utoipa::IntoParams;
 
-/// The requests that a load balancer intends to send.
+/// The kind of traffic that a load balancer intends to send.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]

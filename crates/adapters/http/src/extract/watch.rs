@@ -95,7 +95,7 @@ impl<S: Send + Sync> FromRequestParts<S> for LastEventId {
     }
 }
 
-/// The requested wait, in addition to the request timeout; zero if the value is invalid.
+/// The requested wait, which is added to the request timeout; zero if the value is invalid.
 pub(crate) fn asked_wait(uri: &Uri) -> Duration {
     let pairs = uri.query().unwrap_or_default().split('&');
     let wait = pairs.filter_map(|pair| pair.strip_prefix("wait=")).find_map(duration);

@@ -26,7 +26,7 @@ impl LimitState {
         Self { class, limit, remaining, seconds }
     }
 
-    /// A state without remaining requests for `seconds`.
+    /// A state in which no requests remain for the next `seconds`.
     pub(super) fn spent(class: Class, limit: RateLimit, seconds: u64) -> Self {
         Self { class, limit, remaining: 0, seconds }
     }

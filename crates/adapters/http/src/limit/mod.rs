@@ -21,14 +21,15 @@ use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
-/// Maximum number of principals and addresses with a bucket of their own. Near this limit, they all share
+/// Maximum number of principals and addresses that get their own bucket. Near this limit, all of them share
 /// [`SHARED_KEYS`] buckets.
 const KEYS_MAX: usize = 100_000;
 /// Number of shared buckets.
 const SHARED_KEYS: u64 = 1024;
 /// Number of requests between two removals of idle keys.
 const PRUNE_EVERY: u32 = 16 * 1024;
-/// IPv6 addresses with the same prefix of this length share a limit: a customer has at least one such network.
+/// IPv6 addresses with the same prefix of this length share a limit, because one customer usually controls a whole such
+/// network.
 const IPV6_PREFIX_BITS: u32 = 64;
 
 type KeyedLimiter = RateLimiter<u64, HashMapStateStore<u64>, TokioClock, StateInformationMiddleware>;
@@ -84,7 +85,8 @@ impl RateLimits {
     }
 }
 
-/// The network of one customer: an IPv4 address (also inside IPv6), or the first 64 bits of an IPv6 address.
+/// The network of one customer: an IPv4 address (including an IPv4-mapped IPv6 address), or the first 64 bits of an
+/// IPv6 address.
 pub(crate) fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(v4) => v4.into(),

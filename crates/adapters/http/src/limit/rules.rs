@@ -1,6 +1,6 @@
 //! Settings of rate limits.
 
-/// A number of requests per window; the same number is the maximum burst.
+/// A number of requests per window. This number is also the maximum burst.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct RateLimit {
     /// The number of requests.

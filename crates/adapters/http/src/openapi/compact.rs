@@ -1,5 +1,5 @@
-//! Makes the document small without changing its meaning: repeated headers, parameters, responses and security
-//! requirements become `components`, and all refusals of an operation its `default` response.
+//! Makes the document small without changing its meaning. Repeated headers, parameters, responses and security
+//! requirements become `components`. All refusals of an operation become its `default` response.
 
 use super::refusals::{BODY, CHANGE, COMMON, IDENTITY, LIST, READ};
 use crate::problem::Code;
@@ -28,10 +28,10 @@ const EVERYWHERE: [&str; 8] = [
     "Idempotent-Replayed",
 ];
 
-/// Codes that follow from the parts of a request. The description of the document lists them once, and the operations
-/// leave them out.
+/// Refusal codes that are common to a group of operations. The document's description lists these codes once, and the
+/// operations omit them.
 struct General {
-    /// The operations, as the description of the document names them.
+    /// The name of the group in the document's description.
     operations: &'static str,
     codes: &'static [&'static [Code]],
     covers: fn(&Operation) -> bool,
@@ -146,8 +146,8 @@ fn describe(description: &mut String) {
     description.push_str(&general.concat());
 }
 
-/// Replaces the refusals of an operation by its `default` response, which lists their codes by status, without the
-/// general ones.
+/// Replaces the refusals of an operation with one `default` response. That response lists the refusal codes by status,
+/// except the general codes.
 fn list_refusals(operation: &mut Operation) {
     let covering = GENERAL.iter().filter(|general| (general.covers)(operation));
     let general: Vec<&str> = covering.flat_map(General::codes).collect();
@@ -233,8 +233,8 @@ fn parameter_name(parameter: &Parameter) -> String {
     if required { format!("Required{name}") } else { name }
 }
 
-/// The component name of a response: its schema name with `Response` or `Created`, otherwise the RFC 9110 reason phrase
-/// without spaces, with `WithRevision` if the response has the revision.
+/// The component name of a response: the schema name plus `Response` or `Created`. Otherwise, the RFC 9110 reason
+/// phrase without spaces, plus `WithRevision` if the response has the revision.
 fn response_name(status: &str, response: &Response) -> String {
     if let Some(RefOr::T(content)) = response.content.values().next()
         && let Some(RefOr::Ref(schema)) = &content.schema
@@ -252,7 +252,7 @@ fn response_name(status: &str, response: &Response) -> String {
     if response.headers.contains_key("Guardian-Revision") { format!("{name}WithRevision") } else { name }
 }
 
-/// A part of the document that can be a component. A reference can give it another description.
+/// A part of the document that can be a component. A reference can override the component's description.
 trait Component: Clone + PartialEq {
     /// Removes the description and returns it.
     fn take_description(&mut self) -> String;

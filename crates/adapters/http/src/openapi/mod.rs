@@ -1,4 +1,4 @@
-//! The `OpenAPI` 3.1 document: its frame, and the parts common to all operations.
+//! The `OpenAPI` 3.1 document: its top-level structure, and the parts common to all operations.
 
 mod compact;
 mod operation;
@@ -206,8 +206,8 @@ fn change_parameters() -> Vec<RefOr<Parameter>> {
     dry_run.chain(message).chain([key]).map(RefOr::T).collect()
 }
 
-/// Makes the response of a change refer to a component that also has the dry run members, as optional members. Returns
-/// the component and its name.
+/// Points the response of a change to a new component: the response body plus the optional members of a dry run.
+/// Returns the component and its name.
 fn or_dry_run(response: &mut RefOr<Response>) -> Option<(String, RefOr<Schema>)> {
     let RefOr::T(response) = response else { return None };
     let RefOr::T(content) = response.content.get_mut("application/json")? else { return None };
@@ -220,7 +220,7 @@ fn or_dry_run(response: &mut RefOr<Response>) -> Option<(String, RefOr<Schema>)>
     Some((name, RefOr::T(Schema::AllOf(both))))
 }
 
-/// The response of a dry run where the change has no response body.
+/// The dry run response for a change that normally has no response body.
 fn dry_run_answer() -> RefOr<Response> {
     let schema = Ref::from_schema_name(DRY_RUN);
     let content = ContentBuilder::new().schema(Some(schema)).build();

@@ -26,10 +26,10 @@ pub(crate) enum Handling {
     Probe,
     /// Opens a session or an account: rate limit by address.
     SignIn,
-    /// The password sign-in: as `SignIn`, but users who signed in from the address recently are exempt.
+    /// The password sign-in: as `SignIn`, but users who signed in from the address recently are exempt from the limit.
     Login,
-    /// Takes a random token: only failed requests are counted by address, so that invalid tokens from an address do not
-    /// block a valid token from the same address.
+    /// An operation that takes a random token. Only failed requests count towards the address limit, so that invalid
+    /// tokens from an address do not block a valid token from the same address.
     Token,
     /// As `Token`, for the redirect of an identity provider, which adds query parameters of its own: `iss`,
     /// `session_state`, `scope`, `error_description`.

@@ -1,5 +1,5 @@
-//! The patterns of strings in bodies and parameters. The attribute `pattern = "…"` accepts only a literal, so it
-//! names a pattern, and the expression is inserted here.
+//! The patterns of strings in bodies and parameters. The attribute `pattern = "…"` accepts only a literal, so the
+//! attribute holds a pattern name, and this module replaces the name with the regular expression.
 
 use domain::{ConfigKey, Email, MemberId, ProjectName, SchemaName};
 use yaml_serde::Mapping;
@@ -8,7 +8,7 @@ use yaml_serde::Mapping;
 const PATTERNS: &[(&str, &str)] = &[
     ("config key", ConfigKey::PATTERN),
     ("email", Email::INPUT_PATTERN),
-    // `If-Match`. With layers, a tag has the versions of the layer and of the effective document.
+    // For `If-Match`. The "layered entity tag" below also has the version of the effective document.
     ("entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
     ("key prefix", ConfigKey::PREFIX_PATTERN),

@@ -7,7 +7,7 @@ use utoipa::openapi::content::ContentBuilder;
 use utoipa::openapi::response::ResponseBuilder;
 use utoipa::openapi::{Ref, RefOr, Response};
 
-/// Refusals of every API operation with authentication.
+/// Refusals of every API operation that requires authentication.
 pub(crate) const COMMON: &[Code] = &[
     Code::UnknownParameter,
     Code::ConflictingCredentials,
@@ -83,7 +83,7 @@ pub(crate) const IN_ENVIRONMENT: &[Code] =
 pub(crate) const PRECONDITION: &[Code] =
     &[Code::InvalidPrecondition, Code::PreconditionRequired, Code::VersionConflict];
 
-/// Additional refusals of changes to configs in environments with a base and in bases.
+/// Additional refusals of config changes in environments that have a base or are a base.
 pub(crate) const LAYERS: &[Code] = &[
     Code::BaseRequired,
     Code::ChangeBreaksDocuments,

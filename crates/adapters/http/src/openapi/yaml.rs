@@ -1,9 +1,9 @@
-//! Writes the document as YAML. An object or a list that fits on its line is written there, in flow style, so that the
-//! text has fewer lines and less indentation.
+//! Writes the document as YAML. An object or a list that fits on one line is written in flow style, so that the text
+//! has fewer lines and less indentation.
 
 use yaml_serde::{Error, Value};
 
-/// Maximum length of a line in bytes. A long text has a longer line.
+/// Maximum length of a line, in bytes. A line with a long string may exceed it.
 const LINE: usize = 120;
 
 /// The document, which is an object, as YAML.
@@ -32,7 +32,7 @@ fn append(text: &mut String, value: &Value, column: usize) -> Result<(), Error> 
         text.push_str(&line);
         return Ok(());
     }
-    // The first part of an item continues the line of its dash.
+    // The first part of a list item goes on the same line as the dash.
     let mut continues = is_item;
     let mut begin = |text: &mut String, column: usize| {
         if std::mem::take(&mut continues) {

@@ -143,7 +143,7 @@ impl From<Error> for Problem {
 }
 
 impl Problem {
-    /// Names a config that the request may not have named.
+    /// Adds the environment and key of a config, which may not appear in the request.
     fn with_config(self, id: &ConfigId) -> Self {
         self.with("environment", id.environment.as_str()).with("key", id.key.as_str())
     }
@@ -253,7 +253,7 @@ impl From<Rejection> for Problem {
     }
 }
 
-/// The refusal for a caller who may not read the details: the code, and values from the request itself.
+/// The refusal for a caller who may not read the details. It contains only the code and values from the request itself.
 fn withheld(rejection: &Rejection) -> Problem {
     let needs = |what: &str, permission: &str| format!("{what}; the details need {permission}");
     match rejection {
@@ -340,7 +340,7 @@ impl From<TextError> for Problem {
     }
 }
 
-/// A member with the violations.
+/// The violations as a JSON member of a problem.
 fn errors(violations: &[ViolationBody]) -> Value {
     serde_json::to_value(violations).unwrap_or_default()
 }

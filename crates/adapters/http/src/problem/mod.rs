@@ -1,7 +1,7 @@
 //! Problem documents (RFC 9457), the form of every refusal.
 //!
-//! Handlers and extractors create a [`Problem`]. The edge renders it, because only the edge has the request
-//! id of every request, and logs its cause once.
+//! Handlers and extractors create a [`Problem`]. The edge renders the problem and logs its cause once, because only the
+//! edge always has the request id.
 
 mod map;
 
@@ -24,7 +24,8 @@ pub(crate) struct Problem {
     members: Map<String, Value>,
     cause: Option<Arc<dyn Error + Send + Sync>>,
     retry_after: Option<u64>,
-    /// The name of the reached limit for metrics, if the member `limit` does not contain it.
+    /// The name of the limit that was reached, for metrics. Needed only if the member `limit` does not contain the
+    /// name.
     limit: Option<&'static str>,
 }
 
@@ -88,7 +89,7 @@ impl Problem {
         self
     }
 
-    /// The problem for nesting in another problem: code, detail and the members in `names`.
+    /// This problem in the form that is nested in another problem: code, detail and the members in `names`.
     pub(crate) fn within(&self, names: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();
         members.retain(|name, _| names.contains(&name.as_str()));

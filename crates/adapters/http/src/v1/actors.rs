@@ -1,4 +1,4 @@
-//! Email addresses of the actors in a response, as far as the caller may see them.
+//! Adds the email addresses of actors to a response, if the caller may see them.
 
 use super::optional::optional;
 use crate::convert::actor::NamesActor;

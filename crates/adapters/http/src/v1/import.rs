@@ -94,8 +94,8 @@ struct ImportTarget {
     message: Message,
 }
 
-/// Starts an import after its first line. Only a caller who may import and has sent the first line occupies a slot. The
-/// project slot is taken before the node slot.
+/// Starts an import once its first line has arrived. The import takes a slot only after the caller is authorised and
+/// has sent that line. The project slot is taken before the node slot.
 async fn begin<'a>(
     api: &'a Api,
     ctx: &RequestContext,

@@ -28,7 +28,8 @@ use tokio::time::{Instant, sleep_until};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Maximum size of a page with documents, in bytes; the last document may exceed the list limit.
+/// Maximum size of a page with documents, in bytes: the list limit plus one document, because the last document may
+/// cross the limit.
 const PAGE_BYTES_MAX: usize = LIST_CONTENT_BYTES_MAX + DOCUMENT_BYTES_MAX;
 /// Characters of the digest in the entity tag of a list.
 const TAG_CHARS: usize = 32;
@@ -55,9 +56,9 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 
 /// List configs
 ///
-/// Sorted by key; all configs, or those selected by `key` and `prefix`. All pages show the revision of the
-/// first page; request each page with the same parameters. The weak `ETag` is that of the page: with
-/// `If-None-Match` an unchanged page is 304, and with `wait` the response waits for a change.
+/// Sorted by key; all configs, or those selected by `key` and `prefix`. All pages show the revision of the first page;
+/// request each page with the same parameters. Each page has a weak `ETag`. With `If-None-Match`, an unchanged page
+/// returns 304. With `wait`, the response waits for a change.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs", tag = "configs",
     params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery,
         ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
@@ -130,7 +131,7 @@ fn check(
     Ok(())
 }
 
-/// The filter as text that a page token is bound to.
+/// The filter as text, to bind a page token to it.
 fn listed(keys: &str, filter: &ConfigListQuery, moment: Moment) -> String {
     let deleted = if filter.deleted { "\0deleted" } else { "" };
     let own = if filter.layer { "\0own" } else { "" };

@@ -1,4 +1,4 @@
-//! Optional parts of a response, from the identity database. Without them the response is still correct.
+//! Optional parts of a response, from the identity database. The response is still correct without these parts.
 
 use std::time::Duration;
 use tokio::time::timeout;

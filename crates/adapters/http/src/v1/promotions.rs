@@ -75,10 +75,10 @@ async fn compare_environments(
 
 /// Promote changes
 ///
-/// Applies the changes in `from` since the last promotion. They are applied to `to` as a three-way merge, so values
-/// that only `to` changed stay. A promotion is one transaction of at most 128 configs. It is refused if both
-/// environments changed a value, or if a valid document of `to` or of an environment above it would become invalid. Use
-/// `dry_run=true` to see the effects first, and `expected_revision` to promote exactly these.
+/// Applies to `to` the changes made in `from` since the last promotion. This is a three-way merge: values changed only
+/// in `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed
+/// a value, or if a valid document of `to` or of an environment above it would become invalid. Use `dry_run=true` to
+/// see the effects first, and `expected_revision` to promote exactly those changes.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/promotions", tag = "configs", params(ProjectPath),
     request_body = PromotionBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer), PromoteRefusals))]

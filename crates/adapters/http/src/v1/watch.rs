@@ -39,10 +39,10 @@ refusals! {
 /// A stream of Server-Sent Events: `put` and `delete` for each change, in order, and `bookmark` after a time
 /// without changes.
 ///
-/// Unless the watch is resumed, the stream starts with a snapshot of all matching configs at one revision:
-/// `reset`, one `put` for each config, `synced`. The same is sent when the history since the resume point has
-/// been pruned; it replaces everything sent before. No line is longer than a document and 2 KiB. With
-/// `snapshot=one`, `reset` contains all configs as `items`, in one line of any length.
+/// Unless the watch is resumed, the stream starts with a snapshot of all matching configs at one revision: `reset`, one
+/// `put` for each config, `synced`. A snapshot is also sent if the history since the resume point was pruned; it
+/// replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
+/// configs as `items`, in one line of any length.
 ///
 /// The `id` is a revision; an event without an `id` belongs to the next one with an `id`. `Last-Event-ID` or
 /// `after_revision` resumes after it, on any node, without gaps or duplicates. The stream ends when the credential

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 const SCHEMA: &str = r#"{"name":"s","schema":{"type":"object"}}"#;
 
-/// The paths of all responses in the project that name actors with addresses; the audit is last.
+/// The paths of all responses in the project that show the email addresses of actors. The audit path is last.
 fn in_project() -> [String; 4] {
     [
         format!("{CONFIGS}/a/history"),

@@ -1,4 +1,4 @@
-//! Rate limits by address for requests that are not authenticated, with or without an invalid credential.
+//! Rate limits by address, for requests without a credential or with an invalid one.
 
 use crate::support::{Answer, PASSWORD, PROJECT, Server};
 use adapter_http::{EdgeRules, LimitRules, RateLimit};

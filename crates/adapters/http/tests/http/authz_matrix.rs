@@ -1,7 +1,7 @@
 //! The authorisation matrix: every operation by every role. The results are committed; an operation without a
 //! case fails the test.
 //!
-//! Changes to the replicated state are sent with `dry_run`. Requests that change a user get a new user each. Objects
+//! Changes to the replicated state are sent with `dry_run`. Each request that changes a user gets a new user. Objects
 //! that a request removed are restored before the next request.
 
 use crate::authz_cases::{Case, case};
@@ -53,7 +53,7 @@ impl World {
         let rules = IdentityRules { registration: RegistrationMode::Invitation, ..IdentityRules::default() };
         let edge = EdgeRules { trusted_proxies: 1, ..EdgeRules::default() };
         let mut server = Server::with_users_by(rules, edge).await;
-        // Thousands of requests; other tests check conformance with the API document.
+        // This test sends thousands of requests, so skip the slow check against the API document. Other tests cover it.
         server.unchecked = true;
         server.post("/api/v1/projects", r#"{"name":"other"}"#).await.is(201);
         server
@@ -245,8 +245,8 @@ const CANARIES: [(&str, &[Permission]); 9] = [
     ),
 ];
 
-/// The statuses other than 403 of keys with a single permission. Asserts that no response contains a value
-/// that the permission may not read.
+/// Sends the request with one key per permission, and returns the statuses other than 403. Asserts that no response
+/// contains a value that the permission may not read.
 async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
     let mut line = format!("{:<28}", endpoint.id);
     let mut answers = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Checks every response of any test against the API document that the crate generates.
+//! Checks every response in every test against the API document that the crate generates.
 
 use crate::support::Answer;
 use std::sync::LazyLock;

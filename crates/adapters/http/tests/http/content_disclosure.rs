@@ -1,4 +1,4 @@
-//! Responses to changes reveal stored values only to callers that may read them: each permission, each
+//! Responses to changes reveal stored values only to callers that may read them. Tests every permission with every
 //! response.
 
 use crate::support::{CONFIGS, PROJECT, Server};
@@ -119,7 +119,8 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
             answered += u32::from(answer.status != 403);
             let text = String::from_utf8_lossy(&answer.body);
             let may = permission.as_str();
-            // The caller may see the result of its own change; a refusal describes stored values.
+            // Check `MEMBERS` only in refusals, which describe stored values. The caller may see the result of its own
+            // change.
             let members: &[_] = if answer.status.is_client_error() { &MEMBERS } else { &[] };
             for (canary, right) in CANARIES.iter().chain(members) {
                 let quoted = text.contains(canary) && right != permission;
@@ -151,7 +152,7 @@ async fn responses_quote_values_to_readers() {
     assert_eq!((&refused["current_version"], refused["updated_by"].is_string()), (&json!(1), true));
 }
 
-/// A replayed response needs the read permission again.
+/// Replaying a stored response checks the read permission again.
 #[tokio::test]
 async fn a_replay_needs_the_permission_to_read_again() {
     const MERGE: &str = "application/merge-patch+json";

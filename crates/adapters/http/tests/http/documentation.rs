@@ -67,7 +67,8 @@ fn expanded(mut document: Value) -> Value {
     };
     for item in document["paths"].as_object_mut().expect("paths").values_mut() {
         for operation in item.as_object_mut().expect("an item").values_mut().filter(|one| one.is_object()) {
-            // An operation without authentication has no requirement in one form, and an empty list in the other.
+            // An operation without authentication has no `security` in one form of the document, and an empty list in
+            // the other.
             if operation["security"].is_null() {
                 operation["security"] = global.as_array().cloned().unwrap_or_default().into();
             }
@@ -124,7 +125,7 @@ fn the_compact_document_equals_the_full_one() {
     for (method, path, operation) in operations(&expanded(whole.clone())) {
         assert_eq!(found["paths"][&path][method.to_lowercase()], operation, "{method} {path}");
     }
-    // Every code of a refusal is listed with its status in `default`, or in the introduction.
+    // Every refusal code is listed with its status, either in the `default` response or in the introduction.
     let introduction = compact["info"]["description"].as_str().expect("a description");
     let general: Vec<(&str, BTreeSet<&str>)> = introduction
         .lines()

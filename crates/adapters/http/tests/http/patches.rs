@@ -64,7 +64,7 @@ async fn unsupported_patch_types_are_refused_with_the_supported_ones() {
         answer.is_problem(415, "unsupported_media_type");
         assert_eq!(answer.header("accept-patch"), format!("{MERGE}, {OPERATIONS}"), "{kind}");
     }
-    // The header is only on operations with patches.
+    // Only operations that accept patches send `Accept-Patch`.
     let put = [("content-type", MERGE), ("if-match", "*")];
     let answer = server.send("PUT", &format!("{CONFIGS}/a"), &put, "{}").await;
     answer.is_problem(415, "unsupported_media_type");

@@ -39,7 +39,7 @@ async fn a_read_with_wait_needs_a_slot() {
     change.abort();
 }
 
-/// Without a leader, changes and linearizable reads wait for an election and occupy their slots.
+/// Without a leader, changes and linearizable reads occupy their slots while they wait for an election.
 #[tokio::test]
 async fn a_stale_read_needs_no_slot_of_other_requests() {
     let server = server().await;

@@ -62,7 +62,7 @@ async fn a_browser_can_sign_out_with_an_outdated_token() {
     let other = self::browser(&server, "ada@example.com").await;
     let csrf = ("x-csrf-token", other.csrf.as_str());
     other.send(&server, "DELETE", &format!("{SESSIONS}?except_current=true"), &[OWN, csrf], "").await.is(200);
-    // All earlier tokens are refused, including that of the session that stays.
+    // All earlier tokens are refused, including the token of the session that was kept.
     other.send(&server, "GET", PROJECT, &[], "").await.is(401);
     let out = other.send(&server, "POST", LOGOUT, &[OWN, csrf], "").await.is(204);
     assert_eq!(taken(&out), [ACCESS, REFRESH]);
@@ -137,7 +137,7 @@ async fn the_state_cookie_is_deleted_after_the_callback() {
         let state = location.split_once("state=").expect("a state").1;
         let cookie = begun.header("set-cookie").split(';').next().expect("a pair").to_owned();
         let headers = [("cookie", cookie.as_str())];
-        // A response for another sign-in does not affect the pending one.
+        // A callback for a different sign-in does not affect the pending sign-in.
         let foreign =
             server.raw("GET", &format!("{callback}?state=x{answer}"), &headers, Body::empty()).await;
         foreign.is_problem(401, "provider_refused");

@@ -31,7 +31,7 @@ async fn a_user_signs_in_refreshes_and_signs_out() {
     server.as_user(&next, "GET", PROJECT, "").await.is(200);
     let sessions = server.as_user(&next, "GET", "/api/v1/auth/sessions", "").await.is(200).json();
     assert_eq!(sessions["items"][0]["current"], true);
-    // A late reuse of a refresh token indicates a copy: the session is revoked.
+    // A late reuse of a refresh token suggests that the token was copied, so the session is revoked.
     server.test.clock.advance(60_000);
     refresh(first).await.is_problem(401, "session_over");
     server.as_user(&next, "GET", PROJECT, "").await.is_problem(401, "unauthenticated");
@@ -159,7 +159,7 @@ async fn the_audit_can_be_exported_as_a_file() {
     );
     let lines = server.send("GET", "/api/v1/audit", &[("accept", "application/x-ndjson")], "").await.is(200);
     let lines = String::from_utf8(lines.body.clone()).expect("UTF-8");
-    // The second file has no header row, but one more record: that of the first export.
+    // The second file has no header row, but has one more record: the audit record of the first export.
     assert_eq!(lines.lines().count(), text.lines().count());
     assert!(lines.contains("audit.export"), "{lines}");
     server

@@ -254,7 +254,7 @@ async fn a_stopping_node_ends_all_watches_and_waiting_reads() {
     assert_eq!(events.next().await, None);
 }
 
-/// Waits for a change to `a` from `known` during `change`; returns status and entity tag.
+/// Runs `change` while a read waits for `a` to differ from the tag `known`. Returns the status and the entity tag.
 async fn waited(known: &str, wait: &str, change: impl AsyncFnOnce(&Server)) -> (u16, String) {
     let server = server().await;
     server.create("other", "1").await;

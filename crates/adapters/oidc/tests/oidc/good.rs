@@ -104,7 +104,7 @@ async fn unused_claims_may_have_any_form() {
         let profile = sign_in(&hostile, &providers).await.expect(&shown);
         assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org", "{shown}");
 
-        // The same in the userinfo response.
+        // The same forms are accepted in the userinfo response.
         hostile.set().claims = Box::new(|claims| {
             let claims = claims.as_object_mut().expect("an object");
             claims.retain(|name, _| !["email", "email_verified", "name"].contains(&name.as_str()));

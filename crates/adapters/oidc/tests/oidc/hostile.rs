@@ -213,7 +213,7 @@ async fn token(
     if !authenticated {
         return error(StatusCode::UNAUTHORIZED, "invalid_client");
     }
-    // A code is valid once.
+    // A code can be used only once.
     let Some(asked) = form.get("code").and_then(|code| set.codes.remove(code)) else {
         return error(StatusCode::BAD_REQUEST, "invalid_grant");
     };

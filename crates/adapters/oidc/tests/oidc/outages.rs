@@ -136,7 +136,7 @@ async fn a_withdrawn_key_is_no_longer_accepted() {
     sign_in(&hostile, &providers).await.expect("signed in");
     hostile.set().published = 0;
     a_minute_later().await;
-    // Only a signature that does not verify causes a new fetch.
+    // The keys are fetched again only after a signature fails to verify.
     hostile.set().signature = Signature::Foreign;
     assert_eq!(refusal(sign_in(&hostile, &providers).await), "unknown key");
     hostile.set().signature = Signature::Good;

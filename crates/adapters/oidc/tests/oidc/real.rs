@@ -31,7 +31,7 @@ async fn a_user_signs_in_at_a_real_provider() {
     assert_eq!((profile.name.as_deref(), profile.groups), (Some("Ann Lee"), vec!["dev".to_owned()]));
     // A code cannot be used twice.
     assert_eq!(refusal(providers.finish(&pending, &back["code"], now()).await), "the code");
-    // The code of another sign-in.
+    // The code of another sign-in is refused.
     let (url, _) = providers.begin(&named("real"), "s", now()).await.expect("an address");
     let other: BTreeMap<_, _> = running.browse(&url).await.query_pairs().into_owned().collect();
     assert_eq!(refusal(providers.finish(&pending, &other["code"], now()).await), "the code");

@@ -20,7 +20,7 @@ pub enum Signature {
     Good,
     /// With an unpublished key, under the newest `kid`.
     Foreign,
-    /// No signature, as the header states.
+    /// No signature; the header says `alg: none`.
     None,
     /// HMAC with the client secret.
     HmacSecret,

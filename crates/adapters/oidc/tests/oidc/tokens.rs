@@ -7,8 +7,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 
-/// A sign-in whose claims, header or token response are modified; returns the reason of the refusal,
-/// `invalid` for a response that cannot be read, and nothing for a success.
+/// A sign-in whose claims, header or token response are modified. Its outcome is the reason of the refusal, `invalid`
+/// for a response that cannot be parsed, or an empty string on success.
 #[derive(Default)]
 struct Case {
     claims: Option<fn(&mut Value)>,
@@ -82,7 +82,7 @@ async fn other_algorithms_are_refused() {
     }
     assert_eq!(header(|header| header["alg"] = json!(["ES256"])).await, "invalid");
     assert_eq!(header(|header| remove(header, "alg")).await, "invalid");
-    // An algorithm that is accepted, for a key of another type or for another algorithm.
+    // The algorithm is accepted, but the key has another type or is meant for another algorithm.
     assert_eq!(header(|header| header["alg"] = json!("RS256")).await, "unknown key");
     let keys = vec![Key::new("rsa", "RS256")];
     let header: fn(&mut Value) = |header| header["alg"] = json!("PS256");

@@ -35,7 +35,7 @@ async fn a_signed_userinfo_response_is_verified() {
     check("sub", json!("another"), "subject").await;
 }
 
-/// The ID token is good, the userinfo response is not signed by the provider.
+/// The ID token is valid, but the userinfo response is not signed by the provider.
 #[tokio::test]
 async fn a_userinfo_response_with_another_signature_is_refused() {
     let (hostile, providers) = signed_pair().await;

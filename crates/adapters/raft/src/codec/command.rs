@@ -1,7 +1,7 @@
 //! Encoding of commands and outcomes: a version byte, then `MessagePack` with field names. In the log, the leader wraps
 //! each command in a version 2 envelope: the leader's timestamp, then the version 1 bytes.
 //!
-//! Logs are read by all later releases. The fixtures beside the tests must always decode.
+//! Every later release must be able to read the log, so the test fixtures must always decode.
 
 use super::row;
 use bytes::Bytes;
@@ -19,8 +19,8 @@ pub fn encode_command(command: &Stamped<Command>) -> io::Result<Vec<u8>> {
     row::encode(command)
 }
 
-/// Adds the leader's timestamp `at` to an encoded command. Only this timestamp is used when the command is applied, so
-/// all commands of one leader are stamped by the same clock.
+/// Adds the leader's timestamp `at` to an encoded command. Applying the command uses only this timestamp, so the times
+/// of all commands under one leader come from the same clock.
 pub fn taken(command: &[u8], at: Timestamp) -> Bytes {
     let mut bytes = Vec::with_capacity(1 + size_of::<i64>() + command.len());
     bytes.push(TAKEN_VERSION);
@@ -64,7 +64,7 @@ pub(crate) fn check_supported(active_version: u32) -> io::Result<()> {
     Err(io::Error::new(io::ErrorKind::InvalidData, message))
 }
 
-/// The time of a command in the log, without decoding the rest if possible.
+/// The timestamp of a command in the log. Avoids decoding the whole command if possible.
 pub fn command_time(bytes: &[u8]) -> io::Result<Timestamp> {
     let time = match bytes.split_first() {
         Some((&TAKEN_VERSION, rest)) => rest.first_chunk::<8>(),

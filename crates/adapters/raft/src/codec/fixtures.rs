@@ -89,7 +89,7 @@ fn quiet(expected: Precondition, kind: ChangeKind) -> Command {
     command
 }
 
-/// The same in a transaction.
+/// A transaction that creates no version if it changes nothing.
 fn quiet_transact() -> Command {
     let mut command = transact();
     if let Command::Transact { operations, .. } = &mut command {

@@ -11,7 +11,7 @@ const ROW_VERSION: u8 = 1;
 const BUFFER_BYTES: usize = 16 * 1024;
 
 thread_local! {
-    /// With this buffer, a row takes one allocation of its exact size.
+    /// Rows are encoded into this reusable buffer first, so that each row needs only one allocation, of its exact size.
     static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 

@@ -45,7 +45,7 @@ impl From<AppendEntriesResponse<TypeConfig>> for proto::AppendReply {
             AppendEntriesResponse::Conflict => Outcome::Conflict(proto::Blank {}),
             AppendEntriesResponse::HigherVote(vote) => Outcome::HigherVote((&vote).into()),
         };
-        // Filled in by the server.
+        // The server fills in `space`.
         Self { outcome: Some(outcome), space: 0 }
     }
 }
@@ -153,7 +153,7 @@ impl From<TransferLeaderResponse<TypeConfig>> for proto::TransferLeaderReply {
 }
 
 impl proto::TransferLeaderReply {
-    /// The response of the target; the outer error is a malformed reply.
+    /// The response of the node that should become the leader. The outer error means that the reply is malformed.
     pub fn into_response(self) -> Result<TransferLeaderResponse<TypeConfig>, DecodeError> {
         use proto::transfer_leader_reply::Outcome;
 

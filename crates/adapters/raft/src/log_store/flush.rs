@@ -1,5 +1,6 @@
-//! Group commit. At most one flush runs at a time. Records appended meanwhile wait for the next flush, which
-//! the flush thread starts when it reports the previous one. raft-log's own timer-based batching is disabled.
+//! Group commit. At most one flush runs at a time. Records appended meanwhile wait for the next flush. The flush thread
+//! starts the next flush when it reports the result of the previous one. raft-log's own timer-based batching is
+//! disabled.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -44,7 +45,7 @@ impl FlushWaiter {
     }
 }
 
-/// The content of the next flush; part of the locked state.
+/// What the next flush will cover. Protected by the log's lock.
 #[derive(Default)]
 pub(super) struct FlushQueue {
     waiters: Vec<FlushWaiter>,
@@ -54,7 +55,7 @@ pub(super) struct FlushQueue {
 }
 
 impl FlushQueue {
-    /// Requests a flush of the written records; starts it unless one is running.
+    /// Requests a flush of the written records. Starts the flush at once unless another flush is running.
     pub(super) fn request(
         inner: &mut Inner,
         shared: &Arc<LogHandle>,
@@ -86,7 +87,7 @@ impl FlushQueue {
     }
 }
 
-/// Reports one flush, on the flush thread.
+/// Reports the result of one flush, on the flush thread.
 pub(super) struct FlushCompletion {
     waiters: Vec<FlushWaiter>,
     appended: AppendSize,
@@ -157,8 +158,8 @@ impl raft_log::Callback for FlushCompletion {
 }
 
 impl Drop for FlushCompletion {
-    // The flush thread stops at its first error and drops the queued requests. This may run with the lock
-    // held, so it must not take the lock.
+    // The flush thread stops at its first error and drops the queued requests. So `drop` may run while the lock is
+    // held, and must not take the lock.
     fn drop(&mut self) {
         if !self.reported {
             self.complete(&Err(io::Error::other("the log's flush thread has stopped")));

@@ -26,15 +26,15 @@ use crate::type_config::{LogEntry, LogId, NodeId, TypeConfig, Vote};
 
 /// Maximum size of the payloads that one read returns, in bytes.
 pub const APPEND_BATCH_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Maximum size of appended but unflushed records, in bytes; `append` waits above it.
+/// Maximum size of appended but unflushed records, in bytes; `append` waits while this limit is exceeded.
 pub const LOG_UNFLUSHED_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Size at which the log file is rotated, in bytes. All entries of the newest file stay in memory, and at startup the
 /// files are read into memory one at a time.
 pub const LOG_FILE_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Payload size of the entry cache, in bytes; exceeded if the newest file is larger. Entries are applied and replicated
-/// within milliseconds; a follower that lags further is served from the files.
+/// Payload size limit of the entry cache, in bytes. The cache exceeds the limit if the newest file is larger. Entries
+/// are normally applied and replicated within milliseconds; a follower that lags more is served from the files.
 pub const LOG_CACHE_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Number of recent entries in memory, unless the newest file has more.
+/// Maximum number of recent entries in memory. Exceeded if the newest file has more entries.
 pub const LOG_CACHE_ENTRIES_MAX: usize = 65_536;
 
 /// Called once, from any thread, when the log can no longer be written reliably.
@@ -79,7 +79,7 @@ pub enum LogOpenError {
         #[source]
         cause: io::Error,
     },
-    /// The entries after the last purged one are missing. The member must be replaced, as for damage.
+    /// The entries after the last purged one are missing. The member must be replaced, as with a damaged log.
     #[error("the raft log in {dir} has no entry {index}; replace this member")]
     Gap {
         /// The directory.

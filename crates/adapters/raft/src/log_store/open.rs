@@ -1,5 +1,5 @@
-//! Opening the log: checks its owner and finds damage. A torn record or zeros at the end are the result of a
-//! crash and are truncated; any other damage is refused.
+//! Opens the log, checks its owner and detects damage. A torn record or zeros at the end are the result of a crash and
+//! are truncated. A log with any other damage is refused.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -60,8 +60,8 @@ fn raft_log_config(dir: &Path, file_bytes_max: usize) -> io::Result<raft_log::Co
     config.wal.chunk_max_size = Some(file_bytes_max);
     config.wal.truncate_incomplete_record = Some(true);
     config.wal.flush_batch_wait = Some(Duration::ZERO);
-    // Limited by `Gate` instead: raft-log would block the appender while it holds the lock that the flush
-    // thread needs.
+    // `Gate` limits the queue instead. raft-log's own limit would block the appender while the appender holds the lock
+    // that the flush thread needs.
     config.wal.flush_queue_max_bytes = Some(usize::MAX / 2);
     Ok(config)
 }
@@ -92,7 +92,8 @@ fn claim(log: &mut RaftLog<Wal>, config: &LogStoreConfig) -> Result<(), LogOpenE
             node: ours.node_id,
         }),
         None => {
-            // Flushed with the first vote or entry at the latest, which comes later in the same file.
+            // No flush is needed: the first vote or entry comes later in the same file, so its flush covers the
+            // identity too.
             let saved = log.save_user_data(Some(ours));
             saved.map(drop).map_err(|cause| LogOpenError::Io { dir: config.dir.clone(), cause })
         }

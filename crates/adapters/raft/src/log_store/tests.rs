@@ -55,7 +55,7 @@ fn newest_file(dir: &Path) -> PathBuf {
     logs.max().expect("a file of the log")
 }
 
-/// Writes a log with three entries. Returns the length of its only file before the third was written.
+/// Writes a log with three entries. Returns the length that the log file had before the third entry.
 async fn three_entries(dir: &Path) -> u64 {
     let mut store = open(dir);
     let first = (0..=1).map(|index| entry(index, "some command")).collect();

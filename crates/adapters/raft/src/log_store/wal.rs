@@ -13,7 +13,7 @@ use crate::codec::{DecodeError, proto};
 use crate::type_config::{LeaderId, LogEntry, LogId, NodeId, Vote};
 use openraft::vote::RaftLeaderId as _;
 
-/// The first byte of every id: neither zero (an unwritten block) nor a version of raft-log.
+/// The first byte of every id. Differs from zero (an unwritten block) and from raft-log's version bytes.
 const ID_FORMAT: u8 = 0xA1;
 /// The first byte of every payload, before the protobuf message.
 const PAYLOAD_FORMAT: u8 = 1;
@@ -60,7 +60,7 @@ fn expect_format(mut r: impl Read) -> io::Result<()> {
     }
 }
 
-/// A log id, in openraft's order.
+/// A log id that sorts like openraft's log ids.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct WalLogId {
     term: u64,
@@ -97,7 +97,7 @@ impl Decode for WalLogId {
     }
 }
 
-/// A vote, in the order of openraft's votes with `leader_id_adv`.
+/// A vote that sorts like openraft's votes with `leader_id_adv`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd)]
 pub(super) struct WalVote {
     term: u64,

@@ -116,8 +116,8 @@ impl Authorize {
         Ok(Sender(from))
     }
 
-    /// Whether the certificate names the node id, as older certificates do. `node-3` may also be a member name, and
-    /// that member's certificate does not prove the node id 3.
+    /// Whether the certificate names the node id, as older certificates do. A member may also be named `node-3`; that
+    /// member's certificate does not prove the node id 3.
     fn names_node(&self, certificate: &CertificateDer<'_>, node: NodeId) -> Result<bool, Status> {
         let is_named = proves(certificate, node_dns_name(&self.cluster_id, node))?;
         Ok(is_named && self.handler.member_id(&node_label(node)).is_none_or(|owner| owner == node))
@@ -133,7 +133,7 @@ impl Authorize {
             Some(known) if known != name => {
                 Err(Status::permission_denied(format!("node {from} is the member {known}, not {name}")))
             }
-            // The member may be new, and this node may be lagging.
+            // An unknown node id is accepted: the member may be new, and this node may be lagging.
             _ => Ok(()),
         }
     }

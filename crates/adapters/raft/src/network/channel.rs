@@ -28,7 +28,8 @@ const FIRST_ADDRESS_TIMEOUT: Duration = Duration::from_secs(1);
 /// A gRPC client of one peer.
 pub(super) type PeerConnection = PeerClient<InterceptedService<Channel, Stamp>>;
 
-/// The name and the addresses of a peer. The certificate proves the name, so any address may be tried.
+/// The name and the addresses of a peer. Any address is safe to try, because the peer's certificate must prove the
+/// name.
 #[derive(Debug)]
 pub(super) struct Addresses {
     /// The first known address, from the settings or the membership.
@@ -101,7 +102,7 @@ fn connect_lazily(
         let dialled = dial(sockets.clone(), credentials.clone(), node_id, addresses.clone());
         async move { dialled.await.map(TokioIo::new) }
     });
-    // The scheme is http, because the connector does TLS rather than tonic.
+    // The scheme is http, because the connector handles TLS, not tonic.
     let channel = Endpoint::from_shared(format!("http://{dns_name}"))
         .map_err(|_| TlsError::BadName(dns_name))?
         .connect_timeout(CONNECT_TIMEOUT)
@@ -128,14 +129,15 @@ async fn dial(
     let name = addresses.server_name(tls.cluster_id()).map_err(io::Error::other)?;
     let (last, first) = addresses.both();
     let Some(first) = first else { return dial_at(&sockets, &connector, &last, name).await };
-    // The settings have the right address if the member moved while the membership could not be changed.
+    // Fall back to the address in the settings. That address is correct if the member moved while the membership could
+    // not be changed.
     match timeout(FIRST_ADDRESS_TIMEOUT, dial_at(&sockets, &connector, &last, name.clone())).await {
         Ok(Ok(stream)) => Ok(stream),
         Ok(Err(_)) | Err(_) => dial_at(&sockets, &connector, &first, name).await,
     }
 }
 
-/// Connects to one address, with the handshake.
+/// Connects to one address and completes the TLS handshake.
 pub(super) async fn dial_at(
     sockets: &Arc<dyn Sockets>,
     connector: &TlsConnector,

@@ -144,7 +144,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         let limit = option.soft_ttl();
         let late = self.timeout(RPCTypes::AppendEntries, limit);
         let (heartbeat, began) = (rpc.entries.is_empty(), Instant::now());
-        // A time-out drops the stream, together with a late response.
+        // A timeout drops the stream, so that a late response is discarded too.
         let reply = timeout(limit, self.exchange(rpc.into())).await;
         let reply = reply.map_err(|_| RpcError::from(late))??;
         if heartbeat {

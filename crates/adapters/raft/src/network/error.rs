@@ -102,7 +102,7 @@ impl PeerError {
 
 /// Whether the connection failed, rather than the peer refusing the call.
 pub(super) fn connection_failed(status: &Status) -> bool {
-    // tonic reports connect errors as UNAVAILABLE and broken HTTP/2 streams as the others.
+    // tonic reports connect errors as UNAVAILABLE and broken HTTP/2 streams with the other codes.
     matches!(status.code(), Code::Unavailable | Code::Unknown | Code::Cancelled | Code::DeadlineExceeded)
         || std::error::Error::source(status).is_some()
 }

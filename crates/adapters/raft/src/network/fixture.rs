@@ -64,7 +64,7 @@ pub(super) fn name(node_id: NodeId) -> String {
     format!("member-{node_id}")
 }
 
-/// Echoes proposals; refuses or loses them, or never responds, on request.
+/// Echoes proposals. On request, it refuses a proposal, loses it, or never responds.
 pub(super) struct Echo(u64);
 
 #[async_trait]

@@ -31,7 +31,7 @@ pub enum ProposeError {
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct NodeStatus {
     pub node_id: NodeId,
-    /// The index of its last applied log entry.
+    /// The index of the node's last applied log entry.
     pub applied_index: u64,
     /// The revision of its state.
     pub revision: u64,
@@ -39,7 +39,7 @@ pub struct NodeStatus {
     pub audit_head: Bytes,
     /// The base URL of its public API.
     pub api_url: String,
-    /// Whether it participates in the cluster.
+    /// Whether the node participates in the cluster.
     pub takes_part: bool,
     /// Whether its log has entries or votes, that is, the cluster exists.
     pub initialized: bool,
@@ -47,30 +47,31 @@ pub struct NodeStatus {
     pub requester_is_member: bool,
     /// Whether the requesting node was permanently removed, as far as the responding node knows.
     pub requester_was_removed: bool,
-    /// Whether it is new and waits to join.
+    /// Whether the node is new and waiting to join.
     pub joining: bool,
-    /// The newest format version that it supports.
+    /// The newest format version that the node supports.
     pub format_version_max: u32,
-    /// The release that it runs; empty if it does not report one.
+    /// The release that the node runs; empty if the node does not report it.
     pub release: String,
 }
 
 /// Handles the peer requests that are not Raft messages.
 #[async_trait]
 pub trait PeerHandler: Send + Sync + 'static {
-    /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward it.
+    /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward the command.
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError>;
 
     /// The status of this node, including its view of the requesting node `requester`.
     async fn status(&self, requester: NodeId) -> NodeStatus;
 
-    /// Starts to participate, if this node waits to join; otherwise returns the reason.
+    /// Starts to participate in the cluster if this node is waiting to join. Otherwise returns the reason for the
+    /// refusal.
     async fn join(&self) -> Result<(), String>;
 
     /// Admits, updates or retires a member, if this node is the leader.
     async fn change_members(&self, command: Bytes) -> Result<MembershipReceipt, ChangeError>;
 
-    /// Transfers leadership from this node to `to`, or to the most advanced member.
+    /// Transfers leadership from this node to `to`, or to the most up-to-date member.
     async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError>;
 
     /// The name of the member with this node id; `None` if this node does not know it.
@@ -91,7 +92,7 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// Called when a message of the leader was accepted.
     fn heard_from_leader(&self);
 
-    /// Called when a stream of append messages of `node` has ended, for whatever reason. Must not block.
+    /// Called when an append stream from `node` has ended, for whatever reason. Must not block.
     fn append_stream_ended(&self, node: NodeId);
 
     /// The level of free disk space of this node.

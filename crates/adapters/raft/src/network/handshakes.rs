@@ -47,7 +47,7 @@ impl Handshakes {
         Arc::new(Self { observer, inner: Mutex::default() })
     }
 
-    /// Registers a handshake; aborts the oldest beyond a limit.
+    /// Registers a handshake. Aborts the oldest handshake if a limit is exceeded.
     pub(super) fn enter(self: &Arc<Self>, address: SocketAddr) -> Handshake {
         let key = address.ip().to_canonical();
         let given_up = CancellationToken::new();
@@ -67,7 +67,7 @@ impl Handshakes {
         Handshake { all: self.clone(), address, number, given_up }
     }
 
-    /// Counts a failed handshake; logs it at most once in the interval.
+    /// Counts a failed handshake. Logs at most one line per `LOG_INTERVAL`.
     pub(super) fn failed(&self, address: SocketAddr, cause: &str) {
         self.observer.handshake_failed();
         let failed = {

@@ -1,5 +1,5 @@
-//! Accepting peers: a connection, and a TLS handshake with a deadline. Handshakes run concurrently, and
-//! accepting never waits for one.
+//! Accepts connections from peers and runs the TLS handshake with a deadline. Handshakes run concurrently and never
+//! block the accept loop.
 
 use std::io;
 use std::net::SocketAddr;
@@ -19,7 +19,7 @@ use super::handshakes::{Handshake, Handshakes};
 use super::{CONNECTIONS_WAITING_MAX, HANDSHAKE_TIMEOUT, PeerTls, Socket, SocketListener, Sockets};
 use crate::observe::Observer;
 
-/// Pause after a failed `accept`, for example without free file descriptors.
+/// Pause after a failed `accept`, for example when the process is out of file descriptors.
 const ACCEPT_RETRY: std::time::Duration = std::time::Duration::from_millis(100);
 
 /// A bound port for peers.
@@ -89,7 +89,7 @@ impl PeerListener {
     }
 }
 
-/// A slot for a pending handshake, released on drop.
+/// Runs the TLS handshake with a deadline. `place` is the handshake's slot, which is released on return.
 async fn handshake(
     acceptor: TlsAcceptor,
     socket: Box<dyn Socket>,

@@ -49,9 +49,9 @@ pub const FORWARD_IN_FLIGHT_MAX: usize = 1024;
 pub const MESSAGE_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Size of the data in one frame of a snapshot, in bytes.
 pub const SNAPSHOT_CHUNK_BYTES: usize = 1024 * 1024;
-/// Maximum number of pending TLS handshakes; beyond it the oldest is aborted.
+/// Maximum number of pending TLS handshakes; above this limit, the oldest handshake is aborted.
 pub const HANDSHAKES_MAX: usize = 128;
-/// Maximum number of pending TLS handshakes of one address.
+/// Maximum number of pending TLS handshakes per address.
 pub const HANDSHAKES_PER_ADDRESS_MAX: usize = 48;
 /// Maximum number of accepted connections that wait to be served.
 const CONNECTIONS_WAITING_MAX: usize = 64;

@@ -22,7 +22,7 @@ use crate::observe::{NoRaftObserver, Observer};
 use crate::space::{Level, Space};
 use crate::type_config::{LogId, NodeId, PeerInfo};
 
-/// The greeting of a peer.
+/// A peer's response to `hello`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerHello {
     /// The release of its binary.
@@ -71,7 +71,7 @@ impl Peers {
         Self { shared: Arc::new(PeerTable { sockets, tls, space, observer, known }) }
     }
 
-    /// Reports the response of the member `name` to a heartbeat.
+    /// Reports how long the member `name` took to respond to a heartbeat.
     pub(super) fn answered(&self, name: &str, seconds: f64) {
         self.shared.observer.peer_answered(name, seconds);
     }
@@ -101,7 +101,7 @@ impl Peers {
         self.known().retain(|id, _| members.contains(id));
     }
 
-    /// Forwards a proposal to `leader` and returns the encoded outcome. Never more than one hop: a node that
+    /// Forwards a proposal to `leader` and returns the encoded outcome. A proposal travels at most one hop: a node that
     /// is not the leader answers `NotSent`. Stops waiting when `give_up` completes.
     pub async fn forward(
         &self,
@@ -115,8 +115,8 @@ impl Peers {
         peer.forward.forward(payload, self.shared.observer.trace_parent(), give_up).await
     }
 
-    /// Requests the log id that this node must have applied before it may serve a linearizable read that
-    /// began before this call.
+    /// Asks the leader for the read barrier: the log id that this node must apply before serving a linearizable read.
+    /// The barrier is valid only for reads that began before this call.
     pub async fn read_barrier(&self, leader: NodeId, deadline: Instant) -> Result<LogId, PeerError> {
         let mut client = self.forward_client(leader)?;
         let call = client.read_barrier(proto::ReadBarrierRequest {});
@@ -151,8 +151,8 @@ impl Peers {
         Ok(reply.into())
     }
 
-    /// Requests the status of a node at an unconfirmed address, on a separate connection. [`super::ANY_NODE`] stands
-    /// for the member with this name under any node id.
+    /// Requests the status of a node at an unconfirmed address, on a separate connection. [`super::ANY_NODE`] matches
+    /// the member with this name, whatever its node id.
     pub async fn status_at(
         &self,
         node: NodeId,
@@ -167,7 +167,7 @@ impl Peers {
         Ok(reply.into())
     }
 
-    /// Asks a node that waits to join to participate.
+    /// Asks a node that is waiting to join to start participating in the cluster.
     pub async fn join(&self, node: NodeId, deadline: Instant) -> Result<(), PeerError> {
         let mut client = self.forward_client(node)?;
         answer(node, deadline, client.join(proto::JoinRequest {})).await?;
@@ -207,7 +207,7 @@ impl Peers {
         self.forward_client(node).map_err(not_done)
     }
 
-    /// Exchanges greetings with a node.
+    /// Exchanges `hello` messages with a node.
     pub async fn hello(
         &self,
         node: NodeId,

@@ -31,7 +31,7 @@ use crate::planted_faults::with_complete_log;
 use crate::space::Space;
 use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 
-/// Time limit for open connections after a shutdown was requested.
+/// Grace period for open connections after a shutdown request.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(2);
 
 /// The configuration of the peer service.
@@ -99,8 +99,8 @@ where
         }
     }
 
-    /// As [`Self::admit`]; also refuses a removed node. The safety of Raft does not depend on messages of
-    /// former members.
+    /// As [`Self::admit`]; also refuses a removed node. Ignoring the messages of former members does not affect the
+    /// safety of Raft.
     fn admit_member(&self, sender: Sender) -> Result<(), Status> {
         self.admit()?;
         if self.handler.was_removed(sender.0) {
@@ -349,7 +349,7 @@ where
     }
 }
 
-/// Reports the end of an append stream when it is dropped. A lost connection drops the stream without an error.
+/// A guard that reports the end of an append stream on drop. A lost connection drops the stream without an error.
 struct StreamEnd {
     sender: Sender,
     handler: Arc<dyn PeerHandler>,

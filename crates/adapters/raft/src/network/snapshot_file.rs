@@ -10,18 +10,18 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
-/// A snapshot file, complete unless it is [`Self::deferred`]. A temporary one is deleted on drop.
+/// A snapshot file. The file is complete unless it is [`Self::deferred`]. A temporary file is deleted on drop.
 #[derive(Debug)]
 pub struct SnapshotFile {
     pub path: PathBuf,
     /// The length, in bytes.
     pub bytes: u64,
     owned: bool,
-    /// Kept open, so that a replaced file under the same name is not sent by mistake.
+    /// Kept open, so that a newer file with the same name is not sent by mistake.
     open: Option<File>,
     /// Writes the file if it does not exist yet.
     write: Option<WriteFile>,
-    /// The transfers of snapshots of this node.
+    /// Tracks this node's running snapshot transfers.
     transfers: TaskTracker,
 }
 
@@ -42,7 +42,7 @@ impl SnapshotFile {
         Self { path, bytes, owned: true, open: None, write: None, transfers: TaskTracker::new() }
     }
 
-    /// A file with another owner, who may replace it.
+    /// A file that is not deleted on drop. Its owner may replace it.
     pub fn borrowed(path: PathBuf, bytes: u64, open: File) -> Self {
         Self { path, bytes, owned: false, open: Some(open), write: None, transfers: TaskTracker::new() }
     }
@@ -68,7 +68,7 @@ impl SnapshotFile {
         self.transfers.token()
     }
 
-    /// The complete file; writes it if there is none. Blocks on disk I/O.
+    /// Returns the complete file, and writes it first if necessary. Blocks on disk I/O.
     pub fn written(self) -> io::Result<Self> {
         self.written_for(None, &CancellationToken::new())
     }

@@ -41,7 +41,7 @@ impl IncomingSnapshot {
         Ok(Self { dir, space, next: AtomicU64::new(0), permits: Semaphore::new(RECEIVING_MAX) })
     }
 
-    /// Receives the head from the stream, and then the content into a file.
+    /// Receives the snapshot's head from the stream, then writes the content to a file.
     pub(super) async fn receive<F>(
         &self,
         mut frames: Streaming<SnapshotFrame>,

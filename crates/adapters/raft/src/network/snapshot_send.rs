@@ -29,7 +29,7 @@ use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 const DELTAS_VERSION: u32 = 2;
 /// Chunks read in advance.
 const READ_AHEAD_CHUNKS: usize = 2;
-/// Pause after a snapshot did not fit on a disk. openraft alone would try again after 0.2 s.
+/// Pause after a snapshot did not fit on a disk. Without this pause, openraft would retry after 0.2 s.
 const FULL_PAUSE: Duration = Duration::from_secs(5);
 
 /// Sends a snapshot and returns the receiver's vote; `None` if the transfer stalled for longer than `stall`.
@@ -82,7 +82,8 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
-    // The member now needs the log entries after the snapshot. Allow it as much time as the transfer took.
+    // The member now needs the log entries after the snapshot. Keep those entries for as long again as the transfer
+    // took.
     let took = began.elapsed();
     tokio::spawn(async move {
         tokio::time::sleep(took).await;
@@ -111,7 +112,7 @@ async fn prepare_retry(refusal: &Status, path: PathBuf) {
     }
 }
 
-/// Returns once there was no progress for `stall`.
+/// Returns when the transfer has made no progress for `stall`.
 async fn stalled(sent: &AtomicU64, stall: Duration) {
     loop {
         let before = sent.load(Ordering::Relaxed);
@@ -122,7 +123,7 @@ async fn stalled(sent: &AtomicU64, stall: Duration) {
     }
 }
 
-/// Sends the whole snapshot to the channel. A closed channel is not an error here, because the call reports the
+/// Sends the whole snapshot to the channel. A closed channel is not an error here, because the gRPC call reports the
 /// reason.
 async fn feed(
     mut file: File,

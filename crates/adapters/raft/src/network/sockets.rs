@@ -1,5 +1,5 @@
-//! The transport between nodes: TCP in production, a simulated network in a simulation. TLS and everything
-//! above are the same.
+//! The transport between nodes: TCP in production, a simulated network in a simulation. TLS and all higher layers are
+//! the same in both cases.
 
 use std::fmt;
 use std::io;

@@ -53,7 +53,7 @@ async fn only_a_node_without_a_process_refuses_connections() {
         assert!(Instant::now() < deadline, "the closed port was not detected");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    // A host that does not respond says nothing about the process.
+    // If a host does not respond, it is unknown whether the process is running.
     let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let peer_addr = silent.local_addr().expect("an address").to_string();
     peers.learn(3, &PeerInfo { peer_addr, ..node.info() });
@@ -150,7 +150,7 @@ async fn new_credentials_are_used_for_new_connections() {
         let (certificate, key) = ca.issue(&name(tls.node_id()));
         tls.replace(trusted.as_bytes(), certificate.as_bytes(), key.as_bytes()).expect("credentials");
     };
-    // Each new `Peers` connects again, in every state of a rotation.
+    // Each new `Peers` opens a new connection, so every stage of the rotation is tested.
     let connects = async || {
         let peers = Peers::new(Arc::new(Tcp), client.clone());
         peers.learn(1, &node.info());

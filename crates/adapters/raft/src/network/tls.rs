@@ -48,12 +48,12 @@ pub enum TlsError {
     BadName(String),
 }
 
-/// The DNS name in the certificate of a member. The name `*` is for a certificate of all members.
+/// The DNS name in the certificate of a member. The member name `*` gives a wildcard certificate for all members.
 pub fn peer_dns_name(cluster_id: &str, member: &str) -> String {
     format!("{member}.{cluster_id}.guardian.internal")
 }
 
-/// The DNS name in certificates that name the node id instead of the member, which are still accepted.
+/// The DNS name in older certificates, which name the node id instead of the member. They are still accepted.
 pub(super) fn node_dns_name(cluster_id: &str, node_id: NodeId) -> String {
     peer_dns_name(cluster_id, &node_label(node_id))
 }
@@ -67,7 +67,7 @@ pub(super) fn server_name(name: String) -> Result<ServerName<'static>, TlsError>
     ServerName::try_from(name.clone()).map_err(|_| TlsError::BadName(name))
 }
 
-/// Checks that a certificate has a name. Its chain must have been verified before.
+/// Checks that a certificate has the given name. The caller must verify the certificate chain first.
 pub(super) fn certificate_names(
     certificate: &CertificateDer<'_>,
     name: &ServerName<'_>,
@@ -107,8 +107,8 @@ impl PeerTls {
         Ok(Self { own, credentials: Arc::new(ArcSwap::from_pointee(credentials)) })
     }
 
-    /// Replaces the credentials for new connections. Takes the same files as [`Self::from_pem`]. After an error, the
-    /// current credentials stay.
+    /// Replaces the credentials for new connections. Takes the same files as [`Self::from_pem`]. On error, the current
+    /// credentials stay in use.
     pub fn replace(&self, ca: &[u8], chain: &[u8], key: &[u8]) -> Result<(), TlsError> {
         self.credentials.store(Arc::new(Credentials::from_pem(&self.own, ca, chain, key)?));
         Ok(())
@@ -136,7 +136,7 @@ impl PeerTls {
         self
     }
 
-    /// The client side of a connection to a node. The certificate of the server must name the member, or this id.
+    /// The client side of a connection to a node. The certificate of the server must name the member, or `node_id`.
     pub(super) fn connector(&self, node_id: NodeId) -> Result<TlsConnector, TlsError> {
         let credentials = self.credentials.load();
         let by_id = server_name(node_dns_name(self.cluster_id(), node_id))?;

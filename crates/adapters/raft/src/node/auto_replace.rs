@@ -1,6 +1,6 @@
 //! Replaces members that lost their disk, without an operator.
 //!
-//! A node with a new data folder waits under a new id. The node's certificate proves its member name.
+//! A node with a new data folder gets a new id and waits to join. The node's certificate proves its member name.
 //!
 //! All nodes watch the members, not only the leader. If the leader fails after it has removed a member, the next leader
 //! adds the new node.
@@ -26,8 +26,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 const REQUEST: &str = "auto-replace";
 
 impl RaftNode {
-    /// While this node leads, replaces each member that has not responded for `after`, if a new node waits under its
-    /// name and address. Never returns.
+    /// While this node is the leader, replaces each member that has not responded for `after`, if a new node with the
+    /// same name and address is waiting to join. Never returns.
     pub async fn replace_lost_members(&self, after: Duration) {
         let interval = (after / 4).min(INTERVAL_MAX);
         let mut silent = SilentMembers::default();
@@ -56,7 +56,8 @@ impl SilentMembers {
         !self.0.is_empty()
     }
 
-    /// Polls the other members. Without a leader their state is unknown, because this node may be disconnected.
+    /// Polls the other members. While no leader is known, their state counts as unknown, because this node may be the
+    /// disconnected one.
     pub(super) async fn watch(&mut self, shared: &NodeState) {
         if !shared.knows_leader() {
             return;
@@ -82,7 +83,8 @@ impl SilentMembers {
         }
     }
 
-    /// If this node leads, continues to replace the members that are silent for `after`.
+    /// Starts or resumes replacing each member that has not responded for `after`. Does nothing unless this node is the
+    /// leader.
     pub(super) async fn replace(&mut self, shared: &Arc<NodeState>, after: Duration) {
         if !shared.raft.is_leader() {
             return;
@@ -101,7 +103,7 @@ impl SilentMembers {
     }
 }
 
-/// Removes the member, and adds the node that waits under the same name. Returns whether the replacement is complete.
+/// Removes the member, and adds the waiting node that has the same name. Returns whether the replacement is complete.
 /// Does nothing if no node is waiting.
 async fn replace(
     shared: &Arc<NodeState>,
@@ -127,7 +129,7 @@ async fn replace(
     Ok(added.is_ok())
 }
 
-/// The member with this name: its node id, and whether it is a voter.
+/// The node id of the member with this name, and whether the member is a voter.
 fn owner(shared: &NodeState, name: &str) -> Option<(NodeId, bool)> {
     let id = shared.member_id(name)?;
     let metrics = shared.raft.server_metrics();

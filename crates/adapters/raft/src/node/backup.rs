@@ -22,7 +22,7 @@ impl BackupSource for RaftNode {
     async fn backup(&self, at: Timestamp) -> Result<Backup, ConsensusError> {
         let (store, space) = (self.shared.store.clone(), self.shared.space.clone());
         let begun = disk::blocking(move || {
-            // A failed checkpoint stops the node, so no checkpoint is attempted without space.
+            // A failed checkpoint stops the node, so attempt a checkpoint only if there is enough disk space.
             if space.has_room(store.checkpoint_bytes()) {
                 store.backup_view(at)
             } else {

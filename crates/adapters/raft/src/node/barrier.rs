@@ -1,5 +1,5 @@
-//! The shared read barrier: one confirmation of leadership serves all readers that were waiting when it began
-//! (etcd's `linearizableReadLoop`). Later readers wait for the next one. A confirmation is never reused,
+//! The shared read barrier: one confirmation of leadership serves all readers that were waiting when the confirmation
+//! began (etcd's `linearizableReadLoop`). Later readers wait for the next confirmation. A confirmation is never reused,
 //! because a reader may have started after a write that the confirmation does not cover.
 
 use super::NodeState;

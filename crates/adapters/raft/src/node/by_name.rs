@@ -3,8 +3,8 @@
 //! A node with a new data folder generates a random id, so an id is never reused with an empty log. A member that lost
 //! its disk gets a new id, and waits to be added under that id.
 //!
-//! Only the initial member whose name sorts first initialises the cluster. The lowest id cannot decide: if a member
-//! loses its disk meanwhile, the ids change, and two members could initialise the cluster.
+//! Only the initial member whose name sorts first initialises the cluster. Choosing the lowest id would be unsafe: if a
+//! member loses its disk meanwhile, the ids change, and two members could initialise the cluster.
 //!
 //! A node with a restored backup starts as a cluster with one member, and adds the other initial members.
 
@@ -44,7 +44,7 @@ pub(super) struct NamedMembers {
 }
 
 impl NamedMembers {
-    /// The members in the configuration; `None` if the configuration contains their ids.
+    /// The named members in the configuration; `None` if the configuration lists the members by id.
     pub(super) fn of(config: &NodeConfig) -> Option<Self> {
         if config.named_members.is_empty() {
             return None;
@@ -95,7 +95,7 @@ pub(super) async fn form(
     Ok(())
 }
 
-/// Adds the other initial members to a cluster that this node restored from a backup, as soon as they run.
+/// After this node has restored a backup, adds each of the other initial members as soon as that member is running.
 async fn add_all(shared: &Arc<NodeState>, others: &[PeerInfo]) {
     tracing::info!(
         "the state of this node is from a backup: the other initial members are added as they start"
@@ -135,7 +135,8 @@ pub(super) async fn add(
     Ok(())
 }
 
-/// Waits until a member reports a cluster (`true`), or until all have responded and none does (`false`).
+/// Waits until it is known whether the cluster exists: `true` if any member reports a cluster, `false` if all members
+/// respond and none reports one.
 async fn cluster_exists(shared: &NodeState, others: &[PeerInfo]) -> bool {
     loop {
         let answers = ask(shared, others).await;
@@ -158,7 +159,7 @@ async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMa
     answers.into_iter().zip(others).map(|(status, info)| Some((id(status)?, info.clone()))).collect()
 }
 
-/// The status of each member; `None` without a response. Probes name the members that do not respond.
+/// The status of each member; `None` for a member that did not respond. Records those members for the probes.
 async fn ask(shared: &NodeState, others: &[PeerInfo]) -> Vec<Option<NodeStatus>> {
     let deadline = Instant::now() + ANSWER_TIMEOUT;
     let asked =
@@ -169,7 +170,7 @@ async fn ask(shared: &NodeState, others: &[PeerInfo]) -> Vec<Option<NodeStatus>>
     answers
 }
 
-/// The named members with their ids in a stored membership and their addresses in the settings.
+/// The named members. Their ids come from the stored membership, and their addresses from the settings.
 pub(super) fn with_ids(named: &[PeerInfo], stored: &StoredMembership) -> Vec<NodeMember> {
     let member = |(id, known): (&u64, &PeerInfo)| {
         let info = named.iter().find(|info| info.name == known.name)?.clone();

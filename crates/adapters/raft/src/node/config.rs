@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// A declared member of the cluster.
 #[derive(Clone, Debug)]
 pub struct NodeMember {
-    /// The member id: random, never reused once the disk is lost.
+    /// The member id: random, and never reused after the member loses its disk.
     pub id: NodeId,
     /// The name for operators.
     pub name: String,
@@ -47,9 +47,11 @@ pub struct NodeConfig {
     pub admin_key: NewApiKey,
     /// Number of log entries between two snapshots.
     pub snapshot_every_entries: u64,
-    /// Size of commands between two snapshots, in bytes. Reaching this or the number of entries starts a snapshot.
+    /// Size of commands between two snapshots, in bytes. A snapshot starts when either this limit or
+    /// `snapshot_every_entries` is reached.
     pub snapshot_every_bytes: u64,
-    /// Rate of large documents of one project through this node, in bytes per second; 0 means unlimited.
+    /// Rate limit for the large documents that one project writes through this node, in bytes per second; 0 means
+    /// unlimited.
     pub large_bytes_per_second: u64,
     /// Maximum size of the cache of the state file, in bytes.
     pub cache_bytes: usize,

@@ -1,8 +1,8 @@
 //! Elects a leader as soon as the previous leader's process has exited, before the election timeout.
 //!
-//! The kernel closes the connections of a process that was killed, ran out of memory or panicked. A follower
-//! notices the end of an append stream of the leader, and that the leader's address refuses connections or no longer
-//! exists. It then gives up the leader's lease and starts an election.
+//! The kernel closes the connections of a process that was killed, ran out of memory or panicked. A follower notices
+//! that the leader's append stream has ended. If the leader's address also refuses connections or no longer exists, the
+//! follower ends the leader's lease and starts an election.
 //!
 //! - It is an ordinary election: pre-vote, a higher term, the check of the log, a majority, and a vote on disk.
 //! - A false hint on one node is harmless: the other nodes refuse the pre-vote while their own leader lease is valid.
@@ -21,18 +21,18 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// Maximum number of queued hints. Further hints are dropped, because they concern streams of the same few nodes.
+/// Maximum number of queued hints. Further hints can be dropped, because they would name the same few nodes.
 pub(super) const CRASH_HINTS_MAX: usize = 8;
-/// Number of times that the leader's address is tried. The kernel may close the port after the connections.
+/// Number of connection attempts to the leader's address. The kernel may close the listening port later than the
+/// connections.
 const PROBES: u32 = 4;
-/// Pause between two tries.
+/// Pause between two attempts.
 const PROBE_PAUSE: Duration = Duration::from_millis(15);
-/// Time limit for one try.
+/// Time limit for one attempt.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(100);
-/// The survivors start their elections in the order of their ids, this far apart, so that they do not split the
-/// votes.
+/// Delay between the elections of the surviving nodes. They start in the order of their ids, to avoid a split vote.
 const STAGGER: Duration = Duration::from_millis(40);
-/// Number of elections that a node starts. Afterwards the election timeout decides.
+/// Maximum number of elections that a node starts. After that, the normal election timeout applies.
 const ROUNDS: u32 = 4;
 /// Time to wait for the result of one election.
 const ROUND: Duration = Duration::from_millis(120);
@@ -86,7 +86,7 @@ async fn has_ended(shared: &NodeState, leader: NodeId) -> bool {
 
 /// Ends the lease of the leader, and starts elections until there is another leader.
 async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
-    // The request names a node other than this one, so openraft only ends the lease.
+    // The transfer request names another node as the target, so openraft only ends the lease.
     let end_lease = TransferLeaderRequest::new(vote, leader, None);
     if shared.raft.handle_transfer_leader(end_lease).await.is_err() {
         return;
@@ -100,7 +100,7 @@ async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
     }
 }
 
-/// The position of this node among the voters that survive, by id, from 0.
+/// The zero-based position of this node among the surviving voters, sorted by id.
 fn rank(shared: &NodeState, leader: NodeId) -> u32 {
     let metrics = shared.raft.server_metrics();
     let now = metrics.borrow_watched();

@@ -5,8 +5,8 @@
 //! ready, that is, before the cluster exists. A fresh folder in an existing cluster means that a disk was
 //! lost and replaced; the node reports that and stops.
 //!
-//! A folder with a restored backup starts as *restored*. It becomes ready only after all other members, which must be
-//! new, and then copies its state to them.
+//! A folder with a restored backup starts as *restored*. The other members must be new. The restored node becomes ready
+//! only after all of them are ready, and then copies its state to them.
 
 use crate::type_config::NodeId;
 use domain::ClusterId;
@@ -41,12 +41,12 @@ struct IdentityRecord {
     cluster_id: ClusterId,
     node_id: NodeId,
     phase: Phase,
-    /// Whether the node joins an existing cluster; only for a node whose id is not in the settings.
+    /// Whether the node joins an existing cluster; used only if the node's id is not in the settings.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     joins: bool,
 }
 
-/// The format of the data folder; a newer one is refused.
+/// The format of the data folder; a folder with a newer format is refused.
 const FORMAT: u32 = 1;
 
 /// A data folder that is locked by this process and belongs to this node.
@@ -172,7 +172,7 @@ impl DataFolder {
         self.record.joins
     }
 
-    /// Records that the node joins an existing cluster, durably.
+    /// Durably records that the node joins an existing cluster.
     pub fn make_joining(&mut self) -> io::Result<()> {
         self.replace(IdentityRecord { joins: true, ..self.record.clone() })
     }

@@ -30,7 +30,7 @@ impl RaftNode {
         self.shared.store.published().position()
     }
 
-    /// Whether a position is in the history of the cluster, as far as this node has applied it. A recovery removes lost
+    /// Whether a position is in the part of the cluster's history that this node has applied. A recovery removes lost
     /// changes from the history.
     pub fn has_position(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         is_in_history(&self.shared.store.published(), position)
@@ -57,7 +57,7 @@ impl RaftNode {
     }
 }
 
-/// Whether the cluster has the history that leads to this position.
+/// Whether the cluster's history contains this position.
 fn is_in_history(published: &Arc<PublishedState>, position: &LogPosition) -> Result<bool, ArchiveError> {
     let resumed_at = published.state.header().gaps.resumed_at();
     if position.index > published.position().index || position.revision.0 < resumed_at {

@@ -1,6 +1,6 @@
-//! Joining an existing cluster: a new node waits for a request and never forms a cluster by itself.
+//! Joining an existing cluster: a new node waits for a join request and never forms a cluster by itself.
 //!
-//! The leader sends the request before it makes the node a member. So a new node that is already a member has
+//! The leader sends the request before it makes the node a member. So if a new node is already a member, it must have
 //! lost its disk.
 
 use super::NodeState;
@@ -28,7 +28,7 @@ pub(super) type JoinReply = oneshot::Sender<Result<(), String>>;
 )]
 struct RemovedId(u64);
 
-/// Waits for the leader's join request, and then participates permanently.
+/// Waits for the leader's join request, and then marks the data folder as ready.
 pub(super) async fn wait_to_join(
     shared: &NodeState,
     identity: &mut DataFolder,
@@ -44,7 +44,7 @@ pub(super) async fn wait_to_join(
         };
         let Some(answer) = invited else { continue };
         if let Err(error) = check_new(shared, declared).await {
-            // The leader may be gone; this node logs the reason, too.
+            // The leader may have stopped waiting. This node logs the reason too.
             let _gone = answer.send(Err(error.to_string()));
             return Err(error);
         }
@@ -57,7 +57,7 @@ pub(super) async fn wait_to_join(
     }
 }
 
-/// Fails if a member already knows this node, although it is new.
+/// Fails if a member already knows the id of this new node.
 async fn check_new(shared: &NodeState, declared: &[NodeId]) -> io::Result<()> {
     let deadline = Instant::now() + LOOK_TIMEOUT;
     let others = declared.iter().copied().filter(|id| *id != shared.node_id);

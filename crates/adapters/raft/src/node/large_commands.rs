@@ -15,12 +15,12 @@ const LARGE_BYTES: usize = 64 * 1024;
 const BURST: Duration = Duration::from_secs(1);
 /// Maximum total size of waiting and running large commands of one project on this node, in KiB.
 const PROJECT_KIB_MAX: usize = 16 * 1024;
-/// The same for all projects together, in KiB.
+/// Maximum total size of waiting and running large commands of all projects on this node, in KiB.
 const NODE_KIB_MAX: usize = 128 * 1024;
-/// Number of projects above which idle ones are removed.
+/// Idle projects are removed when more than this number of projects are tracked.
 const PROJECTS_KEPT: usize = 1024;
 
-/// The turns of all projects that write large documents through this node.
+/// The queues of all projects that write large documents through this node.
 pub(super) struct LargeCommands {
     /// Rate of large documents for each project, in bytes per second; 0 means unlimited.
     bytes_per_second: u64,
@@ -32,7 +32,7 @@ pub(super) struct LargeCommands {
 /// The state of one project.
 #[derive(Clone)]
 struct ProjectQueue {
-    /// The time at which its next large command may start.
+    /// The time at which the project's next large command may start.
     next: Arc<Turns<Instant>>,
     /// One permit for each KiB.
     room: Arc<Semaphore>,
@@ -46,7 +46,7 @@ impl fmt::Debug for LargeCommands {
     }
 }
 
-/// The turn of a project, until dropped; `None` for a small command.
+/// A guard that holds a project's turn until it is dropped; `None` for a small command.
 pub(super) struct WriteTurn(Option<(OwnedMutexGuard<Instant>, [OwnedSemaphorePermit; 2])>);
 
 impl fmt::Debug for WriteTurn {
@@ -81,7 +81,7 @@ impl LargeCommands {
         Some(WriteTurn(Some((next, room))))
     }
 
-    /// The project, with permits for this many bytes; `None` if the project or the node has too much in
+    /// The project's queue, with permits for this many bytes; `None` if the project or the node has too many bytes in
     /// progress.
     fn admit(
         &self,

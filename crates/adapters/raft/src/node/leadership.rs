@@ -9,7 +9,7 @@ use tokio::time::timeout;
 /// Time limit of a leadership transfer.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The most advanced of `voters` except this node, as far as the leader knows.
+/// The most up-to-date of `voters` other than this node, as far as the leader knows.
 pub(super) fn successor(shared: &NodeState, voters: &[NodeId]) -> Option<NodeId> {
     let metrics = shared.raft.metrics();
     let now = metrics.borrow_watched();

@@ -32,13 +32,13 @@ use tokio_util::task::TaskTracker;
 
 /// The interval between checkpoints. After a crash, a node replays the log entries since the last checkpoint.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(5);
-/// A leader counts as recently heard from if a majority responded to it within this time.
+/// On the leader, a response from a majority counts as leader contact only if the response is at most this old.
 const HEARD_WITHIN: Duration = Duration::from_millis(500);
 /// The interval between checks of the other members while the cluster forms.
 const FORMING_INTERVAL: Duration = Duration::from_millis(50);
 /// Time limit for the responses of the other members.
 const FORMING_TIMEOUT: Duration = Duration::from_secs(1);
-/// Time for which a former leader responds to nodes that do not know the new leader yet. Two heartbeats.
+/// How long a former leader keeps responding to nodes that do not know the new leader yet: two heartbeat intervals.
 const HAND_OVER_LINGER: Duration = Duration::from_millis(2 * HEARTBEAT_MS);
 /// Time limit for stopping the tasks of the node.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -108,7 +108,7 @@ async fn form(
     shared.ready.store(true, Ordering::Release);
     while first && !shared.is_initialized() {
         let seen = look(&shared, &members).await;
-        // A member with a state was restored from a backup, and already has the membership.
+        // A member that already has state was restored from a backup, and already has the membership.
         if seen.all(|status| status.takes_part && status.revision == 0) {
             // Only fails if the cluster is already initialised.
             if let Err(error) = shared.raft.initialize(declared(&members)).await {
@@ -269,7 +269,8 @@ async fn compact(shared: &NodeState) -> io::Result<()> {
     disk::blocking(move || store.compact(&|bytes| space.has_room(bytes))).await
 }
 
-/// Measures the disk at regular intervals, and frees space if it is low. A checkpoint may be waiting for this space.
+/// Measures the disk at regular intervals, and frees space when little is left. A checkpoint may be waiting for this
+/// space.
 async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
     let measuring = async {
         loop {
@@ -287,8 +288,8 @@ async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
     stop.run_until_cancelled(measuring).await;
 }
 
-/// Reports leader changes and, on the leader, that a majority responds. Stops the process if openraft has
-/// stopped.
+/// Reports leader changes. On the leader, also records when a majority last responded. Stops the process if openraft
+/// has stopped.
 async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal: OnFatal) {
     let mut metrics = shared.raft.metrics();
     let mut known = None;
@@ -326,7 +327,7 @@ impl RaftNode {
         self.shared.leaving.store(true, Ordering::Release);
     }
 
-    /// If this node is the leader, transfers the leadership to the most advanced other voter. Best effort: if the
+    /// If this node is the leader, transfers the leadership to the most up-to-date other voter. Best effort: if the
     /// transfer fails, the others elect a leader after this node has stopped. Returns when all proposals that other
     /// nodes forwarded to this node have an outcome.
     pub async fn hand_over(&self) {

@@ -9,7 +9,7 @@ use tokio::sync::Mutex;
 /// Reads log entries.
 #[async_trait]
 pub(crate) trait LogEntries: Send + Sync {
-    /// The entries in `from..end`, or a prefix of that range; at least one entry if the log has any.
+    /// The entries in `from..end`, or a prefix of that range; at least one entry if the log has any in that range.
     async fn read(&self, from: u64, end: u64) -> io::Result<Vec<LogEntry>>;
 }
 

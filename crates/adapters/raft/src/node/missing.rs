@@ -1,4 +1,4 @@
-//! The members that do not respond, so that a probe can name them.
+//! Tracks the members that do not respond, so that a probe can list them.
 
 use std::sync::{Mutex, PoisonError};
 

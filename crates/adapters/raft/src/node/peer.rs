@@ -54,8 +54,8 @@ impl PeerHandler for Handler {
         let (space, bytes) = (self.0.space.clone(), snapshot.snapshot.bytes);
         let (store, state_file) = (self.0.store.clone(), self.0.data_dir.join(STATE_FILE));
         disk::blocking(move || {
-            // Installing a snapshot writes its content in addition to the existing data. It may also copy every page of
-            // the state file.
+            // Installing a snapshot needs space for the snapshot's content in addition to the existing data. The
+            // installation may also copy every page of the state file.
             let copied = std::fs::metadata(state_file).map_or(0, |found| found.len());
             if !space.has_room_above_limit(bytes + copied + store.checkpoint_bytes()) {
                 return Err(io::ErrorKind::StorageFull.into());

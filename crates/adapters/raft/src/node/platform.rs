@@ -10,7 +10,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Opens the storage of a node and connects it to others. Other files (identity, snapshots) are in the data
+/// Opens the storage of a node and connects the node to its peers. Other files (identity, snapshots) are in the data
 /// folder on any platform.
 pub trait Platform: Send + Sync {
     /// The type of the log.

@@ -1,7 +1,7 @@
 //! Proposes commands in batches, one batch at a time. Commands that arrive meanwhile go into the next batch.
 //!
-//! A batch costs as many messages, flushes and thread switches as a single command. A command that arrives while no
-//! batch is under way does not wait.
+//! A whole batch needs no more messages, flushes and thread switches than a single command. A command that arrives
+//! while no batch is under way does not wait.
 
 use crate::state_machine::StateMachine;
 use crate::type_config::{Payload, TypeConfig};
@@ -16,8 +16,8 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// Maximum time for which a batch delays the next batch. A batch takes longer if latency to the majority is high, or if
-/// there is no majority.
+/// Maximum time for which a batch delays the next batch. A batch can take longer than this if latency to the majority
+/// is high, or if there is no majority.
 const DELAY_MAX: Duration = Duration::from_millis(10);
 
 /// The reason why a local proposal has no outcome.
@@ -146,8 +146,8 @@ mod tests {
     use tokio::sync::mpsc;
     use tokio::time::sleep;
 
-    /// Batches that take this time and return each command as its outcome. The channel has their start times and
-    /// sizes.
+    /// Fake batches that each last `takes` and echo each command as its outcome. The channel receives the start time
+    /// and size of each batch.
     fn batches(takes: Duration) -> (Arc<ProposalBatches>, mpsc::Receiver<(Duration, usize)>) {
         let (started, starts) = mpsc::channel(16);
         let began = Instant::now();

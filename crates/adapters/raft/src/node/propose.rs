@@ -19,7 +19,7 @@ use std::sync::atomic::Ordering;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
 
-/// Proposes on this node, which must be the leader, and sets the time from its clock.
+/// Proposes on this node, which must be the leader, and stamps the command with this node's clock.
 pub(super) async fn propose_here(
     shared: &NodeState,
     payload: Bytes,
@@ -112,8 +112,9 @@ impl NodeState {
         }
     }
 
-    /// Completes when a request that is sent to `leader` now should no longer wait: at `deadline`, or when `leader` was
-    /// replaced and has not responded. A machine that vanishes closes no connections.
+    /// Completes when a request sent to `leader` now should be abandoned: at `deadline`, or when `leader` has been
+    /// replaced and has not responded. The second case is needed because a machine that vanishes does not close its
+    /// connections.
     pub(super) async fn leader_lost(&self, leader: NodeId, deadline: Instant) {
         tokio::time::sleep_until(deadline.min(Instant::now() + FORMER_LEADER_WAIT)).await;
         let mut metrics = self.raft.server_metrics();

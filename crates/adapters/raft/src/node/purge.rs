@@ -1,7 +1,7 @@
 //! Purges the log, by the number of its entries and by their size. A few entries with large documents can fill a disk.
 //!
-//! openraft's own rule counts only entries, and is turned off. It would take back a purge by size that still waits for
-//! a slow follower, and openraft asserts that this never happens.
+//! openraft's own purge policy counts only entries, and is turned off. That policy could lower the target of a
+//! size-based purge that is still waiting for a slow follower, which would fail an assertion in openraft.
 
 use super::config::NodeConfig;
 use super::{NodeState, StoredBytes};
@@ -15,12 +15,12 @@ use tokio_util::task::TaskTracker;
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// Size of the log files that are in use even if the log is purged, in bytes.
+/// Size of the log files that remain even after a full purge, in bytes.
 const FILES_BYTES: u64 = 2 * LOG_FILE_BYTES_MAX as u64;
 /// Time limit for openraft to learn of a snapshot that was built.
 const SNAPSHOT_WAIT: Duration = Duration::from_secs(10);
-/// Number of log entries that are kept for followers, if snapshots are not made more often. A follower that is further
-/// behind needs a snapshot file.
+/// Number of log entries that are kept for followers, unless the snapshot interval is shorter. A follower that is
+/// further behind needs a snapshot file.
 const LOG_KEPT_ENTRIES: u64 = 100_000;
 
 /// Starts the tasks that purge the log.
@@ -40,7 +40,7 @@ pub(super) fn retained_entries(config: &NodeConfig) -> u64 {
     LOG_KEPT_ENTRIES.min(config.snapshot_every_entries)
 }
 
-/// Purges the log after each snapshot, except for the last `retained` entries of the snapshot.
+/// Purges the log after each snapshot, but keeps the last `retained` entries that the snapshot covers.
 async fn purge_after_snapshots(shared: Arc<NodeState>, stop: CancellationToken, retained: u64) {
     let mut built = shared.machine.built();
     // A snapshot may have been built before this task started.
@@ -60,9 +60,9 @@ async fn purge_after_snapshots(shared: Arc<NodeState>, stop: CancellationToken, 
     stop.run_until_cancelled(purging).await;
 }
 
-/// Requests a snapshot after every `limit` bytes of applied commands, and purges the log up to the previous
-/// one. So a follower that is behind by less than `limit` bytes catches up from the log. `log_bytes` is the size of the
-/// log when the node started.
+/// Requests a snapshot after every `limit` bytes of applied commands, and purges the log up to the previous snapshot.
+/// So a follower that is behind by less than `limit` bytes catches up from the log. `log_bytes` is the size of the log
+/// when the node started.
 async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, log_bytes: u64) {
     let applied_bytes = shared.machine.applied_bytes();
     let bounding = async {
@@ -88,14 +88,14 @@ async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, 
 }
 
 /// Whether a purge is due after `applied` more bytes. `earlier` is the log size at startup. Without `earlier`, the log
-/// would keep growing if the node often restarts before it has applied `limit` bytes.
+/// would keep growing on a node that repeatedly restarts before it has applied `limit` bytes.
 fn is_due(applied: u64, earlier: u64, limit: u64) -> bool {
     applied >= limit || applied.saturating_add(earlier) >= limit.saturating_mul(3)
 }
 
-/// Requests a snapshot as soon as an entry is applied. openraft counts entries since the last snapshot, but after a
-/// restart it counts from the last checkpoint, so the log would grow with every restart. Returns the index up to which
-/// the log can be purged after the snapshot.
+/// Requests a snapshot as soon as an entry is applied. Otherwise the log would grow with every restart: openraft
+/// normally counts entries from the last snapshot, but after a restart it counts from the last checkpoint. Returns the
+/// index up to which the log can be purged after the snapshot.
 async fn snapshot_after_start(shared: &NodeState) -> Option<u64> {
     loop {
         tokio::time::sleep(INTERVAL).await;

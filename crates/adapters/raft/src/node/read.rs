@@ -1,4 +1,4 @@
-//! Reading: a view of the required freshness.
+//! Reads: provides a view of the state with the requested freshness.
 
 use super::RaftNode;
 use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
@@ -76,8 +76,8 @@ impl RaftNode {
         self.barrier.pass().instrument(trace_span!(target: "spans", "read barrier")).await
     }
 
-    /// Waits as for a linearizable read. Returns `false` if there is no leader, without waiting if this is already
-    /// known.
+    /// Waits as for a linearizable read. Returns `false` if there is no leader. Does not wait if this node already
+    /// knows that there is no leader.
     async fn confirmed_if_led(&self) -> Result<bool, ConsensusError> {
         if !self.shared.knows_leader() {
             return Ok(false);

@@ -1,8 +1,8 @@
 //! Recovery after the loss of a majority: the data of one member becomes the whole cluster.
 //!
-//! Requires that the node is stopped. Only appends to the log: first a membership with this node alone, then a command
-//! that skips the revisions of lost changes, and the removal of every other member. When the node starts, it elects
-//! itself and commits its whole log.
+//! The node must be stopped. Recovery only appends to the log: a membership with only this node, a command that skips
+//! the revisions of lost changes, and the removal of every other member. When the node starts, it elects itself and
+//! commits its whole log.
 
 use super::identity::DataFolder;
 use super::start::{LOG_FOLDER, NodeError, SNAPSHOTS_FOLDER};
@@ -37,7 +37,7 @@ pub struct SurvivorConfig {
     pub node_id: NodeId,
     /// Its data folder.
     pub data_dir: PathBuf,
-    /// Its credentials, to check that no other member runs.
+    /// The member's TLS credentials, used to check that no other member is running.
     pub peer_tls: PeerTls,
 }
 
@@ -45,9 +45,9 @@ pub struct SurvivorConfig {
 pub struct Survivor {
     config: SurvivorConfig,
     log: LogStore,
-    /// The state after the whole log.
+    /// The state after applying the whole log.
     state: Arc<State>,
-    /// The members after the whole log.
+    /// The membership after applying the whole log.
     membership: RaftMembership,
     own: PeerInfo,
     last: LogId,
@@ -129,7 +129,7 @@ impl Survivor {
         self.state.header().time
     }
 
-    /// The number of log entries that may not be on a majority. They stay in the log, although clients may have
+    /// The number of log entries that may not have reached a majority. They stay in the log, although clients may have
     /// received a failure or an unknown outcome for them.
     pub fn unconfirmed(&self) -> u64 {
         self.unconfirmed
@@ -193,8 +193,8 @@ impl Survivor {
     }
 }
 
-/// Installs the current snapshot if it is newer than the state: the process ended while it installed the snapshot.
-/// Unlike a normal start, keeps the file after a failure, because no leader can send it again.
+/// Installs the current snapshot if it is newer than the state: this happens if the process exited during the
+/// installation. Unlike a normal start, keeps the file after a failure, because no leader can send it again.
 fn install_newer_snapshot(config: &SurvivorConfig, store: &Store) -> io::Result<()> {
     let file = config.data_dir.join(SNAPSHOTS_FOLDER).join(CURRENT);
     let is_newer = snapshot::head(&file).is_ok_and(|(found, _)| found.marker.applied > store.persisted());

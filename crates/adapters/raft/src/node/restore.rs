@@ -46,7 +46,7 @@ pub fn restore_member(
         Ok(revision)
     });
     restored.map_err(|cause| {
-        // Best effort: the first error is returned.
+        // Cleanup is best effort: the original error is returned.
         let _ = std::fs::remove_dir_all(&snapshots);
         NodeError::io("the backup cannot be restored")(cause)
     })

@@ -122,13 +122,13 @@ impl RaftNode {
             peers.learn(member.id, &peer_info(member));
         }
         let driven = machine.clone();
-        // A restored member leads only after the others are ready to receive its state. If it knows only their names,
-        // it leads alone and adds them.
+        // A restored member becomes the leader only after the others are ready to receive its state. If it knows the
+        // others only by name, it starts as the only member and then adds them.
         let waits = identity.phase() == Phase::Restored && config.named_members.is_empty();
         let raft_config = raft_config(&config, !waits)?;
         let reader = SharedReader::new(log.get_log_reader().await);
         let raft = start_raft(config.node_id, raft_config, peers.clone(), log, driven).await?;
-        // Only one leader sends a request at a time.
+        // Only one leader sends a join request at a time.
         let (invitations, invited) = mpsc::channel(1);
         let (crash_hints, hinted) = mpsc::channel(CRASH_HINTS_MAX);
         let shared = Arc::new(NodeState {
@@ -248,8 +248,8 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         election_timeout_min: ELECTION_MS_MIN,
         election_timeout_max: ELECTION_MS_MAX,
         enable_pre_vote: Some(true),
-        // A crashed leader must be elected again. If it resumed its term, it would confirm reads at a commit
-        // index from before the crash, and could write a different entry at an index that its disk lost.
+        // A crashed leader must be elected again. If it resumed its term, it would confirm reads at a commit index from
+        // before the crash, and could write a different entry at the index of an entry that its disk lost.
         #[cfg(not(feature = "simulation"))]
         enable_leader_restore: Some(false),
         #[cfg(feature = "simulation")]
@@ -260,7 +260,7 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         // The module `purge` decides what is purged.
         max_in_snapshot_log_to_keep: u64::MAX,
         replication_lag_threshold: purge::retained_entries(config) * 2,
-        // Replicates to followers while the leader's own disk writes.
+        // Replicates to followers in parallel with the leader's own disk write.
         broadcast_submitted_on_append: Some(true),
         ..Config::default()
     }

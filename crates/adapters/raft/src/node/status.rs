@@ -18,16 +18,16 @@ use tokio::time::Instant;
 
 /// Time after which a member that does not respond counts as unreachable.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
-/// Time without a completed checkpoint after which the disk no longer counts as working, in milliseconds. A node
-/// attempts one every 5 seconds.
+/// The disk counts as failed if no checkpoint completes for this long, in milliseconds. A node attempts a checkpoint
+/// every 5 seconds.
 const DISK_SILENCE_MS_MAX: u64 = 60_000;
-/// Maximum number of committed but unapplied log entries with which a node counts as ready.
+/// A node counts as ready only if it has at most this many committed but unapplied log entries.
 pub const READY_LAG_ENTRIES_MAX: u64 = 1000;
 
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate check of a probe")]
 pub struct NodeHealth {
-    /// The replicated core runs; if false, the process must be restarted.
+    /// Whether the Raft core is running. If not, the process must be restarted.
     pub running: bool,
     /// The disk completed an operation within the last minute, a snapshot is being installed, or writes wait for disk
     /// space. Otherwise, the process must be restarted.
@@ -190,10 +190,10 @@ impl RaftNode {
 }
 
 impl NodeState {
-    /// Whether this node's log has begun.
+    /// Whether this node's log has any entry or vote.
     pub(super) fn is_initialized(&self) -> bool {
         let metrics = self.raft.metrics().borrow_watched().clone();
-        // The metrics of a core that has just started are empty.
+        // openraft's metrics are empty right after the start.
         self.began
             || metrics.last_log_index.is_some()
             || metrics.last_applied.is_some()
@@ -236,12 +236,12 @@ impl NodeState {
         now.membership_config.membership().nodes().find(|(_, info)| info.name == name).map(|(id, _)| *id)
     }
 
-    /// Records that a leader was heard from now.
+    /// Records the current time as the last contact with a leader.
     pub(super) fn heard(&self) {
         self.heard_before(0);
     }
 
-    /// Records that a leader was heard from `ago_ms` milliseconds ago.
+    /// Records that the last contact with a leader was `ago_ms` milliseconds ago.
     pub(super) fn heard_before(&self, ago_ms: u64) {
         // 0 means never.
         self.heard_ms.store(self.elapsed_ms().saturating_sub(ago_ms).max(1), Ordering::Relaxed);
@@ -267,7 +267,7 @@ impl NodeState {
     }
 }
 
-/// Whether there is no other voter. It is a majority by itself.
+/// Whether `node` is the only voter, and so a majority by itself.
 fn is_alone(node: u64, mut voters: impl Iterator<Item = u64>) -> bool {
     voters.all(|voter| voter == node)
 }
@@ -278,7 +278,7 @@ fn own_status(applied_index: u64) -> NodeStatus {
     NodeStatus { applied_index, format_version_max: FORMAT_VERSION_MAX, release, ..NodeStatus::default() }
 }
 
-/// The id of a member. Every id is checked before it becomes a member: by the settings of a new cluster, or by
+/// The id of a member. Every id was validated before its node became a member: in the settings of a new cluster, or by
 /// `AdmitMember`.
 fn member_id(id: NodeId) -> MemberId {
     MemberId::new(id).expect("members have valid ids")

@@ -127,7 +127,8 @@ impl Trio {
     async fn stop(&mut self, n: usize) {
         let node = self.nodes[n].take().expect("runs");
         node.shutdown().await.expect("stops");
-        // openraft's tasks release the store later. As after a real exit, its files must be closed before a restart.
+        // openraft's tasks release the store with a delay. The store's files must be closed before a restart, as they
+        // are after a real exit.
         let store = node.shared.store.clone();
         drop(node);
         until("a released store", || Arc::strong_count(&store) == 1).await;
@@ -222,7 +223,7 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
         }
     }
     assert!(matches!(create(trio.node(0), "p0").await, Outcome::Rejected { .. }));
-    // The time is that of the leader's clock, whichever node received the request.
+    // The timestamp comes from the leader's clock, whichever node received the request.
     let clock = trio.node(trio.leader().await).shared.clock.now();
     let times = created_at(trio.node(0)).await;
     assert_eq!(times, [clock; 3]);
@@ -234,7 +235,7 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
     until("another leader", || !trio.node(leader).shared.raft.is_leader()).await;
     trio.stop(leader).await;
     let other = (leader + 1) % 3;
-    // Enough entries that the log needed by the stopped node is purged.
+    // Write enough entries to purge the part of the log that the stopped node needs.
     for n in 0..400 {
         assert!(matches!(create(trio.node(other), &format!("q{n}")).await, Outcome::Accepted { .. }));
     }
@@ -273,7 +274,7 @@ async fn a_new_node_does_not_vote() {
     use openraft::{RaftNetworkFactory as _, errors::RPCError};
 
     let mut trio = Trio::new();
-    // A single node waits for the others, names them and stays fresh.
+    // A single node waits for the others, reports them as missing, and stays fresh.
     trio.start(0).await;
     until("the missing members", || trio.node(0).health().missing == ["node22", "node33"]).await;
     let mut peers = Peers::new(Arc::new(Tcp), trio.tls[1].clone());
@@ -296,7 +297,7 @@ fn copy_folder(from: &Path, to: &Path) {
     }
 }
 
-/// The result of a power failure on a follower that applied entries before its own disk had them.
+/// Simulates a power failure on a follower that applied entries before it had flushed them to its own disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
     let mut trio = Trio::new();
@@ -304,7 +305,7 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
         trio.start(n).await;
     }
     trio.ready().await;
-    // Beyond the first snapshot; otherwise no snapshot could be too old.
+    // Write past the first snapshot; otherwise there is no snapshot that could be too old.
     for n in 0..150 {
         assert!(matches!(create(trio.node(0), &format!("p{n}")).await, Outcome::Accepted { .. }));
     }
@@ -333,7 +334,7 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
     }
 }
 
-/// A hundred entries between two snapshots may have a hundred bytes or a hundred megabytes.
+/// A hundred entries between two snapshots may total a hundred bytes or a hundred megabytes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_size_of_the_log_is_bounded() {
     let mut trio = Trio::new();

@@ -2,21 +2,21 @@
 
 use std::time::Duration;
 
-/// Time for which a write or a linearizable read waits for a leader. A fail-over takes up to 1 s if the leader's
-/// machine disappears silently.
+/// How long a write or a linearizable read waits for a leader. A fail-over takes up to 1 s if the leader's machine
+/// disappears silently.
 pub(super) const LEADER_WAIT: Duration = Duration::from_secs(3);
-/// Time for which a request waits for the response of a leader that is replaced meanwhile. After a leadership transfer,
-/// the former leader still responds.
+/// How long a request keeps waiting for a response after its leader has been replaced. After a leadership transfer, the
+/// former leader still responds.
 pub(super) const FORMER_LEADER_WAIT: Duration = Duration::from_millis(600);
-/// Time limit of a write, including the absence of a leader.
+/// Time limit of a write, including the wait for a leader.
 pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Time limit of a read for its barrier or its revision.
+/// How long a read waits for its barrier or its revision.
 pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause before a retry.
 pub(super) const RETRY_PAUSE: Duration = Duration::from_millis(20);
 /// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower starts an
-/// election after the upper bound plus its own timeout: 700 to 800 ms without a leader. Other followers refuse to vote
-/// if they heard from the leader within the upper bound. So a pause of half a second causes no election.
+/// election after 700 to 800 ms without a leader: the upper bound plus its own random timeout. Other followers refuse
+/// to vote if they heard from the leader within the upper bound. So a pause of half a second causes no election.
 pub(super) const HEARTBEAT_MS: u64 = 100;
 pub(super) const ELECTION_MS_MIN: u64 = 300;
 pub(super) const ELECTION_MS_MAX: u64 = 400;
@@ -24,7 +24,7 @@ pub(super) const ELECTION_MS_MAX: u64 = 400;
 pub(super) const LEADER_SILENCE_MS_MAX: u64 = 3000;
 /// Maximum number of proposals of this node that wait for their outcome.
 pub(super) const PROPOSALS_MAX: usize = 4096;
-/// Time for which a restarted node waits for a response of the leader before it serves clients.
+/// How long a restarted node waits for a response from the leader before it serves clients.
 pub(super) const FIRST_CONTACT_TIMEOUT: Duration = Duration::from_millis(3 * HEARTBEAT_MS);
-/// Time for which the restarted node then waits to catch up on missed changes.
+/// How long a restarted node waits to catch up on missed changes, once the leader has responded.
 pub(super) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3);

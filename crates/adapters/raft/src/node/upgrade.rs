@@ -19,8 +19,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before the members are asked again.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// The newest format version that all members of a new cluster support; the oldest one if a member does not respond in
-/// time.
+/// The newest format version that all members of a new cluster support. Falls back to the oldest version if a member
+/// does not respond in time.
 pub(super) async fn common_version(shared: &NodeState) -> u32 {
     let until = Instant::now() + ALL_WITHIN;
     loop {

@@ -6,8 +6,7 @@ const PART_OF_DISK: u64 = 20;
 const LIMIT_BYTES_MIN: u64 = 256 * 1024 * 1024;
 /// Maximum default limit, in bytes.
 const LIMIT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
-/// The default limit is at most the size of the disk divided by this, even if that is below the smallest
-/// limit.
+/// The default limit is at most the size of the disk divided by this, even if that is below `LIMIT_BYTES_MIN`.
 const PART_OF_DISK_MAX: u64 = 4;
 /// Hysteresis: the level returns to ample only when free space exceeds the limit by this fraction, one eighth.
 const HYSTERESIS_PART: u64 = 8;
@@ -53,7 +52,7 @@ impl SpaceLimits {
     }
 }
 
-/// The level after `before`, with `free` bytes including the reserve.
+/// The new level, given the previous level `before` and `free` bytes (including the reserve).
 pub(super) fn next(before: Level, free: u64, limit: u64, reserve: u64) -> Level {
     if free < reserve / 2 {
         Level::Full

@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Time for which a report stays valid. A member that is down does not write, so it does not block other members.
+/// How long a report stays valid. A member that is down does not write, so it does not block other members.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Default)]

@@ -1,9 +1,9 @@
 //! Disk space of this node and the other members, and the commands that are refused when it is low.
 //!
-//! A log write that fails for lack of space ends the process, because it is unknown what reached the disk. So
-//! each node measures its space continuously, and reports it to the leader with every append response. The
-//! leader refuses commands that increase disk use while any responding member is low, because followers write
-//! what it proposes. A reserve file and preallocated log blocks provide space until the refusals take effect, even if
+//! A log write that fails for lack of space ends the process, because the node cannot know what reached the disk. So
+//! each node measures its space continuously, and reports it to the leader with every append response. The leader
+//! refuses commands that increase disk use while any responding member is low on space, because followers must store
+//! every command too. A reserve file and preallocated log blocks provide space until the refusals take effect, even if
 //! other programs fill the disk. The level recovers automatically when there is space again.
 
 mod level;
@@ -60,7 +60,7 @@ impl Disk for FileSystems {
 pub struct SpaceStats {
     /// Free bytes, including the reserve.
     pub free: u64,
-    /// The number of free bytes below which commands that increase disk use are refused.
+    /// Commands that increase disk use are refused when fewer bytes than this are free.
     pub limit: u64,
     /// The level of this node.
     pub level: Level,

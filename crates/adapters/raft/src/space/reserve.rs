@@ -29,7 +29,7 @@ pub(super) struct Reserve {
 }
 
 impl Reserve {
-    /// Finds the reserve of an earlier process.
+    /// Finds the reserve file that an earlier process left.
     pub(super) fn open(folder: &Path, log: &Path) -> Self {
         let file = folder.join(FILE);
         let held = allocated(&file).unwrap_or(0);
@@ -41,8 +41,8 @@ impl Reserve {
         self.held
     }
 
-    /// Creates the reserve if there is enough space, and allocates space for the log in any case. The reserve
-    /// is only deleted when needed, because other programs that fill the disk would use it, too.
+    /// Creates the reserve if there is enough space, and always preallocates space for the log. The reserve is deleted
+    /// only when this node needs the space, because other programs could take the freed space.
     pub(super) fn adjust(&mut self, free: u64, limit: u64) {
         let size = size(limit);
         let ample = free >= limit.saturating_add(size).saturating_add(limit / 4);

@@ -96,7 +96,7 @@ fn growing_commands_are_refused_only_below_the_limit() {
     assert_eq!(world.free(65 * MIB), Level::Low);
     assert_eq!(world.free(72 * MIB), Level::Ample);
     assert_eq!(refused(&world.space), [false; 3]);
-    // More than the free space: the reserve is deleted.
+    // The request exceeds the free space, so the reserve is deleted.
     assert!(!world.space.has_room(u64::MAX));
     assert_eq!(world.free(MIB), Level::Full);
     assert_eq!(refused(&world.space), [true, true, false]);
@@ -113,7 +113,7 @@ fn the_reserve_is_released_when_needed_and_created_again() {
     }
     world.free(70 * MIB);
     assert!(world.has_reserve());
-    // Another program used all space but the reserve of 16 MiB.
+    // Another program used all space except the reserve of 16 MiB.
     assert_eq!(world.free(16 * MIB), Level::Low, "the reserve counts as free space");
     assert!(world.has_reserve(), "the reserve is not released before it is needed");
     assert!(world.space.has_room(15 * MIB));

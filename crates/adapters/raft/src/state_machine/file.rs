@@ -11,12 +11,13 @@ use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-/// How long the size of a snapshot file that did not fit is remembered. Meanwhile, a retry needs that much space.
+/// How long the size of a snapshot file that did not fit is remembered. During this time, a retry starts only if that
+/// much space is free.
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {
-    /// The file with the whole history, unless a delta is enough for the receiver. Then the file is deleted and the
-    /// transfer fails, so that the retry writes a delta.
+    /// Returns the full snapshot file `whole`, unless the receiver needs only a delta. In that case the file is deleted
+    /// and the transfer fails, so that the retry writes a delta.
     pub(super) fn unless_delta(&self, whole: SnapshotFile) -> SnapshotFile {
         let store = self.store.clone();
         let choose = move |start: Option<DeltaStart>, _: &CancellationToken| match start {
@@ -29,8 +30,8 @@ impl StateMachine {
         SnapshotFile::deferred(choose).counted(&self.transfers)
     }
 
-    /// Writes a snapshot file, as a delta from `start` if possible. Blocks on disk I/O. The file must not cause
-    /// refusals of commands, so a part of the disk stays free.
+    /// Writes a snapshot file, as a delta from `start` if possible. Blocks on disk I/O. Fails if free space would drop
+    /// below the limit, because the cluster would then refuse commands.
     pub(super) fn write_file(
         &self,
         view: &dyn EngineView,
@@ -59,7 +60,7 @@ impl StateMachine {
             if self.space.has_room_above_limit(next) { Ok(()) } else { Err(no_room()) }
         };
         let written = snapshot::write_while(view, start, &building, &mut proceed).inspect_err(|_| {
-            // The incomplete file only uses space.
+            // The incomplete file is useless, so free its space.
             let _ = std::fs::remove_file(&building);
         });
         let is_full = written.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::StorageFull);
@@ -74,7 +75,7 @@ impl StateMachine {
         );
         let file = std::fs::File::open(&building)?;
         if start.is_some() {
-            // No other member can use a delta. Its space is free when the transfer closes the file.
+            // No other member can use this delta, so unlink the file. Its space is freed when the transfer closes it.
             remove(&building)?;
             return Ok(SnapshotFile::borrowed(PathBuf::new(), written.bytes, file));
         }

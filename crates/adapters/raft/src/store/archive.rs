@@ -60,8 +60,7 @@ impl LiveArchive {
         Ok(found.into_values().rev().take(limit).collect())
     }
 
-    /// The changes that are too old for the ring: from the disk, followed by those that wait for a
-    /// checkpoint.
+    /// Reads changes that are too old for the ring: first from the disk, then from the backlogs.
     fn read_changes(&self, wanted: &ChangeQuery<'_>) -> io::Result<Changes> {
         if wanted.after.revision.next() < changes_from(self.0.state.revision()) {
             return Ok(Changes::Gone);
@@ -104,7 +103,7 @@ impl LiveArchive {
 }
 
 impl LiveArchive {
-    /// Entries from the disk, followed by those that wait for a checkpoint; some may be in both.
+    /// Reads audit entries: first from the disk, then from the backlogs. An entry may be in both.
     fn read_audit(&self, after: Revision, limit: usize) -> io::Result<Vec<AuditEntry>> {
         let mut found = BTreeMap::new();
         let low = audit_key(after);

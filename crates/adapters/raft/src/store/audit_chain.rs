@@ -3,7 +3,7 @@
 use domain::{AuditEntry, Digest, NumberGaps, State};
 use std::io;
 
-/// The verified beginning of an audit chain.
+/// The part of an audit chain that has been verified so far.
 #[derive(Debug, Default)]
 pub(super) struct AuditChain {
     entries: u64,
@@ -11,7 +11,7 @@ pub(super) struct AuditChain {
 }
 
 impl AuditChain {
-    /// Verifies the next entry. Every revision has one, except those skipped in `gaps`.
+    /// Verifies the next entry. Every revision has an entry, except the revisions in `gaps`.
     pub(super) fn add(&mut self, entry: &AuditEntry, gaps: &NumberGaps) -> io::Result<()> {
         let revision = gaps.member(self.entries + 1);
         if entry.revision.0 != revision {

@@ -1,8 +1,8 @@
 //! Archive rows that were applied but are not on disk yet.
 //!
-//! Rows are only added, except that pruned versions are removed. A reader finds a row by an id and a version
-//! from its own state. So one backlog serves all published states: it may contain rows newer than a reader's
-//! state, which the reader does not request.
+//! Rows are only added, except that pruned versions are removed. A reader finds a row by an id and a version from its
+//! own state. So one backlog can serve all published states. The backlog may contain rows that are newer than a
+//! reader's state, but the reader never requests them.
 
 use application::ports::ChangePosition;
 use domain::{
@@ -44,7 +44,7 @@ impl Rows {
         &versions[..versions.partition_point(|row| row.version < before)]
     }
 
-    /// The changes from a position on, in order.
+    /// The changes at or after a position, in order.
     pub(super) fn changes_from(&self, first: ChangePosition) -> &[(ChangePosition, Arc<ConfigRevision>)] {
         &self.changes[self.changes.partition_point(|(place, _)| *place < first)..]
     }

@@ -1,7 +1,7 @@
 //! Backup files: all replicated tables at one revision, with the origin of the backup.
 //!
-//! One pass can verify everything, because the tables are in this order: the state, the schemas, and then the documents
-//! that must satisfy them.
+//! The table order lets one pass verify everything: first the state, then the schemas, then the documents that must
+//! satisfy those schemas.
 
 use super::audit_chain::AuditChain;
 use super::frames::{Format, FrameReader, FrameWriter, Record, each_record};
@@ -53,7 +53,7 @@ impl BackupOrigin {
         Err(io::Error::other("the cluster is not initialised yet"))
     }
 
-    /// Reads the origin in the first bytes of a backup. `path` is for messages.
+    /// Reads the origin in the first bytes of a backup. `path` is used in error messages.
     pub fn read(beginning: &[u8], path: &Path) -> io::Result<Self> {
         let (frames, head) = FrameReader::new(beginning, path, &FORMAT)?;
         serde_json::from_slice(&head).map_err(|error| frames.damaged(&error.to_string()))
@@ -85,7 +85,7 @@ pub struct BackupReader {
     state: State,
     schemas: Arc<BackupSchemas>,
     audit: AuditChain,
-    /// Number of current documents so far.
+    /// Number of current documents read so far.
     documents: u64,
     done: bool,
 }
@@ -119,12 +119,12 @@ impl BackupReader {
         &self.origin
     }
 
-    /// The state. Complete when the first documents are returned.
+    /// The state. It is complete once the first documents have been returned.
     pub fn state(&self) -> &State {
         &self.state
     }
 
-    /// The schemas. Complete when the first documents are returned.
+    /// The schemas. They are complete once the first documents have been returned.
     pub fn schemas(&self) -> &Arc<BackupSchemas> {
         &self.schemas
     }
@@ -159,7 +159,7 @@ impl BackupReader {
         })
     }
 
-    /// Verifies a record. Returns the current document of a config.
+    /// Verifies a record, and returns it if it is the current document of a config.
     fn record(&mut self, (table, _, value): &Record) -> io::Result<Option<ConfigRevision>> {
         let at = TABLES.iter().position(|known| known == table).filter(|at| *at >= self.table);
         self.table = at.ok_or_else(|| self.frames.damaged("its tables are out of order"))?;

@@ -1,7 +1,7 @@
 //! The newest changes to configs in memory: one ring for all watchers, limited in number and bytes.
 //!
-//! A watcher has no queue here, only its position. One ring serves all published states: it may contain
-//! changes newer than a reader's state, which the reader does not request.
+//! A watcher has no queue here, only its position. One ring serves all published states. The ring may contain changes
+//! that are newer than a reader's state, but the reader never requests them.
 
 use application::ports::{ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{ConfigRevision, Revision};
@@ -11,7 +11,7 @@ use std::sync::{Arc, PoisonError, RwLock, RwLockWriteGuard};
 
 /// Maximum number of changes in the ring.
 pub const RECENT_CHANGES_MAX: usize = 16_384;
-/// Maximum size of the documents in the ring, in bytes; the newest revision stays whatever its size.
+/// Maximum size of the documents in the ring, in bytes. The newest revision is always kept, even if it is larger.
 pub const RECENT_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 /// The ring. Clones share it.
@@ -49,7 +49,7 @@ impl ChangeRing {
         ring.shrink();
     }
 
-    /// The requested changes; `None` if the ring does not reach back to their start.
+    /// The requested changes; `None` if the range starts before the oldest change in the ring.
     pub(super) fn read(&self, wanted: &ChangeQuery<'_>) -> Option<Changes> {
         let ring = self.0.read().unwrap_or_else(PoisonError::into_inner);
         if wanted.after < ChangePosition::end_of(ring.complete_after) {

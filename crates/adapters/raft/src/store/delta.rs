@@ -1,7 +1,7 @@
 //! Delta snapshots: for a member that already has the history up to a revision, the *start* of the delta.
 //!
 //! A delta contains the whole state and all schemas, but only the versions, changes and audit entries after its start.
-//! The receiver finds the pruned versions in the state.
+//! The receiver works out from the state which versions were pruned.
 
 use super::engine::{Batch, EngineView, Table};
 use super::frames::{VisitRecord, each_record};
@@ -23,7 +23,7 @@ impl DeltaStart {
         Ok(row::decode::<AuditEntry>(&entry)?.head == self.audit_head)
     }
 
-    /// Whether a delta of `view` can start here. It needs the list of all later changes.
+    /// Whether a delta of `view` can start here. `view` must still retain all later changes.
     pub fn is_possible(&self, view: &dyn EngineView) -> io::Result<bool> {
         let has_changes =
             tables::header(view)?.is_some_and(|header| changes_from(header.revision) <= self.revision);
@@ -34,7 +34,7 @@ impl DeltaStart {
         [&self.revision.0.to_le_bytes()[..], &self.audit_head.0].concat()
     }
 
-    /// The start at the beginning of `bytes`, and the rest.
+    /// Decodes a `DeltaStart` from the front of `bytes`. Also returns the remaining bytes.
     pub(super) fn decode(bytes: &[u8]) -> Option<(Self, &[u8])> {
         let (revision, rest) = bytes.split_first_chunk()?;
         let (head, rest) = rest.split_first_chunk()?;
@@ -62,8 +62,8 @@ impl DeltaStart {
     }
 }
 
-/// Adds deletes to `batch` for the history that its state rows no longer retain. `before` is the receiver's state, and
-/// `view` has the receiver's tables.
+/// Adds deletes to `batch` for the history that was pruned according to the state rows in `batch`. `before` is the
+/// receiver's state, and `view` has the receiver's tables.
 pub(super) fn add_removals(batch: &mut Batch, before: &State, view: &dyn EngineView) -> io::Result<()> {
     let mut removals = Batch::default();
     let rows = batch.changes.iter().filter(|(table, ..)| *table == Table::State);

@@ -75,7 +75,7 @@ pub trait Engine: Send + Sync + fmt::Debug {
         fill: &mut dyn FnMut() -> io::Result<Option<Batch>>,
     ) -> io::Result<()>;
 
-    /// Allows the formats of this version for all later writes. An engine opens with the oldest version.
+    /// Lets all later writes use the formats of this version. A newly opened engine uses the oldest version.
     fn activate(&self, format_version: u32);
 
     /// Frees the disk space of some removed rows. Calls `has_room` with the size of each write before writing.

@@ -46,7 +46,7 @@ pub(super) fn each_record(view: &dyn EngineView, tables: &[Table], visit: VisitR
     Ok(())
 }
 
-/// Computes the digest of records. On processors without SHA instructions, this takes most of the time of a restore,
+/// Computes the digest of records. On processors without SHA instructions, hashing takes most of the time of a restore,
 /// and AWS-LC is more than twice as fast as `sha2`.
 pub(super) struct RecordHasher(Context);
 
@@ -117,7 +117,7 @@ pub(super) fn push_record(body: &mut Vec<u8>, table: Table, key: &[u8], value: &
     Ok(())
 }
 
-/// Takes the first record from the body of a frame; `None` if it does not begin with a valid one.
+/// Takes the first record from the body of a frame; `None` if the body does not begin with a valid record.
 pub(super) fn split_record<'a>(body: &mut &'a [u8]) -> Option<(Table, &'a [u8], &'a [u8])> {
     let part = |bytes: &'a [u8]| {
         let (length, rest) = bytes.split_first_chunk()?;
@@ -149,8 +149,8 @@ pub(super) struct FrameReader<R = File> {
     path: PathBuf,
     input: BufReader<R>,
     hasher: RecordHasher,
-    /// The digest of the records, once it is verified. If it is set from an earlier read of the file, only the checksums
-    /// and the stored digest are compared.
+    /// The digest of the records, once it is verified. If an earlier read of the file has set the digest, the records
+    /// are not hashed again: only the checksums and the stored digest are compared.
     pub(super) digest: Option<Digest>,
     /// The offsets of the current frame and of the next one, in bytes.
     offsets: (u64, u64),
@@ -169,7 +169,7 @@ impl FrameReader {
 }
 
 impl<R: Read> FrameReader<R> {
-    /// Reads the head of a file. `path` is for messages.
+    /// Reads the head of a file. `path` is used in error messages.
     pub(super) fn new(input: R, path: &Path, format: &'static Format) -> io::Result<(Self, Vec<u8>)> {
         let (input, hasher, offsets) = (BufReader::new(input), RecordHasher::default(), (0, 8));
         let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, offsets };
@@ -212,7 +212,7 @@ impl<R: Read> FrameReader<R> {
         }
     }
 
-    /// The error of a damaged file, with the offset of the current frame.
+    /// The error for a damaged file, with the offset of the current frame.
     pub(super) fn damaged(&self, why: &str) -> io::Error {
         damaged(self.format, &self.path, &format!("{why} (at byte {})", self.offsets.0))
     }
@@ -255,7 +255,7 @@ impl<R: Read> FrameReader<R> {
     }
 }
 
-/// The error of a damaged file.
+/// The error for a damaged file.
 pub(super) fn damaged(format: &Format, path: &Path, why: &str) -> io::Error {
     let message = format!("the {} {} is damaged: {why}", format.name, path.display());
     io::Error::new(io::ErrorKind::InvalidData, message)

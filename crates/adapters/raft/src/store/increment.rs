@@ -1,7 +1,8 @@
-//! Increments: the log entries after a backup, as files. Applied to the backup, they give the state at later revisions.
+//! Increments: the log entries after a backup, as files. Applying increments to the backup gives the state at later
+//! revisions.
 //!
-//! The layout is that of [`super::frames`], with one log entry in each frame. Consecutive increments are chained by the
-//! positions in their heads, which contain the head of the audit chain.
+//! The layout is that of [`super::frames`], with one log entry in each frame. The head of each file contains a start
+//! and an end position, which link consecutive increments. Each position includes the head of the audit chain.
 
 use super::frames::{Format, FrameReader, KIND_END, KIND_HEAD, KIND_RECORDS, write_frame};
 use super::log_position::LogPosition;
@@ -29,7 +30,7 @@ pub struct IncrementOrigin {
 }
 
 impl IncrementOrigin {
-    /// Reads the origin in the first bytes of an increment. `path` is for messages.
+    /// Reads the origin in the first bytes of an increment. `path` is used in error messages.
     pub fn read(beginning: &[u8], path: &Path) -> io::Result<Self> {
         let (frames, head) = FrameReader::new(beginning, path, &FORMAT)?;
         serde_json::from_slice(&head).map_err(|error| frames.damaged(&error.to_string()))
@@ -61,7 +62,7 @@ impl IncrementWriter {
         write_frame(&mut self.out, KIND_END, &digest)
     }
 
-    /// The bytes since the last call.
+    /// Takes the bytes that were written since the last call.
     pub(crate) fn take(&mut self) -> Vec<u8> {
         std::mem::take(&mut self.out)
     }
@@ -133,7 +134,7 @@ impl IncrementReader {
         }
     }
 
-    /// The error of a damaged increment.
+    /// The error for a damaged increment.
     pub(super) fn damaged(&self, why: &str) -> io::Error {
         self.frames.damaged(why)
     }

@@ -9,7 +9,7 @@ use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 impl Store {
-    /// If the file is a delta, makes sure that the history before it is on disk. Fails if this store lacks that
+    /// If the file is a delta, makes sure that the history before the delta is on disk. Fails if this store lacks that
     /// history. Blocks on disk I/O.
     pub fn prepare_install(&self, path: &Path) -> io::Result<()> {
         if snapshot::head(path)?.0.start.is_some() {
@@ -18,7 +18,7 @@ impl Store {
         snapshot::verify_start(path, &*self.engine.view()?)
     }
 
-    /// Replaces the state by that of a snapshot file, durably. No entries may be applied meanwhile.
+    /// Durably replaces the state with the state in a snapshot file. No entries may be applied meanwhile.
     pub fn install(&self, path: &Path) -> io::Result<()> {
         self.prepare_install(path)?;
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);

@@ -7,7 +7,7 @@ use domain::state::Header;
 use domain::{Digest, Revision, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// A position in the replicated log, and the state there. Equal on all nodes of a cluster.
+/// A position in the replicated log, and a summary of the state at that position. Equal on all nodes of a cluster.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct LogPosition {
     /// The index of the last log entry.
@@ -31,7 +31,7 @@ impl LogPosition {
         }
     }
 
-    /// A marker at this position, for a state that only increments change.
+    /// A marker at this position, without a real term or membership. Only for replaying increments.
     pub(super) fn marker(&self) -> Marker {
         let log_id = proto::LogId { term: 0, node_id: 0, index: self.index }.into();
         Marker { applied: Some(log_id), membership: StoredMembership::default() }

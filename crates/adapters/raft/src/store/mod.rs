@@ -1,9 +1,9 @@
-//! The replicated state on this node: in memory for deciding and reading, and on disk.
+//! The replicated state on this node: in memory for applying commands and serving reads, and on disk.
 //!
-//! The log makes changes durable, so the state on disk may lag. Applied entries change the state in memory at
-//! once. They wait in a backlog until a checkpoint writes them, with the log id that they reach, in one
-//! durable transaction. After a crash the log is replayed from the last checkpoint. One disk write therefore contains
-//! the changes of several seconds.
+//! The log makes changes durable, so the state on disk may lag. Applied entries change the state in memory at once. The
+//! changes wait in a backlog until a checkpoint writes them, together with the last applied log id, in one durable
+//! transaction. After a crash the log is replayed from the last checkpoint. One disk write therefore contains the
+//! changes of several seconds.
 
 mod archive;
 mod audit_chain;
@@ -54,15 +54,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
-/// Maximum size of applied changes that wait for a checkpoint, in bytes; applying pauses above it.
+/// Maximum size of applied changes that wait for a checkpoint, in bytes. The applier pauses while this limit is
+/// exceeded.
 pub const PENDING_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 /// Checkpoint overhead for each changed row, in bytes: a table page plus a share of its parent pages.
 const CHECKPOINT_ROW_BYTES: usize = 4096 + 1024;
 /// Bytes that every checkpoint writes.
 const CHECKPOINT_BYTES: usize = 256 * 1024;
-/// A checkpoint starts early if it would need this many bytes of disk space. Half of the smallest default limit of free disk space,
-/// so that a checkpoint still fits when the disk is nearly full.
+/// A checkpoint starts early if it would need this many bytes of disk space. The value is half of the smallest default
+/// limit of free disk space, so that a checkpoint still fits when the disk is nearly full.
 const CHECKPOINT_DUE_BYTES: usize = 128 * 1024 * 1024;
 
 /// The applied position of this node, for waiting readers.
@@ -144,7 +145,7 @@ impl Store {
         self.published.load_full()
     }
 
-    /// A receiver for the progress of applying.
+    /// A receiver for updates of the applied position.
     pub fn progress(&self) -> watch::Receiver<ApplyProgress> {
         self.progress.subscribe()
     }
@@ -216,15 +217,14 @@ impl Store {
         if !was_due && inner.is_checkpoint_due() {
             self.checkpoint_due.notify_one();
         }
-        // A checkpoint may have sealed or dropped a backlog meanwhile, so the rest is taken from the
-        // currently published state. State and marker only change here, and this method never runs
-        // concurrently.
+        // A checkpoint may have sealed or dropped a backlog meanwhile, so the other fields are taken from the currently
+        // published state. State and marker only change here, and this method never runs concurrently.
         let mut next = PublishedState::clone(&self.published());
         next.state = Arc::new(state);
         next.marker = marker;
         let resumed = Revision(next.state.header().gaps.resumed_at());
         if resumed > before.state.revision() {
-            // A recovery skipped the revisions of lost changes. A watch that saw them must begin again.
+            // A recovery skipped the revisions of lost changes. A watch that saw those revisions must start over.
             next.change_ring = ChangeRing::new(resumed);
         }
         // Add the changes before publishing the state that refers to them.
@@ -236,7 +236,7 @@ impl Store {
         Ok(outcomes)
     }
 
-    /// Whether applying should wait for a checkpoint.
+    /// Whether the applier should wait for a checkpoint.
     pub fn is_full(&self) -> bool {
         self.inner().pending_bytes > PENDING_BYTES_MAX
     }

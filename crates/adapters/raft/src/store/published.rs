@@ -44,7 +44,7 @@ impl PublishedState {
         Self { sealed: self.active.clone(), active: Backlog::default(), ..self.clone() }
     }
 
-    /// The same snapshot, after the checkpoint wrote these rows to disk.
+    /// The same snapshot, after the checkpoint has written the sealed rows to disk.
     pub(super) fn persisted_up_to(&self, log_id: Option<LogId>) -> Self {
         Self { sealed: Backlog::default(), persisted: log_id, ..self.clone() }
     }

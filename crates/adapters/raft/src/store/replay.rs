@@ -52,7 +52,7 @@ impl Replay {
     }
 
     /// Applies the next increment. Returns whether the target is reached. Fails if the increment is damaged, does not
-    /// follow the current state, or does not lead to the state that its head names.
+    /// follow the current state, or does not produce the state declared in its head.
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
@@ -115,7 +115,7 @@ impl Replay {
         matches!(self.target, RestoreTarget::Revision(wanted) if state.revision() >= wanted)
     }
 
-    /// The number of entries that can be applied without passing the target: each makes at most one revision.
+    /// The number of entries that can be applied without passing the target: each entry creates at most one revision.
     fn batch_max(&self) -> u64 {
         match self.target {
             RestoreTarget::Revision(wanted) => {

@@ -1,6 +1,6 @@
-//! Notifies the watchers of an environment, and no others, so that a write costs nothing for watchers of
-//! other environments. The applier only records the affected environments; a separate task notifies the
-//! watchers, because there may be ten thousand.
+//! Notifies only the watchers of the changed environments, so that a write does not wake the watchers of other
+//! environments. The applier only records the affected environments; a separate task notifies the watchers, because
+//! there may be ten thousand watchers.
 
 use application::ports::ChangeSignal;
 use async_trait::async_trait;
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, watch};
 
-/// Number of environments above which those without watchers are removed.
+/// Environments without watchers are removed when more than this number of environments are tracked.
 const LEFT_OVER_MAX: usize = 1024;
 
 /// The watched environments, each with the revision of its last change. Cleared when the node stops.
@@ -98,9 +98,9 @@ impl Signals {
         Signal(followed.environments.entry(environment.clone()).or_insert_with(new).subscribe())
     }
 
-    /// Publishes a state at `revision`, and records the affected environments. The signals are
-    /// updated before the state is published, and the watchers are notified after it: no reader sees a state that is
-    /// newer than its signal, and every notified watcher finds the state.
+    /// Publishes a state at `revision`, and records the affected environments. The signals are updated before the state
+    /// is published, and the watchers are notified afterwards. So no reader sees a state that is newer than its signal,
+    /// and every notified watcher finds the new state.
     pub(super) fn publish(&self, touched: &AffectedEnvironments, revision: Revision, publish: impl FnOnce()) {
         let mut followed = self.followed();
         let concerned = followed.concerned(touched);

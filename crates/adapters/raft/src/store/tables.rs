@@ -17,7 +17,7 @@ use std::collections::HashSet;
 use std::io;
 use std::ops::{Bound, Range};
 
-/// Number of revisions for which changes are retained. A watcher that was disconnected for longer starts with a reset.
+/// Number of revisions for which changes are retained. A watcher that is further behind starts with a reset.
 pub(super) const CHANGES_KEPT_REVISIONS: u64 = 1_000_000;
 const _: () = assert!(CHANGES_KEPT_REVISIONS < RESTORED_REVISIONS_SKIPPED);
 
@@ -153,7 +153,7 @@ pub(super) fn remove_versions(
     id: &ConfigId,
     versions: Range<Version>,
 ) -> io::Result<()> {
-    // The numbers may have a gap that is too large to enumerate.
+    // Remove by range: the version numbers may have a gap that is too large to iterate over.
     remove_range(batch, view, Table::Configs, config_key(id, versions.start)..config_key(id, versions.end))
 }
 
@@ -194,7 +194,7 @@ pub(super) fn decode_header(value: &[u8]) -> io::Result<Header> {
     }
 }
 
-/// The marker row of a new store.
+/// The row change that writes an encoded marker.
 pub(super) fn marker_change(marker: &[u8]) -> (Table, Vec<u8>, Option<Vec<u8>>) {
     (Table::Marker, MARKER_KEY.to_vec(), Some(marker.to_vec()))
 }

@@ -82,7 +82,7 @@ impl<'a> Evaluation<'a> {
         let mut valid = false;
         for schema in all {
             valid |= self.quietly(*schema, value, seen.as_deref_mut())?;
-            // Tracking of evaluated values needs every alternative.
+            // Stop at the first valid alternative, unless evaluated members and elements are tracked.
             if valid && seen.is_none() {
                 break;
             }

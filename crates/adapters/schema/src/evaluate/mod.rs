@@ -14,8 +14,8 @@ use domain::limits::NESTING_MAX;
 use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Maximum number of steps of one check. A step is one keyword at one value, one comparison of two values, or
-/// a few bytes of text: some tens of nanoseconds.
+/// Maximum number of steps of one check. A step is one keyword at one value, one comparison of two values, or a few
+/// bytes of text. It takes a few tens of nanoseconds.
 pub const CHECK_STEPS_MAX: u64 = 20_000_000;
 /// Number of steps between two checks for cancellation.
 const STEPS_PER_CHECK: u64 = 16 * 1024;
@@ -60,7 +60,7 @@ pub(crate) fn evaluate(
     Ok(CheckResult { violations: evaluation.found, steps })
 }
 
-/// Whether a short check, which may run on any thread, finds the document valid. `false` means invalid or unknown.
+/// Whether a short check finds the document valid; `false` means invalid or unknown. May run on any thread.
 pub(crate) fn passes_short_check(program: &Program, document: &Json) -> bool {
     let cancelled = AtomicBool::new(false);
     let full = Evaluation::new(program, document, &cancelled);
@@ -69,7 +69,7 @@ pub(crate) fn passes_short_check(program: &Program, document: &Json) -> bool {
 }
 
 struct Evaluation<'a> {
-    /// Whether this is a short check. It charges the worst case of every keyword, and uses little stack.
+    /// Whether this is a short check, which charges the worst-case cost of every keyword and uses little stack.
     is_short: bool,
     program: &'a Program,
     document: &'a Json,

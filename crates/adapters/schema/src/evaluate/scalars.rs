@@ -73,7 +73,7 @@ impl<'a> Evaluation<'a> {
             KeywordCheck::Format(format) => {
                 let Json::String(text) = value else { return Ok(true) };
                 if self.is_short {
-                    // The steps of a library are only an estimate.
+                    // A short check cannot check formats, because the library's steps can only be estimated.
                     return Err(Stop::TooExpensive);
                 }
                 self.spend(1 + text.len() as u64)?;

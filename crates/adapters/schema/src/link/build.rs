@@ -35,8 +35,7 @@ impl<'v> At<'v, '_> {
 }
 
 impl Linker<'_> {
-    /// Builds the rules of the sub-schema at a place. Its form is valid: it was checked against the
-    /// meta-schema.
+    /// Builds the rules of the sub-schema at a location. The sub-schema was already checked against the meta-schema.
     pub(super) fn build(&mut self, place: &Location) -> Result<(), Violation> {
         let Some(located) = self.places.get(place).copied() else { return Ok(()) };
         let Some(node) = located.node else { return Ok(()) };

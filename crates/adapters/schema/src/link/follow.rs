@@ -55,7 +55,7 @@ impl Linker<'_> {
         Ok(Some(KeywordCheck::Dynamic { name: anchor, otherwise }))
     }
 
-    /// The part of a document, or the meta-schema, with this URI.
+    /// The schema resource or the meta-schema with this URI.
     fn part_at(&mut self, from: usize, keyword: &str, address: &str) -> Result<usize, Violation> {
         if let Some(part) = self.addresses.get(address) {
             return Ok(*part);
@@ -92,7 +92,7 @@ impl Linker<'_> {
         if self.places.contains_key(&place) {
             return Ok(place);
         }
-        // Not the value of a keyword: the schema belongs to the nearest enclosing part.
+        // The target is not a known sub-schema. It belongs to the nearest enclosing schema resource.
         let json = self.values[document].pointer(&place.1).filter(|json| json.is_schema());
         let json = json.ok_or_else(|| self.program.fault(from, keyword, NO_SCHEMA))?;
         if json.as_object().is_some() {
@@ -107,7 +107,7 @@ impl Linker<'_> {
         Ok(place)
     }
 
-    /// The nearest enclosing part of a place.
+    /// The nearest schema resource that encloses a location.
     fn around(&self, place: &Location) -> usize {
         let (document, pointer) = place;
         let ends = pointer.rmatch_indices('/').map(|(end, _)| &pointer[..end]);

@@ -85,7 +85,7 @@ struct Linker<'v> {
     places: BTreeMap<Location, LocatedSchema<'v>>,
     parts: Vec<UnlinkedResource>,
     addresses: BTreeMap<String, usize>,
-    /// Places that have a node but are not built yet.
+    /// Locations that have a node but are not built yet.
     unread: Vec<Location>,
     /// Whether a dynamic reference exists.
     sought: bool,
@@ -122,7 +122,7 @@ impl<'v> Linker<'v> {
         self.parts.len() - 1
     }
 
-    /// Registers the URI of a part. A duplicate URI is refused, because references to it would be ambiguous.
+    /// Registers the URI of a schema resource. Refuses a duplicate URI, because references to it would be ambiguous.
     fn name(&mut self, address: String, part: usize, pointer: &str) -> Result<(), Violation> {
         match self.addresses.insert(address, part) {
             Some(other) if other != part => {
@@ -198,7 +198,7 @@ fn id_keyword(dialect: Dialect) -> &'static str {
     if dialect == Dialect::Draft4 { "id" } else { "$id" }
 }
 
-/// Whether `$ref` makes its sibling keywords ineffective.
+/// Whether keywords next to `$ref` are ignored.
 fn hides_siblings(dialect: Dialect) -> bool {
     crate::keywords::age(dialect) <= crate::keywords::age(Dialect::Draft7)
 }

@@ -31,7 +31,7 @@ impl<'v> Linker<'v> {
         Ok(())
     }
 
-    /// Registers the URI and the anchors of a schema. Returns the part that it belongs to.
+    /// Registers the URI and the anchors of a schema. Returns the schema resource that the schema belongs to.
     fn identify(
         &mut self,
         members: &'v [(Box<str>, Json)],

@@ -1,4 +1,4 @@
-//! Regular expressions of ECMA-262 with the `u` flag, matched in linear time. Others are refused.
+//! ECMA-262 regular expressions with the `u` flag. Patterns that cannot be matched in linear time are refused.
 
 mod classes;
 mod parse;
@@ -23,7 +23,7 @@ const PATTERN_CACHE_BYTES: usize = 256 * 1024;
 const CACHE_FILLED_MAX: usize = 3;
 /// Minimum bytes of text per cached state; below it the search falls back to the NFA.
 const BYTES_PER_STATE_MIN: usize = 10;
-/// Fixed steps of a match.
+/// Fixed cost of a match, in steps.
 const STEPS_PER_MATCH: u64 = 3;
 /// Bytes of text that the lazy DFA reads in one step.
 const BYTES_PER_STEP: u64 = 16;
@@ -73,7 +73,7 @@ impl Pattern {
         self.slow.get_nfa().memory_usage()
     }
 
-    /// The steps of a match that visits every state for every byte.
+    /// The worst-case steps of a match: it visits every state for every byte.
     pub(crate) fn steps_max(&self, text: &str) -> u64 {
         let states = self.slow.get_nfa().states().len() as u64;
         (text.len() as u64 + 1).saturating_mul(1 + states / STATES_PER_STEP)

@@ -1,4 +1,4 @@
-//! Known denial-of-service checks: each must be refused or end within its step limit.
+//! Known denial-of-service attacks: each must be refused or end within the step limit.
 
 use super::{content, offered, refusals};
 use crate::CHECK_STEPS_MAX;

@@ -148,7 +148,7 @@ async fn recursive_alternatives_are_accepted() {
     check(tree, "{\"add\":[1,{\"neg\":{\"add\":[2,\"3\"]}}]}", false).await;
 }
 
-/// The deepest document against the longest accepted chains of sub-schemas, on a thread of the pool.
+/// Validates the deepest document against the longest accepted chains of sub-schemas, on a thread of the pool.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_worst_accepted_check_fits_the_stack() {
     // Each link nests two schemas in place: the definition and its anyOf.

@@ -8,7 +8,7 @@ use domain::{
     SchemaUse, SchemaVersion, Stamped, Timestamp,
 };
 
-/// A project whose schemas are registered as the use cases register them.
+/// A project that registers its schemas in the same way as the use cases do.
 struct Registry {
     node: SingleNode,
     engine: JsonSchemaEngine,

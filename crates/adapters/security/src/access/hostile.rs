@@ -74,7 +74,7 @@ fn tokens_with_other_keys_or_algorithms_are_refused() {
             jsonwebtoken::crypto::sign(message, &key, Algorithm::HS256).expect("signed")
         });
         forge.refused("HS256 with the public key", &token, "algorithm");
-        // The header may name a wrong algorithm.
+        // The same HMAC signature, but the header claims EdDSA.
         let (_, rest) = token.split_once('.').expect("parts");
         let lying = format!("{}.{rest}", URL_SAFE_NO_PAD.encode(forge.header.to_string()));
         forge.refused("HS256 that says EdDSA", &lying, "signature");
@@ -239,7 +239,7 @@ fn truncated_joined_and_modified_tokens_are_refused() {
     ] {
         assert!(matches!(forge.jwt.verify(&text, NOW), Err(TokenFault::Invalid(_))), "{text}");
     }
-    // Another encoding of the same signature bytes is refused: a token has one valid form.
+    // Changing any character invalidates the token, even if the signature decodes to the same bytes.
     for (index, _) in token.char_indices() {
         let mut bytes = token.clone().into_bytes();
         bytes[index] = if bytes[index] == b'A' { b'B' } else { b'A' };

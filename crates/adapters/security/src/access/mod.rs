@@ -35,7 +35,7 @@ const TYPE: &str = "at+jwt";
 const ALGORITHM: &str = "EdDSA";
 /// Capacity of the cache of verified tokens, in bytes (estimated).
 const REMEMBERED_BYTES_MAX: u64 = 32 * 1024 * 1024;
-/// Estimated cache memory per byte of a token; permissions are expanded.
+/// Estimated cache memory per byte of a token. The cached claims are larger, because permissions are expanded.
 const REMEMBERED_FACTOR: usize = 6;
 /// A verified token that is unused for this long is removed from the cache.
 const REMEMBERED_IDLE: Duration = Duration::from_mins(15);
@@ -103,7 +103,7 @@ impl Jwt {
     fn read(&self, token: &str) -> Result<AccessClaims, TokenFault> {
         let header = token.split('.').next().unwrap_or_default();
         let header = URL_SAFE_NO_PAD.decode(header).map_err(|_| TokenFault::Invalid("header"))?;
-        // serde would also accept a list.
+        // Require a JSON object: serde would also accept an array.
         if !header.starts_with(b"{") {
             return Err(TokenFault::Invalid("header"));
         }

@@ -1,7 +1,7 @@
 //! Compact encoding of grants in an access token.
 //!
 //! - A built-in role without scopes is a string: `admin@shop` in a project, `platform-admin` everywhere.
-//! - Any other grant is an object, which omits the permissions of a built-in role.
+//! - Any other grant is an object. For a built-in role, the object omits the permissions.
 
 use domain::limits::GRANTS_MAX;
 use domain::{BuiltInRole, EnvironmentName, Grant, Permission, ProjectName, RoleName};

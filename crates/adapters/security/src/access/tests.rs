@@ -84,7 +84,7 @@ fn the_header_and_the_claims_have_the_documented_form() {
     );
 }
 
-/// Validity is decided by the passed time, to the millisecond, whether the token is cached or not.
+/// The time that the caller passes decides validity, to the millisecond, whether the token is cached or not.
 #[test]
 fn tokens_are_valid_between_their_times() {
     let jwt = Jwt::new(secrets().signing, rules());

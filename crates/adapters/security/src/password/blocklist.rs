@@ -1,7 +1,7 @@
 //! Detects common passwords, which attackers try first.
 //!
-//! - The list is generated from about 450 words and 60 phrases (`words.txt`, `phrases.txt`), written for this
-//!   project, with usual prefixes and suffixes: digits, years, an exclamation mark, a repetition.
+//! - The list is generated from about 450 words and 60 phrases written for this project (`words.txt`, `phrases.txt`).
+//!   Common prefixes and suffixes are added: digits, years, an exclamation mark, a repetition.
 //! - Digits and symbols that replace letters are read as letters.
 //! - Keyboard walks and repetitions of any length are detected by rule.
 //! - Entries of fewer than 8 characters are omitted: no password policy accepts them.

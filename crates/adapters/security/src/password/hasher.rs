@@ -26,13 +26,13 @@ pub const BCRYPT_COST_DEFAULT: u32 = 12;
 pub const BCRYPT_COST_MIN: u32 = 10;
 /// The maximum configurable cost: about four seconds per hash.
 pub const BCRYPT_COST_MAX: u32 = 16;
-/// The minimum cost that is verified: the minimum of bcrypt.
+/// The minimum cost of a stored hash that can be verified. This is bcrypt's own minimum.
 pub(super) const COST_READ_MIN: u32 = 4;
-/// Maximum number of waiting hashes per permit. At the default cost the last one waits two seconds.
+/// Maximum number of waiting hashes per permit. At the default cost, the last hash in the queue waits two seconds.
 pub const WAITING_MAX: usize = 8;
 /// Maximum length of a password, in bytes; longer ones never verify.
 const PASSWORD_BYTES_MAX: usize = 4096;
-/// A fixed salt for timing only; the hash is discarded.
+/// A fixed salt for dummy hashes, which only equalise timing and are discarded.
 const NO_SALT: [u8; 16] = *b"nobody has this.";
 
 /// The default number of concurrent hashes: half of the cores, at least one.
@@ -83,8 +83,8 @@ impl BcryptHasher {
         HashingLoad { running, waiting: inside.saturating_sub(running) }
     }
 
-    /// Runs blocking work within the permits; fails if too many wait. The work cannot be stopped, so it holds
-    /// its permits until it ends, even if the client disconnects.
+    /// Runs blocking work once a permit is free; fails if too many hashes are waiting. The work cannot be stopped, so
+    /// it holds its permits until it ends, even if the client disconnects.
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -130,8 +130,8 @@ impl PasswordHasher for BcryptHasher {
     }
 }
 
-/// Verifies a password. Also returns the rounds of bcrypt: 2^`cost`, unless the stored hash has a higher
-/// cost.
+/// Verifies a password. Also returns the number of bcrypt rounds that were run: 2^`cost`, unless the stored hash has a
+/// higher cost.
 fn verdict(
     peppers: &Peppers,
     cost: u32,
@@ -157,8 +157,8 @@ fn verdict(
         return (PasswordVerdict::Wrong, work.rounds);
     };
     let right = work.verify(pepper, password, &envelope) && password.len() <= PASSWORD_BYTES_MAX;
-    // 2^a + 2^a + 2^(a+1) + … + 2^(b-1) = 2^b: a hash of a lower cost takes as long as one of the current
-    // cost.
+    // Add dummy hashes, so that a stored hash with a lower cost (a) takes as long as one with the current cost (b):
+    // 2^a + 2^a + 2^(a+1) + … + 2^(b-1) = 2^b.
     for missing in envelope.cost..cost {
         work.burn(newest, password, missing);
     }
@@ -182,7 +182,7 @@ impl Work {
         bcrypt::non_truncating_verify(&*prehash(pepper, password), envelope.bcrypt).unwrap_or(false)
     }
 
-    /// Takes as long as a check at this cost.
+    /// Computes a dummy hash, which takes as long as a verification at this cost.
     fn burn(&mut self, pepper: &Pepper, password: &str, cost: u32) {
         self.rounds += 1 << cost;
         let hash = bcrypt::hash_with_salt(&*prehash(pepper, password), cost, NO_SALT);

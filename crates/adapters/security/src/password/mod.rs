@@ -16,7 +16,7 @@ use unicode_normalization::UnicodeNormalization as _;
 
 /// Normalizes a password to NFKC (NIST SP 800-63B-4 section 3.1.1.2).
 fn normalized(password: &str) -> Zeroizing<String> {
-    // Allocated at full capacity, so that growing leaves no copy in memory.
+    // Allocate the full capacity up front, so that no reallocation leaves a copy of the password in memory.
     let mut text = Zeroizing::new(String::with_capacity(password.len() * 4));
     text.extend(password.nfkc());
     text

@@ -6,7 +6,7 @@ use application::ports::identity::{PasswordFault, PasswordRules};
 use secrecy::zeroize::Zeroizing;
 use secrecy::{ExposeSecret as _, SecretString};
 
-/// The name of the service, which is part of every context.
+/// The name of the service, which always counts as a context word.
 const SERVICE: &str = "guardian";
 /// Minimum length of a context word, in code points; shorter ones occur in many words.
 const CONTEXT_CHARS_MIN: usize = 3;
@@ -38,8 +38,8 @@ pub fn acceptable(
     min: usize,
     max: usize,
 ) -> Result<(), PasswordFault> {
-    // NFKC combines at most four code points of at most four bytes into one; longer texts exceed `max`
-    // anyway.
+    // NFKC combines at most four code points, of at most four bytes each, into one. A longer input therefore exceeds
+    // `max` even after normalization.
     if password.expose_secret().len() > max.saturating_mul(4 * 4) {
         return Err(PasswordFault::TooLong { max });
     }

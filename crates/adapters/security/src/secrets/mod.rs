@@ -1,7 +1,7 @@
 //! The secrets of a cluster: signing keys, peppers, and cluster keys.
 //!
 //! - Every node has the same secrets, from files or environment values.
-//! - Each kind may have several; the last one is the newest.
+//! - There may be several secrets of each kind; the last one is the newest.
 //! - The error for a weak secret names the setting and the violated rule, never the value.
 
 mod create;
@@ -54,7 +54,7 @@ pub enum SecretRule {
     /// Two secrets have the same id or the same value.
     #[error("is defined twice")]
     Twice,
-    /// The secret to use does not exist.
+    /// No secret has the id that is listed as in use.
     #[error("names {0:?}, which is not one of the secrets")]
     UnknownId(String),
     /// The id is not 1 to 32 letters, digits, `-` and `_`.
@@ -76,7 +76,7 @@ pub enum SecretFault {
     /// The file cannot be read.
     #[error("{setting} cannot be read")]
     Unreadable {
-        /// The source: a setting with the file.
+        /// The source: the setting and the path of the file.
         setting: String,
         /// The cause.
         #[source]
@@ -97,7 +97,7 @@ pub struct Secrets {
     pub signing: SigningKeys,
     /// The peppers of password hashes.
     pub peppers: Peppers,
-    /// The keys that seal second factors and chain refresh tokens.
+    /// The keys that encrypt second factors and derive the successors of refresh tokens.
     pub cluster: ClusterKeys,
 }
 

@@ -29,7 +29,7 @@ impl SigningKey {
     fn parse(id: &str, pem: &str) -> Result<Self, SecretRule> {
         let der = PrivatePkcs8KeyDer::from_pem_slice(pem.as_bytes()).map_err(|_| SecretRule::NotEd25519)?;
         let der = der.secret_pkcs8_der();
-        // `openssl` writes PKCS#8 version 1, without the public key; others write version 2.
+        // `openssl` writes PKCS#8 version 1, without the public key; other tools write version 2.
         let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(der).map_err(|_| SecretRule::NotEd25519)?;
         let whole = pair.to_pkcs8().map_err(|_| SecretRule::NotEd25519)?;
         let public = pair.public_key().as_ref();

@@ -25,7 +25,7 @@ pub enum SecretFrom {
 pub struct SecretSource {
     /// The setting or the variable that names it, for messages.
     pub setting: String,
-    /// Its id within its kind; for a file the stem of the file name.
+    /// Its id, unique among secrets of its kind. For a file, this is the file name without the extension.
     pub id: String,
     /// Its source.
     pub from: SecretFrom,
@@ -81,7 +81,7 @@ pub struct SecretSources {
     pub signing_keys: Vec<SecretSource>,
     /// The peppers of password hashes.
     pub peppers: Vec<SecretSource>,
-    /// The keys that seal second factors and chain refresh tokens.
+    /// The keys that encrypt second factors and derive the successors of refresh tokens.
     pub cluster_keys: Vec<SecretSource>,
     /// Ids of secrets to use for new data in place of the newest. Keeps an old secret in use until a new one
     /// is on all nodes.

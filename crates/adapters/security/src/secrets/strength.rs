@@ -1,7 +1,7 @@
 //! Checks that a symmetric key looks random.
 //!
-//! Randomness cannot be proven. The check refuses usual substitutes: text, repetitions and sequences. It
-//! refuses 32 random bytes less than once in 10^12 draws.
+//! Randomness cannot be proven. The check refuses common non-random keys: text, repetitions and sequences. It refuses
+//! 32 truly random bytes with a probability below 10^-12.
 
 use super::{KEY_BYTES_MIN, SecretRule};
 use base64::Engine as _;

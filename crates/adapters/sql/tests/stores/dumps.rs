@@ -1,4 +1,4 @@
-//! A dump of `pg_dump`, as docs/operations.md describes it, can replace the database.
+//! The database can be restored from a `pg_dump` dump, as docs/operations.md describes.
 
 use crate::databases::{DatabaseKind, TestDatabases};
 use crate::sharing::record;

@@ -65,7 +65,7 @@ async fn migrate_to_next_version(kind: DatabaseKind<'_>, settings: &DatabaseSett
     }
 }
 
-/// The stores whose tables the next version changes still satisfy their contracts.
+/// The stores still satisfy their contracts after the next schema version has changed their tables.
 async fn check_stores_work_with_the_next_version(kind: DatabaseKind<'_>) {
     let databases = TestDatabases::new(kind);
     let open = async || {
@@ -143,7 +143,7 @@ pub async fn check_earlier_versions_are_upgraded(kind: DatabaseKind<'_>) {
     }
 }
 
-/// The newest schema equals the committed one, which shows what a migration changes.
+/// The newest schema equals the committed snapshot. The diff of that snapshot shows what a migration changes.
 async fn check_schema_is_committed(kind: DatabaseKind<'_>) {
     let databases = TestDatabases::new(kind);
     let settings = databases.migrated().await;

@@ -65,7 +65,7 @@ async fn list_own_sessions(State(api): State<Api>, Caller(ctx): Caller) -> Resul
 
 /// Revoke all sessions of the caller
 ///
-/// Every node refuses access tokens that were issued before.
+/// Every node refuses previously issued access tokens.
 #[utoipa::path(delete, path = "/api/v1/auth/sessions", tag = "auth", params(ExceptCurrentQuery),
     responses((status = 200, description = "The number of revoked sessions", body = RevokedSessionsBody),
         RevokeRefusals))]

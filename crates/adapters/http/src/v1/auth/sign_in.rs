@@ -134,8 +134,8 @@ async fn verify_second_factor(
 
 /// Refresh a session
 ///
-/// A refresh token works once. Using it again revokes the session, except within 10 seconds by the same client,
-/// which receives the same response again. A browser sends an empty object and its cookie.
+/// A refresh token works once. Reusing it revokes the session, unless the same client retries within 10 seconds: that
+/// retry gets the same response. A browser sends an empty object and its cookie.
 #[utoipa::path(post, path = "/api/v1/auth/refresh", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = RefreshBody,
     responses((status = 200, description = "The session", body = SignInBody), RefreshRefusals))]
@@ -149,7 +149,7 @@ async fn refresh(
     let (token, browser) = match (body.refresh_token, cookie::get(&head.headers, cookie::REFRESH)) {
         (Some(token), _) => (token.into(), false),
         (None, Some(token)) => {
-            // The page may have lost its CSRF token, so the browser must state the origin.
+            // The page may have lost its CSRF token, so check the origin that the browser reports instead.
             head.check_origin(false)?;
             (token.to_owned().into(), true)
         }
@@ -186,7 +186,7 @@ async fn logout(
     let refresh = cookie::get(&head.headers, cookie::REFRESH).filter(|_| by_cookie(&head.headers));
     let out = match (out, refresh) {
         (Err(problem), Some(token)) if problem.code() == Code::Unauthenticated => {
-            // As with a refresh, the browser must state the origin.
+            // As with a refresh, check the origin that the browser reports.
             head.check_origin(false)?;
             let token = token.to_owned().into();
             api.app.identity()?.sign_in.logout_by_refresh(&visitor, &token).await.map_err(Problem::from)
@@ -195,7 +195,7 @@ async fn logout(
     };
     match out {
         Ok(()) => Ok(signed_out(Reply::empty(StatusCode::NO_CONTENT).done())),
-        // Another site must not sign a user out, and a rate-limited request was not checked.
+        // Keep the cookies: another site must not sign a user out, and a rate-limited request was never checked.
         Err(problem) if matches!(problem.code(), Code::CsrfFailed | Code::RateLimited) => Err(problem),
         Err(problem) if refresh.is_some() => Ok(signed_out(problem.into_response())),
         Err(problem) => Err(problem),

@@ -81,7 +81,7 @@ async fn delete_group(
 
 /// List the users of a group
 ///
-/// Only the users who were added to this group itself, sorted by id.
+/// Only users added directly to this group, sorted by id.
 #[utoipa::path(get, path = "/api/v1/groups/{group}/members", tag = "users", params(GroupPath, PageQuery),
     responses((status = 200, description = "A page of users", body = List<GroupMemberBody>), ListRefusals))]
 async fn list_group_members(

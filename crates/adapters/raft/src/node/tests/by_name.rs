@@ -6,7 +6,7 @@ use application::ports::Membership as _;
 use domain::{MemberAddress, MemberId, MemberName, NewMember};
 use std::sync::atomic::Ordering;
 
-/// Repeats a change until the cluster has these members, by id, and whether they vote.
+/// Retries a change until the cluster has the `expected` members: pairs of an id and whether the member is a voter.
 async fn change(node: &RaftNode, command: Command, expected: &[(u64, bool)]) {
     let deadline = Instant::now() + DEADLINE;
     loop {
@@ -20,7 +20,7 @@ async fn change(node: &RaftNode, command: Command, expected: &[(u64, bool)]) {
     }
 }
 
-/// Three nodes, the first of which was started again as node 44 with a new disk. The others have the project `before`.
+/// Three nodes. The first was restarted as node 44 with a new disk. The others have the project `before`.
 async fn with_a_lost_disk() -> Trio {
     let mut trio = Trio::new();
     trio.by_name = true;

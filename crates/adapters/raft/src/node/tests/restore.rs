@@ -69,7 +69,7 @@ async fn a_backup_becomes_the_state_of_a_new_cluster() {
     assert!(matches!(restored(&old, 0, &backup), Err(NodeError::DataFolder(_))), "the folder is in use");
 
     let mut new = Trio::of("other");
-    // The second member, because without a backup the first one would form the cluster.
+    // Restore on the second member, because the first member would form the cluster even without a backup.
     let revision = restored(&new, 1, &backup).expect("restored");
     assert!(matches!(restored(&new, 1, &backup), Err(NodeError::DataFolder(_))), "the folder has data");
     for n in 0..3 {
@@ -114,7 +114,7 @@ async fn members_that_are_known_by_name_join_the_restored_one() {
 
     let mut new = Trio::of("other");
     new.by_name = true;
-    // The second member, because without a backup the first one would form the cluster.
+    // Restore on the second member, because the first member would form the cluster even without a backup.
     restored(&new, 1, &backup).expect("restored");
     for n in 0..3 {
         new.start(n).await;

@@ -8,7 +8,7 @@ use std::io;
 
 /// The kind of a frame with compressed records.
 const KIND_COMPRESSED: u8 = 3;
-/// The fastest level that also shortens the hexadecimal digests in audit records.
+/// The fastest level that still compresses the hexadecimal digests in audit records.
 const COMPRESSION_LEVEL: i32 = 1;
 /// The size of the length and the checksum of a frame, in bytes.
 const HEAD_BYTES: usize = 8;
@@ -73,7 +73,7 @@ impl Block {
         std::iter::from_fn(move || split_record(&mut rest).map(|(_, key, value)| (key, value)))
     }
 
-    /// The key of this block in the index.
+    /// The key of the last row, which is the key of this block in the index.
     pub(super) fn last_key(&self) -> &[u8] {
         self.rows().last().map(|(key, _)| key).unwrap_or_default()
     }

@@ -9,14 +9,14 @@ use crate::store::engine::Table;
 use std::io;
 use std::sync::{Arc, Weak};
 
-/// Maximum disk space for one step, in bytes. It also bounds the memory.
+/// Maximum disk space for one step, in bytes. This also bounds memory use.
 const STEP_BYTES_MAX: u64 = 16 * 1024 * 1024;
 /// Disk space for the new location of a block, in bytes: an index page plus a share of its parent pages.
 const INDEX_BYTES: u64 = 4096 + 1024;
 /// Disk space for every commit, in bytes.
 const COMMIT_BYTES: u64 = 256 * 1024;
 
-/// The progress in one segment.
+/// The progress of the compaction of one segment.
 pub(super) struct Compaction {
     segment: u32,
     table: Table,
@@ -33,7 +33,7 @@ pub(super) struct CompactionStep {
 }
 
 impl Compaction {
-    /// `None` if no segment is sparse.
+    /// Starts compacting the sparsest segment; `None` if no segment is sparse.
     pub(super) fn begin(segments: &Segments) -> Option<Self> {
         segments.sparsest().map(|(segment, found)| Self {
             segment,
@@ -43,7 +43,7 @@ impl Compaction {
         })
     }
 
-    /// The next blocks; none at the end.
+    /// The next live blocks to move. The step is empty at the end of the segment.
     pub(super) fn next_step(&mut self, view: &DiskView) -> io::Result<CompactionStep> {
         let mut step = CompactionStep { table: self.table, blocks: Vec::new(), bytes: COMMIT_BYTES };
         while step.bytes < STEP_BYTES_MAX

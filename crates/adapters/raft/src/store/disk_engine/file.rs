@@ -1,7 +1,7 @@
 //! A file whose writes wait for disk space.
 //!
 //! A checkpoint starts only if there is enough space, but another program can take that space meanwhile. A write at an
-//! offset is safe to retry. A failed sync is not, so it stays an error.
+//! offset is safe to retry. A failed sync is not safe to retry, so it returns an error.
 
 #![expect(
     clippy::disallowed_methods,

@@ -1,10 +1,10 @@
-//! The tables in redb. A value is either a row, or the location of a block that ends with this key.
+//! The tables in redb. A value is either a row, or the location of a block whose last row has the value's key.
 
 use crate::store::engine::Table;
 use redb::TableDefinition;
 use std::io;
 
-/// The first byte of a location. Rows begin with their format version, which is lower.
+/// The first byte of a location. A row begins with its format version, which is always lower than this tag.
 const LOCATION_TAG: u8 = 0xFF;
 
 /// Where the rows of a table are written.

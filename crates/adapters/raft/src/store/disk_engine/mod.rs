@@ -1,7 +1,7 @@
 //! The engine of a node: rows in redb, and the history in append-only segments (ADR 0022).
 //!
 //! The rows of the history are in blocks, and redb stores the location of each block. A commit first syncs the segments
-//! and then commits to redb, so a crash leaves only bytes that nothing refers to.
+//! and then commits to redb, so at worst a crash leaves unreferenced bytes in a segment.
 
 mod block;
 mod compaction;
@@ -64,7 +64,8 @@ impl fmt::Debug for DiskEngine {
 }
 
 impl DiskEngine {
-    /// Opens or creates the files in a data folder. Fails if a segment is missing or too short, and names it.
+    /// Opens or creates the files in a data folder. Fails if a segment is missing or too short; the error names the
+    /// segment.
     pub fn open(data_dir: &Path) -> io::Result<Self> {
         Self::open_files(data_dir, CACHE_BYTES, Duration::ZERO)
     }
@@ -110,8 +111,8 @@ impl DiskEngine {
         view.segments.delete_other_files()
     }
 
-    /// Deletes the segments of a transaction that failed, such as the installation of a snapshot. Opening the engine
-    /// does not do this, because it would delete the whole history if the state file were missing.
+    /// Deletes the segments of a transaction that failed, such as the installation of a snapshot. This cleanup does not
+    /// run when the engine opens: if the state file were missing, the cleanup would delete the whole history.
     fn delete_leftovers(&self) -> io::Result<()> {
         let _no_transaction = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         self.view.load().segments.delete_other_files()

@@ -1,4 +1,5 @@
-//! The segments at one commit. Each contains blocks of one table, and counts the bytes that are still in use.
+//! The segments at one commit. Each segment contains blocks of one table, and tracks how many of its bytes are still in
+//! use.
 
 use super::block::Block;
 use super::folder::{SegmentFile, SegmentFolder};
@@ -11,9 +12,9 @@ use std::sync::Arc;
 
 /// The segments by number: table, size, and size in use.
 const SEGMENTS: TableDefinition<'_, u32, (u8, u64, u64)> = TableDefinition::new("segments");
-/// Blocks are collected up to this size before they are written, in bytes.
+/// Blocks are buffered up to this size, in bytes, before they are written.
 const BUFFER_BYTES: usize = 256 * 1024;
-/// A segment is compacted only if that frees at least the size of a full segment divided by this number.
+/// A segment is compacted only if compaction frees at least 1/N of a full segment, where N is this number.
 const UNUSED_FRACTION_MIN: u64 = 64;
 
 #[derive(Clone)]
@@ -102,12 +103,13 @@ impl Segments {
         found.map(|(number, segment)| (*number, segment))
     }
 
-    /// Whether at least half of a segment is unused. So a compaction never writes more than it frees.
+    /// Whether at least half of a segment is unused. This threshold ensures that a compaction never writes more than it
+    /// frees.
     fn is_sparse(&self, segment: &Segment) -> bool {
         segment.bytes - segment.used_bytes >= segment.used_bytes.max(self.full_bytes / UNUSED_FRACTION_MIN)
     }
 
-    /// Deletes the files of emptied segments, and those that a crash left.
+    /// Deletes the files of emptied segments, and any files left by a crash.
     pub(super) fn delete_other_files(&self) -> io::Result<()> {
         let mut others = self.folder.list()?.into_iter().filter(|number| !self.all.contains_key(number));
         others.try_for_each(|number| self.folder.delete(number))
@@ -180,7 +182,7 @@ impl SegmentWriter {
         Ok(number)
     }
 
-    /// Records that the index no longer has this value.
+    /// Marks the block that this index value points to as unused.
     pub(super) fn release(&mut self, value: &[u8]) {
         if let Some(at) = BlockLocation::decode(value)
             && let Some(segment) = self.segments.all.get_mut(&at.segment)

@@ -124,7 +124,7 @@ impl TableWriter<'_> {
         Ok(Some(block))
     }
 
-    /// Inserts sorted rows. The table has no other key between them.
+    /// Inserts sorted rows. The table must have no other key between the first and the last row.
     fn insert(&mut self, rows: &[KeyValue<'_>]) -> io::Result<()> {
         if self.layout == RowLayout::Inline {
             return rows.iter().try_for_each(|(key, value)| self.set(key, value));

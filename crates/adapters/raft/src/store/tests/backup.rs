@@ -4,12 +4,12 @@ use super::super::backup::{self, BackupReader};
 use super::*;
 use domain::{EnvironmentDefinition, Revision};
 
-/// A change that was checked.
+/// Wraps a command as if it had been checked against the layers of other environments.
 fn layered(command: Command) -> Command {
     Command::Layered { checked: Revision(u64::MAX), command: Box::new(command) }
 }
 
-/// A put of a layer without a document, in an environment above that of the config.
+/// A put of a layer that hides the config in the environment `up`, which is above the config's own environment.
 fn hide(key: u8) -> Command {
     Command::PutConfig {
         write: ConfigWrite {

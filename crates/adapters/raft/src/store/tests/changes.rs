@@ -24,7 +24,7 @@ fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
     Some(found)
 }
 
-/// Writes `count` versions of one config from revision 3 on, with a checkpoint after every `every`.
+/// Writes `count` versions of one config from revision 3 on, with a checkpoint after each group of `every` versions.
 fn written(store: &Store, count: u64, every: u64) {
     store.apply(items(&first_commands(), 1)).expect("applies");
     for n in 1..=count {

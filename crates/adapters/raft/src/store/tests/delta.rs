@@ -1,4 +1,4 @@
-//! A delta snapshot gives the same state as the log, and has only the history that its receiver lacks.
+//! A delta snapshot gives the same state as replaying the log, and has only the history that its receiver lacks.
 
 use super::*;
 use crate::delta_start::DeltaStart;

@@ -1,8 +1,8 @@
 //! Golden files of snapshots and backups. This release writes the same bytes, and reads the files of all earlier
 //! formats.
 //!
-//! The files are never edited. With a new format version, extend `filled`, give the files here its number, and create
-//! them with `NEW_FIXTURES=1`; the earlier ones stay.
+//! The files are never edited. With a new format version, extend `filled`, put the new version number in the file names
+//! here, and create the files with `NEW_FIXTURES=1`. Keep the earlier files.
 
 use super::super::backup::BackupReader;
 use super::backup::{filled, write};
@@ -63,7 +63,8 @@ fn deltas_keep_their_format() {
     compare("delta-2.bin", &std::fs::read(&file).expect("readable"));
 }
 
-/// The golden data folder is only read, because its bytes depend on the redb and zstd releases. It is compressed.
+/// The golden data folder is only read, not compared, because its bytes depend on the redb and zstd releases. The
+/// fixture is compressed.
 #[test]
 fn data_folders_of_every_format_are_read() {
     let dir = tempfile::tempdir().expect("a folder");

@@ -1,4 +1,4 @@
-//! Tests of increments: applied to a backup, they give each later state, and damage is found.
+//! Tests of increments: applying them to a backup gives each later state, and damage is detected.
 
 use super::super::backup;
 use super::super::increment::{IncrementReader, IncrementWriter};
@@ -16,7 +16,7 @@ const ENTRIES: (u64, u64) = (3, 20);
 struct History {
     dir: tempfile::TempDir,
     commands: Vec<Command>,
-    /// The position and the backup after each log entry, from the one before [`ENTRIES`] on.
+    /// The position and the backup after each log entry, starting with the entry before [`ENTRIES`].
     after: Vec<(LogPosition, Vec<u8>)>,
 }
 
@@ -27,7 +27,7 @@ impl History {
         store.apply(items(&first_commands(), 1)).expect("applies");
         let commands: Vec<Command> = (ENTRIES.0..=ENTRIES.1)
             .map(|n| match n {
-                // Refused, so that indexes differ from revisions.
+                // These commands are refused, so that log indexes differ from revisions.
                 5 | 6 | 12 => first_commands().remove(1),
                 n => put(1, &n.to_string(), Precondition::Any),
             })

@@ -61,7 +61,7 @@ async fn hashes_with_an_older_cost_or_pepper_verify_as_outdated() {
     assert_eq!(check(&other_cost, "correct horse", Some(&kept)).await, PasswordVerdict::RightButOld);
     let anew = other_pepper.hash(&"correct horse".into()).await.expect("a free permit");
     assert_eq!(check(&other_pepper, "correct horse", Some(&anew)).await, PasswordVerdict::Right);
-    // Without its pepper the password is wrong.
+    // Without the pepper of the stored hash, the correct password is refused.
     let without = hasher(10, &["b"]);
     assert_eq!(check(&without, "correct horse", Some(&kept)).await, PasswordVerdict::Wrong);
     let forged = PasswordHash(kept.0.replace(":a:", ":b:"));
@@ -96,7 +96,7 @@ async fn an_unknown_user_takes_as_many_rounds_as_a_known_one() {
     }
 }
 
-/// Measures wall time, so one of the attempts must run without other load.
+/// Measures wall time, which other load disturbs. The test passes if any one attempt shows equal times.
 #[tokio::test]
 async fn an_unknown_user_takes_as_long_as_a_known_one() {
     let hasher = hasher(11, &["a"]);
