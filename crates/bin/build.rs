@@ -8,8 +8,8 @@ const GLIBC_MIN: (u32, u32) = (2, 36);
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    // 280,000 relocations take 5 MB, which every process reads when it starts. Packed, they take 60 KB. The program
-    // needs the glibc of the machine that builds it anyway.
+    // 280,000 relocations take 5 MB, which every process reads when it starts. Packed, they take 60 KB. Packing adds no
+    // requirement, because the program already needs the glibc version of the build machine.
     if env::var("HOST") == env::var("TARGET") && glibc().is_some_and(|version| version >= GLIBC_MIN) {
         println!("cargo::rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
@@ -31,7 +31,7 @@ fn is(variable: &str, value: &str) -> bool {
     env::var(variable).is_ok_and(|actual| actual == value)
 }
 
-/// Whether the linker is LLD: the default of only one target, unless the user has chosen another.
+/// Whether the linker is LLD. It is the default only on `x86_64-unknown-linux-gnu`, and the user may override it.
 fn links_with_lld() -> bool {
     let flags = env::var("CARGO_ENCODED_RUSTFLAGS").unwrap_or_default();
     let is_chosen =

@@ -1,11 +1,11 @@
-/* Moves the code that an agent does not run behind the code that it runs.
+/* Places the code that an agent runs first, and all other code after it.
 
    An agent runs 1.5 MB of the program. But Linux maps the neighbours of every page that is used, so scattered
    functions make half of the program resident. This order saves an agent 3 MB (scripts/bench-agents).
 
    The patterns match mangled names, and the first match counts. A wrong or missing pattern only costs memory. */
 SECTIONS {
-  /* Identical destructors are merged, so the agent may run one that has the name of a server's type. */
+  /* Identical destructors are merged, so the agent may run a destructor that is named after a server type. */
   .text.drop : { *(.text.*drop_in_place*) }
   .text.server : {
     *(.text.*adapter_* .text.*application* .text.*domain* .text.*_ZN8guardian* .text.*guardian..*)

@@ -65,7 +65,7 @@ pub struct UserCallerBody {
 pub struct ApiKeyCallerBody {
     /// The API key.
     pub api_key: ApiKeyBody,
-    /// The expiry time of the secret used for this request, set by a rotation or by the key's expiry; `null` for never.
+    /// When the secret used for this request expires, due to a rotation or the key's expiry; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub secret_expires_at: Option<String>,
 }

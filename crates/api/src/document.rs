@@ -11,7 +11,7 @@ use std::sync::Arc;
 ///
 /// - A clone shares the text.
 /// - Documents are equal if their texts are.
-/// - It can only be read from and written to JSON by `serde_json`, and not through a buffered value.
+/// - Only `serde_json` can serialize or deserialize it, and not through a buffered value.
 #[derive(Clone, Eq, PartialEq)]
 pub struct Document(Arc<str>);
 

@@ -24,7 +24,7 @@ impl<'de, B: DeserializeOwned> Deserialize<'de> for DryRunAnswer<B> {
     }
 }
 
-/// The body of a dry run of a change that has no body.
+/// Stands in for a missing response body in a dry run.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NoBody {}
 
@@ -40,8 +40,8 @@ pub struct DryRunBody {
     /// The effects of the change, in order. If environments inherit configs, these are the changes to their effective
     /// documents.
     pub effects: Vec<EffectBody>,
-    /// The first configs of environments above that no longer have a schema, because the change removed the binding
-    /// that they inherited. Also present without a dry run.
+    /// The first 100 configs in environments above that lose their schema, because the change removed their inherited
+    /// binding. Also present without a dry run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unbound: Vec<ConfigNameBody>,
 }

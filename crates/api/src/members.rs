@@ -1,4 +1,4 @@
-//! Deserialization of members whose absence differs from `null`, and of objects that combine two types.
+//! Deserializes members for which absent and `null` differ, and objects that combine two types.
 
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
@@ -20,8 +20,8 @@ pub(crate) fn object<'de, D: Deserializer<'de>, T: DeserializeOwned>(
     T::deserialize(Value::Object(members)).map(Some).map_err(D::Error::custom)
 }
 
-/// Deserializes an object that has the members of both types. `#[serde(flatten)]` cannot: it buffers the members, and
-/// a [`crate::Document`] cannot be read from a buffer.
+/// Deserializes an object that has the members of both types. `#[serde(flatten)]` would buffer the members, and a
+/// [`crate::Document`] cannot be read from a buffer.
 pub(crate) fn both<'de, D: Deserializer<'de>, A: DeserializeOwned, B: DeserializeOwned>(
     deserializer: D,
 ) -> Result<(A, B), D::Error> {

@@ -68,7 +68,7 @@ pub struct QuotasChange {
     #[cfg_attr(feature = "openapi", schema(maximum = 9_007_199_254_740_992_i64))]
     pub schema_bytes: Option<u64>,
     /// Effective documents: a config counts once for each environment that has or inherits it. Limits only changes to
-    /// environments with a base and to bases.
+    /// environments that have or are a base.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(maximum = 9_007_199_254_740_992_i64))]
     pub effective_documents: Option<u64>,

@@ -105,7 +105,7 @@ pub struct PromotionBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = PromotionStrategyBody, required = false))]
     pub strategy: Option<PromotionStrategyBody>,
-    /// Values of `to` that do not change, as JSON Pointers such as `/db/url`.
+    /// Values of `to` to leave unchanged, as JSON Pointers such as `/db/url`.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_items = 128, pattern = "pointer"))]
     pub exclude: Vec<String>,

@@ -31,8 +31,8 @@ pub struct NewSchema {
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "schema name"))]
     pub name: String,
     /// The JSON Schema: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 references and
-    /// 64 levels of nesting. `{"$ref": "schema:port"}` refers to the newest version of another schema of the project at
-    /// this time, `schema:port@3` to version 3; both may have a fragment.
+    /// 64 levels of nesting. `{"$ref": "schema:port"}` refers to the currently newest version of another schema of the
+    /// project, `schema:port@3` to version 3; both may have a fragment.
     #[cfg_attr(feature = "openapi", schema(schema_with = first_schema))]
     pub schema: Document,
     /// How later versions treat failing documents. The default is `strict`.
@@ -93,7 +93,7 @@ pub struct SchemaUseBody {
     pub name: String,
     /// The referenced version, which does not change later.
     pub version: u64,
-    /// Whether the reference names no version, so that it refers to the version that was the newest.
+    /// Whether the reference names no version and was resolved to the newest version at the time.
     pub newest: bool,
 }
 

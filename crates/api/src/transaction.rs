@@ -57,8 +57,8 @@ pub struct TransactionOperationBody {
     /// The key.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
     pub key: String,
-    /// The version that the config must have. 0: it must not exist; in an environment with a base, the environment must
-    /// have no layer of it. `"any"`: no precondition, for `put` and `delete` only.
+    /// The version that the config must have. 0: it must not exist; an environment with a base must have no own layer
+    /// of the config. `"any"`: no precondition, for `put` and `delete` only.
     #[cfg_attr(feature = "openapi", schema(schema_with = expected_version))]
     pub expected_version: ExpectedVersion,
     /// The `ETag` that the config must have. In an environment with a base, the `ETag` changes with every layer of the

@@ -22,7 +22,7 @@ pub struct WatchMeta {
     /// The schema version that validated the document; `null` without a binding.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub schema: Option<SchemaRefBody>,
-    // Older servers send neither this nor the next member.
+    // Older servers omit `message` and `created_at`.
     /// The reason for the change.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = true))]

@@ -21,7 +21,7 @@ const FILE_KEY_INFO: &[u8] = b"age-encryption.org/v1/X25519";
 /// Size of a chunk without its tag, in bytes.
 const PIECE_BYTES: usize = 64 * 1024;
 const TAG_BYTES: usize = 16;
-/// Maximum size of a header, in bytes: hundreds of keys.
+/// Maximum size of a header, in bytes. Enough for hundreds of keys.
 const HEADER_BYTES_MAX: u64 = 64 * 1024;
 
 /// The random key of a file, and the random salt of its content.
@@ -35,7 +35,7 @@ pub(crate) fn is_encrypted(beginning: &[u8]) -> bool {
 /// Encrypts a file chunk by chunk.
 pub struct Encryptor {
     cipher: Cipher,
-    /// The header, until it is returned.
+    /// The header; empty once it has been returned to the caller.
     header: Vec<u8>,
     /// Bytes that do not fill a chunk yet.
     rest: Vec<u8>,
@@ -57,7 +57,7 @@ impl Encryptor {
         Ok(Self { cipher: Cipher::new(&file_key, &salt)?, header, rest: Vec::new() })
     }
 
-    /// Adds bytes. Returns the encrypted bytes that are complete, perhaps none.
+    /// Adds plaintext. Returns the encrypted output that is ready so far, which may be empty.
     pub fn add(&mut self, bytes: &[u8]) -> io::Result<Vec<u8>> {
         let mut out = std::mem::take(&mut self.header);
         self.rest.extend_from_slice(bytes);
@@ -164,8 +164,8 @@ fn derive(secret: &[u8], salt: &[u8], info: &[u8]) -> io::Result<[u8; KEY_BYTES]
     Ok(key)
 }
 
-/// The key that encrypts the file key for a recipient. `own` and `other` are the keys of both sides, and `share` is the
-/// public key in the header.
+/// Derives the key that encrypts the file key for a recipient. `own` and `other` are the two keys of the X25519
+/// exchange. `share` is the ephemeral public key in the header.
 fn wrap_key(
     own: &PrivateKey,
     other: &PublicKey,
@@ -178,7 +178,7 @@ fn wrap_key(
     aead_key(&key)
 }
 
-/// The nonce for the file key. Each wrapping key encrypts only one file key.
+/// The nonce for the file key. A zero nonce is safe, because each wrapping key encrypts only one file key.
 fn no_nonce() -> Nonce {
     Nonce::assume_unique_for_key([0; NONCE_LEN])
 }

@@ -15,8 +15,8 @@ use std::sync::Arc;
 /// Maximum number of bytes that [`BackupFiles::beginning`] reads.
 const BEGINNING_BYTES_MAX: u64 = 128 * 1024;
 
-/// A folder or a bucket with backups. With keys, new files are encrypted, and encrypted ones are decrypted when they
-/// are read.
+/// A folder or a bucket with backups. If there are keys, new files are encrypted, and encrypted files are decrypted
+/// when they are read.
 #[derive(Clone, Debug)]
 pub struct BackupFiles {
     backend: Backend,
@@ -77,8 +77,8 @@ impl BackupFiles {
         Ok(names)
     }
 
-    /// The first bytes of a file, which say what it contains: at most 128 KiB. Fails with
-    /// [`InvalidData`](io::ErrorKind::InvalidData) if it cannot be decrypted.
+    /// Reads at most the first 128 KiB of a file, which describe its content. Fails with
+    /// [`InvalidData`](io::ErrorKind::InvalidData) if the file cannot be decrypted.
     pub async fn beginning(&self, name: &BackupName) -> io::Result<Vec<u8>> {
         let bytes = match &self.backend {
             Backend::Folder(folder) => folder.beginning(name, BEGINNING_BYTES_MAX).await?,
@@ -92,8 +92,8 @@ impl BackupFiles {
         Ok(piece.unwrap_or_default())
     }
 
-    /// Local paths of files. Files in a bucket are downloaded to `work` concurrently. Encrypted files are decrypted
-    /// into `work`.
+    /// Returns local paths of the files. Files in a bucket are downloaded to `work` concurrently. Encrypted files are
+    /// decrypted into `work`.
     pub async fn fetch(&self, names: &[&BackupName], work: &Path) -> io::Result<Vec<PathBuf>> {
         let paths: Vec<PathBuf> = match &self.backend {
             Backend::Folder(folder) => names.iter().map(|name| folder.file(name)).collect(),
@@ -122,7 +122,7 @@ impl BackupFiles {
     }
 }
 
-/// The path of a readable copy of a file. An encrypted file is decrypted to `work`; others are not copied.
+/// The path of a file's plaintext. An encrypted file is decrypted into `work`; any other file is used in place.
 pub fn decrypted(path: &Path, keys: Option<&Keys>, work: &Path) -> io::Result<PathBuf> {
     let (mut beginning, file) = (Vec::new(), File::open(path).map_err(|error| about(path, &error))?);
     file.take(BEGINNING_BYTES_MAX).read_to_end(&mut beginning)?;

@@ -1,6 +1,6 @@
 //! Backups in a folder or a bucket: their names, their encryption, and writing and reading them.
 //!
-//! Does not know the content of a backup, so that servers and clients can use it.
+//! This crate does not interpret the content of a backup, so both servers and clients can use it.
 
 mod bucket;
 mod encryption;

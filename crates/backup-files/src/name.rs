@@ -14,7 +14,7 @@ pub struct BackupName {
     pub cluster: String,
     /// The revision up to which the file contains changes.
     pub revision: u64,
-    /// The revision that an increment continues; `None` for a backup, which contains everything.
+    /// The revision after which an increment starts; `None` for a full backup.
     pub after: Option<u64>,
 }
 
@@ -48,8 +48,8 @@ impl fmt::Display for BackupName {
     }
 }
 
-/// The increments that continue a state at `revision`, in order, as few as possible. `names` are files of one cluster.
-/// The last increment ends at the newest revision that can be restored.
+/// The shortest chain of increments that continues from `revision`, in order. `names` are files of one cluster. The
+/// last increment ends at the newest revision that can be restored.
 pub fn chain(names: &[BackupName], revision: u64) -> Vec<&BackupName> {
     let mut increments: Vec<(u64, &BackupName)> =
         names.iter().filter_map(|name| Some((name.after?, name))).collect();

@@ -91,7 +91,7 @@ impl PartFile {
 impl Drop for PartFile {
     fn drop(&mut self) {
         if !self.is_complete {
-            // Best effort: the next file replaces it.
+            // Best effort: the next upload overwrites a leftover file.
             let _ = std::fs::remove_file(&self.part);
         }
     }

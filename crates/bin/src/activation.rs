@@ -10,8 +10,8 @@ use tokio::time::{Instant, sleep};
 /// Interval of the checks.
 const INTERVAL: Duration = Duration::from_secs(10);
 
-/// Activates the version when this node has led for the time `soak` and all members have supported it meanwhile.
-/// Returns at once without `soak`, otherwise never.
+/// Activates the version once this node has been leader for the duration `soak`, and all members have supported the
+/// version throughout. Returns immediately if `soak` is `None`; otherwise never returns.
 pub(crate) async fn run(node: Arc<RaftNode>, cluster: Cluster, soak: Option<Duration>) {
     let Some(soak) = soak else { return };
     let mut upgraded = UpgradeTime::default();
@@ -29,7 +29,7 @@ pub(crate) async fn run(node: Arc<RaftNode>, cluster: Cluster, soak: Option<Dura
     }
 }
 
-/// The time since which all members support the version.
+/// The time since which all members have supported the version.
 #[derive(Debug, Default)]
 struct UpgradeTime(Option<Instant>);
 

@@ -1,4 +1,4 @@
-//! The newest audit anchor as a file in the data folder, for `guardian audit verify` beside a running node.
+//! Stores the newest audit anchor in the data folder, so that `guardian audit verify` can read it while the node runs.
 
 use anyhow::Context as _;
 use domain::AuditAnchor;

@@ -52,7 +52,7 @@ pub fn new_key() -> anyhow::Result<()> {
     terminal::print_secret(Keys::new_file()?.trim_end()).context("cannot protect the file for the key")
 }
 
-/// The keys that the command names.
+/// Reads the keys from the key file on the command line, if there is one.
 fn keys(wanted: &WantedState) -> anyhow::Result<Option<Arc<Keys>>> {
     let Some(file) = &wanted.key else { return Ok(None) };
     let keys = std::fs::read_to_string(file).and_then(|text| Keys::parse(&text));
@@ -113,7 +113,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
 /// restored backup would form a second cluster with the same id.
 fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
     if settings.named_members.is_empty() {
-        // A member that knows the ids of the others forms a cluster only if their data folders are new.
+        // With configured member ids, a cluster forms only if the other members' data folders are new.
         return Ok(false);
     }
     terminal::print("Asking the other members whether the cluster exists.");
@@ -122,7 +122,7 @@ fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
     Ok(runtime.block_on(cluster_exists(settings.peer_tls.clone(), &settings.named_members)))
 }
 
-/// Waits until a member reports a cluster (`true`), or until all have responded and none does (`false`).
+/// Returns `true` as soon as a member reports a cluster, or `false` once all members have responded without one.
 pub(crate) async fn cluster_exists(tls: PeerTls, members: &[PeerInfo]) -> bool {
     let (peers, mut silent) = (Peers::new(Arc::new(Tcp), tls), members.to_vec());
     loop {
@@ -169,7 +169,7 @@ fn read(
     Ok((reader.finish()?, invalid))
 }
 
-/// The number of failing documents, and the first few documents, each with its first violation.
+/// The number of failing documents, followed by the first few of them, each with its first violation.
 fn summary(invalid: &[DocumentFailure]) -> String {
     let lines = invalid.iter().take(FAILURES_SHOWN).map(|failure| {
         let first = failure.violations.first();

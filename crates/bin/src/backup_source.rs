@@ -13,8 +13,8 @@ use std::sync::Arc;
 /// Number of increments that are copied from a bucket at the same time.
 const COPIED_AT_ONCE: usize = 16;
 
-/// The requested state as a single backup. `from` is a path or a bucket URL. `work` is a folder for new files, which
-/// need up to three times the size of the backup.
+/// Produces the requested state as a single backup file. `from` is a path or a bucket URL. `work` is a folder for
+/// intermediate files, which need up to three times the size of the backup.
 pub(crate) async fn prepare(
     from: &str,
     wanted: &WantedState,
@@ -66,7 +66,7 @@ pub(crate) async fn prepare(
     Ok(restored)
 }
 
-/// One backup, which has only one state.
+/// Uses a single backup file. It holds only one state, so a target revision or time is refused.
 fn one(target: RestoreTarget, file: PathBuf) -> anyhow::Result<PathBuf> {
     if target != RestoreTarget::Newest {
         bail!("--to-revision and --to-time need the folder or the bucket with the backups, not one of them");
@@ -138,7 +138,7 @@ async fn base<'n>(
     bail!("there is no backup of this state")
 }
 
-/// Fails if the files end at `revision`, but the target may be later.
+/// The usable files end at `revision`. Fails if the target is a later revision, or may be behind a missing increment.
 fn check_end(names: &[BackupName], target: RestoreTarget, revision: u64) -> anyhow::Result<()> {
     if target == RestoreTarget::Revision(Revision(revision)) {
         return Ok(());

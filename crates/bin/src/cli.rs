@@ -11,10 +11,10 @@ use std::sync::LazyLock;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-/// The commit, if the build names it: `scripts/release` sets `GUARDIAN_COMMIT`.
+/// The commit, if it was set at build time. `scripts/release` sets `GUARDIAN_COMMIT`.
 pub const COMMIT: Option<&str> = option_env!("GUARDIAN_COMMIT");
 
-/// The version, and the commit if the build names it.
+/// The version, plus the commit if it was set at build time.
 pub fn version() -> &'static str {
     static VERSION: LazyLock<String> = LazyLock::new(|| {
         let version = env!("CARGO_PKG_VERSION");
@@ -53,7 +53,7 @@ pub enum ProgramCommand {
     CheckConfig(SettingsArgs),
     /// Create the files of a new cluster.
     ///
-    /// They are certificates, settings and secrets. The administrator key is printed once and stored nowhere.
+    /// The files are certificates, settings and secrets. The administrator key is printed once and stored nowhere.
     #[command(after_help = "Example:\n  guardian init --out cluster --cluster-id prod \\\n    \
                             --member node1=10.0.0.1:9080=http://10.0.0.1:8080 \\\n    \
                             --member node2=10.0.0.2:9080=http://10.0.0.2:8080 \\\n    \
@@ -61,7 +61,7 @@ pub enum ProgramCommand {
     Init(InitArgs),
     /// Create the files of one more member.
     ///
-    /// Prints the command that adds it to the cluster.
+    /// Prints the command that adds the member to the cluster.
     #[command(after_help = "Example: guardian add-member --cluster cluster \
                             --member node4=10.0.0.4:9080=http://10.0.0.4:8080")]
     AddMember(AddMemberArgs),
@@ -82,7 +82,7 @@ pub enum ProgramCommand {
     Migrate(SettingsArgs),
     /// Make a cluster from the data of one member, after the loss of a majority.
     ///
-    /// Works while the node is stopped. Without `--unsafe` it only prints what the data contains. First read the
+    /// The node must be stopped. Without `--unsafe`, the command only prints what the data contains. First read the
     /// section "After the loss of a majority" in docs/operations.md.
     #[command(after_help = "Example: guardian recover --config guardian.toml --unsafe")]
     Recover(RecoverArgs),
@@ -102,7 +102,7 @@ pub enum ProgramCommand {
     Client(ClientCommand),
 }
 
-/// The commands that run or prepare nodes, and those of the program itself.
+/// The help groups of the commands that run or prepare nodes, and of the commands about the program itself.
 const OWN_GROUPS: &[(&str, &[&str])] = &[
     (
         "Servers",
@@ -152,8 +152,8 @@ pub struct DevArgs {
     /// Data folder. An existing one is resumed with all its data.
     #[arg(long, value_name = "DIR", default_value = "./guardian-dev")]
     pub data_dir: PathBuf,
-    /// HTTP port of the first node; the other nodes use the next ports, and peers these ports plus 1000. Default:
-    /// 8080 in a new folder, unchanged in an existing one.
+    /// HTTP port of the first node. The other nodes use the next ports. Each peer port is the HTTP port plus 1000.
+    /// Default: 8080 in a new folder, unchanged in an existing one.
     #[arg(long, value_parser = clap::value_parser!(u16).range(1024..=64_000))]
     pub port: Option<u16>,
     /// Serves HTTPS, with a certificate for this machine. Its authority is `tls/ca.pem` in the data folder. Only for a
@@ -207,14 +207,14 @@ pub struct InitArgs {
     /// Cluster id: 1 to 63 characters a-z, 0-9 and -, such as `prod`. Default: random.
     #[arg(long, value_name = "ID", value_parser = cluster_id)]
     pub cluster_id: Option<ClusterId>,
-    /// Folder to create. It must not exist or be empty.
+    /// Folder to create. If it exists, it must be empty.
     #[arg(long, value_name = "DIR")]
     pub out: PathBuf,
-    /// A member, such as `node1=10.0.0.1:9080=http://10.0.0.1:8080`. Repeat it for each, at most 7.
+    /// A member, such as `node1=10.0.0.1:9080=http://10.0.0.1:8080`. Repeat the option for each member, at most 7.
     #[arg(long = "member", required = true, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
     pub members: Vec<NewMemberArg>,
-    /// Address on which members listen for clients, over HTTP without TLS. Use another one than the default, such as
-    /// 0.0.0.0, only in a private network behind a TLS proxy.
+    /// Address on which members listen for clients, over HTTP without TLS. Change it, for example to 0.0.0.0, only in a
+    /// private network behind a TLS proxy.
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub http_listen: IpAddr,
 }
@@ -228,8 +228,8 @@ pub struct AddMemberArgs {
     /// The new member, such as `node4=10.0.0.4:9080=http://10.0.0.4:8080`. Its folder is created beside the others.
     #[arg(long, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
     pub member: NewMemberArg,
-    /// Address on which the member listens for clients, over HTTP without TLS. Use another one than the default, such
-    /// as 0.0.0.0, only in a private network behind a TLS proxy.
+    /// Address on which the member listens for clients, over HTTP without TLS. Change it, for example to 0.0.0.0, only
+    /// in a private network behind a TLS proxy.
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub http_listen: IpAddr,
 }
@@ -252,7 +252,8 @@ pub enum BackupCommand {
     },
     /// Print a new key for encrypted backups.
     ///
-    /// Keep the output in a file, also outside the cluster: without it, encrypted backups cannot be restored.
+    /// Save the output in a file, and keep a copy outside the cluster. Without the key, encrypted backups cannot be
+    /// restored.
     #[command(after_help = "Example: guardian backup new-key > backup.key")]
     NewKey,
 }
@@ -260,10 +261,11 @@ pub enum BackupCommand {
 /// Which state to restore from several backups. By default, the newest one.
 #[derive(Args, Debug, Default)]
 pub struct WantedState {
-    /// Restores the state at this revision. Needs all backups, not one file.
+    /// Restores the state at this revision. Needs a backup folder or bucket, not a single file.
     #[arg(long, value_name = "REVISION", conflicts_with = "to_time")]
     pub to_revision: Option<u64>,
-    /// Restores the state at this time, such as 2027-01-31T12:00:00Z. Needs all backups, not one file.
+    /// Restores the state at this time, such as 2027-01-31T12:00:00Z. Needs a backup folder or bucket, not a single
+    /// file.
     #[arg(long, value_name = "TIME", value_parser = time)]
     pub to_time: Option<Timestamp>,
     /// The id of the old cluster, if there are backups of several clusters.
@@ -289,8 +291,8 @@ pub struct RestoreArgs {
     /// Deletes configs whose documents break their schemas instead of refusing the backup. Their history stays.
     #[arg(long)]
     pub delete_invalid: bool,
-    /// Does nothing on other members, if the data folder already has data, or if the other members already form a
-    /// cluster. Use this if the command runs before each start of a node.
+    /// Restores only on the member with this name. Also does nothing if the data folder already has data, or if the
+    /// other members already form a cluster. Use this if the command runs before each start of a node.
     #[arg(long, value_name = "NAME")]
     pub only_on: Option<String>,
 }

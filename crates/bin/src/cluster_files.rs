@@ -60,7 +60,8 @@ pub fn create(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
     create_with(dir, plan, |_, _| Ok(()))
 }
 
-/// As [`create`]; `more` adds files, given the folder and the secret, before the folder is renamed to `dir`.
+/// Like [`create`], but calls `more` with the temporary folder and the secret. `more` can add files before the folder
+/// is renamed to `dir`.
 pub(crate) fn create_with(
     dir: &Path,
     plan: &ClusterPlan,
@@ -76,7 +77,7 @@ pub(crate) fn create_with(
         Ok(secret)
     });
     if made.is_err() {
-        // Best effort: the first error is returned.
+        // Best-effort cleanup: the original error is returned.
         let _ = fs::remove_dir_all(&unfinished);
     }
     made.with_context(|| format!("cannot create the cluster files in {}", dir.display()))
@@ -154,8 +155,8 @@ fn write_member(folder: &Path, settings: &Settings, ca: &ClusterCa) -> anyhow::R
     Ok(())
 }
 
-/// Creates the folder of a new member in `dir`, which [`create`] created. Returns the member's id. The
-/// cluster is taken from the settings of another member's folder.
+/// Creates the folder of a new member in `dir`, which [`create`] created. Returns the member's id. The cluster settings
+/// are copied from another member's folder.
 pub fn add(dir: &Path, planned: &MemberPlan) -> anyhow::Result<u64> {
     check_name(&planned.name)?;
     let folder = dir.join(&planned.name);
@@ -189,7 +190,7 @@ pub fn add(dir: &Path, planned: &MemberPlan) -> anyhow::Result<u64> {
     }
     let made = write_member(&unfinished, &settings, &ca).and_then(|()| Ok(fs::rename(&unfinished, &folder)?));
     if made.is_err() {
-        // Best effort: the first error is returned.
+        // Best-effort cleanup: the original error is returned.
         let _ = fs::remove_dir_all(&unfinished);
     }
     made.with_context(|| format!("cannot create the files of {}", planned.name))?;
@@ -210,7 +211,7 @@ pub(crate) fn existing_settings(dir: &Path) -> anyhow::Result<(Settings, PathBuf
     Ok((settings, file.parent().unwrap_or(dir).to_owned()))
 }
 
-/// Checks a name before it becomes a folder.
+/// Checks that a member name can be used as a folder name.
 fn check_name(name: &str) -> anyhow::Result<()> {
     if ClusterId::parse(name).is_err() || name == "ca" {
         bail!("invalid member name {name:?}: must match {} and not be \"ca\"", ClusterId::PATTERN);

@@ -36,9 +36,9 @@ pub struct RunningServer {
     http: HttpServer,
     /// The server that redirects to `http`.
     redirects: Option<HttpServer>,
-    /// Replaces the certificate for clients.
+    /// The task that reloads the certificate for clients.
     certificates: Option<JoinHandle<()>>,
-    /// Replaces the certificate for peers.
+    /// The task that reloads the certificate for peers.
     peer_certificates: JoinHandle<()>,
     housekeeping: JoinHandle<()>,
     /// Writes the scheduled backups.
@@ -163,7 +163,7 @@ fn log_warnings(settings: &ServerSettings) {
 
 /// Runs the leader's periodic tasks. Never returns.
 fn upkeep(node: Arc<RaftNode>, app: &Application, values: &Settings) -> impl Future<Output = ()> + use<> {
-    // Boxed, because the compiler limits the depth of a type.
+    // Boxed to stay below the compiler's limit on type depth.
     let pruning = Box::pin(housekeeping::run(node.clone(), app.housekeeping.clone(), INTERVAL));
     let activation = Box::pin(activation::run(node.clone(), app.cluster.clone(), values.upgrade.soak()));
     let replacing = Box::pin(replace_lost_members(node, values.cluster.auto_replace_after_minutes));
@@ -184,8 +184,8 @@ impl RunningServer {
         &self.node
     }
 
-    /// Stops cleanly: readiness off, load balancers informed, leadership transferred, watches ended, requests
-    /// finished, state on disk.
+    /// Stops cleanly, in this order: fails the readiness probe, waits for load balancers to notice, transfers
+    /// leadership, ends watches, finishes requests, and writes the state to disk.
     pub async fn stop(self) -> anyhow::Result<()> {
         self.node.leave();
         tokio::time::sleep(self.lame_duck).await;
@@ -213,7 +213,7 @@ impl RunningServer {
     }
 }
 
-/// Replaces members that lost their disk, after this time; 0 disables it.
+/// Replaces members that lost their disk, after `after_minutes`. 0 disables the replacement.
 async fn replace_lost_members(node: Arc<RaftNode>, after_minutes: u64) {
     if after_minutes > 0 {
         node.replace_lost_members(Duration::from_secs(after_minutes * 60)).await;

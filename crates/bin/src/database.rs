@@ -28,7 +28,7 @@ pub fn migrate(args: &SettingsArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Verifies the audit in the database itself.
+/// Verifies the audit log by reading the database directly.
 pub fn verify_audit(args: &VerifyArgs) -> anyhow::Result<()> {
     let overrides = args.overrides.iter().map(|text| assignment(text));
     let overrides = overrides.collect::<Result<Vec<_>, _>>().map_err(anyhow::Error::msg)?;
@@ -45,7 +45,7 @@ async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<
     let verified = loop {
         let verified = identity::verify_audit(&database, anchor.as_ref()).await?;
         if verified.first_bad.is_some() {
-            // Longer than a node needs to store an anchor that another node set before it pruned records.
+            // Another node may have set a new anchor and pruned records. Give this node time to store that anchor.
             tokio::time::sleep(ANCHOR_KEPT_WITHIN).await;
         }
         let newer = audit_anchor::read(data_dir)?;

@@ -1,5 +1,5 @@
-//! Warnings about an ignored `X-Forwarded-For` (no proxy is trusted): in the log, and as a note in the data
-//! folder for `guardian check-config`.
+//! Warns that `X-Forwarded-For` is ignored because no proxy is trusted. The warning goes to the log, and to a note file
+//! in the data folder that `guardian check-config` reads.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};

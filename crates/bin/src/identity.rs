@@ -28,9 +28,9 @@ const AUDIENCE: &str = "guardian";
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between two removals of expired records.
 const TIDY_INTERVAL: Duration = Duration::from_mins(1);
-/// A follower does the leader's work in every round with a number divisible by this.
+/// A follower does the leader's work once in this many rounds.
 const FOLLOWER_EVERY: u64 = 5;
-/// Maximum time for a stop to wait for the audit.
+/// Maximum time that a stopping node waits for pending audit records to be written.
 const FLUSHED_WITHIN: Duration = Duration::from_secs(2);
 /// Maximum number of audit batches per round, so that other work continues while a node catches up.
 const PROJECTED_AT_ONCE: usize = 50;
@@ -64,8 +64,8 @@ impl IdentityObserver for MetricsObserver {
 }
 
 impl IdentityRuntime {
-    /// Opens the database and builds the services. A node starts without an available database, but not with
-    /// a database of another version.
+    /// Opens the database and builds the services. A node can start while the database is unavailable, but not if the
+    /// database has an unsupported schema version.
     pub(crate) async fn open(
         settings: IdentitySettings,
         core: &Ports,
@@ -197,8 +197,8 @@ async fn keep_anchor(
     }
 }
 
-/// One round of background work. `acts`: this node does the work of the leader. Followers do it occasionally,
-/// in case the leader cannot reach the database.
+/// Runs one round of background work. If `acts` is true, this node also does the leader's work. Followers do that work
+/// occasionally, in case the leader cannot reach the database.
 async fn run_round(identity: &Identity, acts: bool) {
     note(identity.audit.flush().await.map(drop), "audit records of refused requests not written");
     note(identity.key_uses.save().await.map(drop), "last uses of API keys not saved");

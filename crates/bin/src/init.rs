@@ -77,7 +77,7 @@ fn planned(member: &NewMemberArg, http_listen: IpAddr) -> anyhow::Result<MemberP
     })
 }
 
-/// The unspecified address of the same family as `host`.
+/// The wildcard address (`0.0.0.0` or `::`) of the same IP family as `host`.
 fn any(host: &str, port: u16) -> SocketAddr {
     let is_v6 = host.trim_start_matches('[').trim_end_matches(']').parse::<Ipv6Addr>().is_ok();
     let ip = if is_v6 { IpAddr::from(Ipv6Addr::UNSPECIFIED) } else { Ipv4Addr::UNSPECIFIED.into() };

@@ -8,7 +8,7 @@ use guardian::{
 };
 use std::process::ExitCode;
 
-/// Halves the allocation cost, which was a seventh of the time of a write with the system allocator.
+/// mimalloc halves the cost of allocation. With the system allocator, allocation took a seventh of a write's time.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

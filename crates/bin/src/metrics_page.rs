@@ -16,7 +16,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Minimum time between two measurements that are too slow for a request.
+/// Minimum interval between background measurements, which are too slow to run during a request.
 const COUNT_INTERVAL: Duration = Duration::from_secs(10);
 /// An API key that expires within this time counts as expiring: 14 days, in milliseconds.
 const EXPIRING_WITHIN_MS: i64 = 14 * 24 * 60 * 60 * 1000;

@@ -1,4 +1,4 @@
-//! Reloads the peer certificate when its files change, without a restart. Open connections stay.
+//! Reloads the peer certificate when its files change, without a restart. Existing connections stay open.
 
 use crate::certificate;
 use adapter_raft::network::PeerTls;

@@ -20,9 +20,9 @@ pub enum PkiCommand {
     Renew(RenewArgs),
     /// Do the next step to replace the authority.
     ///
-    /// There are three steps: members trust a new authority in addition to the current one, members get certificates of
-    /// the new authority, and the former authority is no longer trusted. After each step, copy the folder `tls` of each
-    /// member to its machine, and wait until all nodes have logged `certificate replaced`.
+    /// There are three steps: members trust a new authority in addition to the current one, members get certificates
+    /// from the new authority, and the former authority is no longer trusted. After each step, copy the folder `tls` of
+    /// each member to its machine, and wait until all nodes have logged `certificate replaced`.
     #[command(after_help = "Example: guardian pki rotate --cluster cluster")]
     Rotate(ClusterFolder),
     /// Create and renew the Secrets of a cluster on Kubernetes. Runs in a pod.

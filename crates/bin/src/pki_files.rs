@@ -95,8 +95,8 @@ impl PkiFiles {
         for member in &self.members {
             replace(&self.dir.join(member).join("tls/ca.pem"), &cert_pem)?;
         }
-        // Write the certificate last, so that an interrupted run repeats the same step. A new certificate without its
-        // key could not be replaced.
+        // Write the certificate last, so that an interrupted run repeats the same step. If the new certificate were
+        // written without its key, the next run could not replace it.
         replace(&self.dir.join("ca/ca.key"), &key_pem)?;
         replace(&self.dir.join("ca/ca.pem"), &cert_pem)?;
         Ok(step)

@@ -30,7 +30,7 @@ impl Probes for NodeProbes {
     }
 }
 
-/// Whether the process works. Does not depend on other members, because a restart does not repair them.
+/// Whether the process works. Ignores other members, because restarting this node would not repair them.
 fn liveness(health: &NodeHealth) -> Result<(), String> {
     if !health.running {
         return Err("the replicated state has stopped: restart the process".to_owned());
@@ -56,7 +56,7 @@ fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> R
     } else {
         format!("the cluster is not formed yet{missing}")
     };
-    // Before the cluster is formed, the check `formed` names the members.
+    // Until the cluster is formed, the check `formed` lists the missing members instead.
     let leaderless = format!("no leader is known{}", if health.bootstrapped { missing.as_str() } else { "" });
     let mut checks = vec![
         check("running", health.running, "the replicated state runs", "the replicated state has stopped"),
@@ -118,7 +118,7 @@ mod tests {
 
     const DOCUMENT: &str = include_str!("../../../docs/operations.md");
 
-    /// A node in this state of the table in the documentation, and whether its identity database responds.
+    /// A node in one of the states from the documentation's table, and whether its identity database responds.
     fn node(state: &str) -> (NodeHealth, bool) {
         let mut health = NodeHealth {
             running: true,
@@ -156,7 +156,7 @@ mod tests {
         (health, true)
     }
 
-    /// The answer as in the table: the status, and the name of the failed check that explains it.
+    /// Formats the probe result as in that table: the status, and the name of the failed check that explains it.
     fn shown(readiness: &Readiness) -> String {
         let degraded = readiness.checks.iter().any(|(_, passed, _)| !passed);
         match (readiness.ready, degraded) {

@@ -1,8 +1,8 @@
 //! `guardian rollout`: restarts the outdated pods of a cluster on Kubernetes, one at a time.
 //!
 //! Before version 1.37, Kubernetes may stop two pods at once during an update. The chart therefore uses the strategy
-//! `OnDelete` on these versions, and runs this command after an upgrade. It evicts the pods, because the API server
-//! refuses an eviction while another pod of the `PodDisruptionBudget` is not ready.
+//! `OnDelete` on these versions, and runs this command after an upgrade. The command uses evictions, because the API
+//! server refuses an eviction while another pod of the `PodDisruptionBudget` is not ready.
 
 use crate::kubernetes::account::{Account, answer};
 use crate::terminal;
@@ -26,7 +26,7 @@ pub struct RolloutArgs {
     /// Name of the `StatefulSet`.
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// Seconds that one pod has to end and to get ready again.
+    /// Time limit in seconds for one pod to stop and become ready again.
     #[arg(long, value_name = "SECONDS", default_value_t = 600)]
     timeout: u64,
 }
@@ -57,7 +57,7 @@ struct Target {
     /// The revision that its pods should have.
     revision: String,
     replicas: u64,
-    /// Time for which a new pod must be ready.
+    /// How long a new pod must stay ready.
     settled: Duration,
 }
 
@@ -87,7 +87,7 @@ impl Rollout<'_> {
         loop {
             let response = self.account.request(Method::GET, SETS, &format!("statefulsets/{}", self.name));
             let set = answer(response.send().await?, "StatefulSet", self.name).await?;
-            // Until the controller has seen an update, the status is that of the former version.
+            // Until the controller has seen an update, the status still describes the previous version.
             let is_seen = set["status"]["observedGeneration"] == set["metadata"]["generation"];
             if let (true, Some(revision)) = (is_seen, set["status"]["updateRevision"].as_str()) {
                 return Ok(Target {
@@ -100,7 +100,7 @@ impl Rollout<'_> {
         }
     }
 
-    /// The next outdated pod: one that is not ready, or else the one with the highest number.
+    /// The next outdated pod to restart. Pods that are not ready come first, then the pod with the highest number.
     async fn next(&self, target: &Target) -> anyhow::Result<Option<String>> {
         let mut next = None;
         for number in (0..target.replicas).rev() {
@@ -134,7 +134,7 @@ impl Rollout<'_> {
         }
     }
 
-    /// Waits until a pod has the revision, and has been ready for a time.
+    /// Waits until a pod has the revision and has been ready for the duration `settled`.
     async fn await_ready(&self, name: &str, revision: &str, settled: Duration) -> anyhow::Result<()> {
         let deadline = Instant::now() + self.timeout;
         let mut since: Option<Instant> = None;

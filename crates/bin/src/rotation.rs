@@ -10,7 +10,7 @@ use rustls_pki_types::CertificateDer;
 pub(crate) enum Step {
     /// Members trust a new authority in addition to the current one.
     NewAuthority,
-    /// Members get certificates of the new authority.
+    /// Members get certificates from the new authority.
     NewCertificates,
     /// Members no longer trust the former authority.
     DropFormer,

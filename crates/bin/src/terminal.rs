@@ -1,4 +1,4 @@
-//! Output of commands to the terminal; nothing else writes to it. A closed pipe, as by `head`, is ignored.
+//! Terminal output of commands. No other module writes to the terminal. A closed pipe, as with `head`, is ignored.
 
 use rustix::fs::{FileType, Mode, fchmod, fstat};
 use std::fmt::Display;

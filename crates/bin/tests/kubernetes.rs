@@ -69,7 +69,7 @@ fn the_settings_of_initial_and_later_pods_are_valid() {
     assert_eq!(later.members[0].peer_addr, format!("guardian-3.{domain}"));
 }
 
-/// Replaces default values by the values of a set.
+/// Merges the overrides in `set` into the default values.
 fn merge(values: &mut Value, set: Value) {
     match (values, set) {
         (Value::Object(values), Value::Object(set)) => {

@@ -90,8 +90,8 @@ pub fn permissions() -> ArgValueCompleter {
     })
 }
 
-/// The names on the first page of a list that begin with the typed text. Empty if the request fails, because a
-/// completion cannot report errors.
+/// Fetches the first page of a list, and returns the names that begin with the typed text. Empty if the request fails,
+/// because a completion cannot report errors.
 fn fetch<T: DeserializeOwned>(
     typed: &str,
     call: impl FnOnce(&Target) -> Result<Call>,
@@ -106,7 +106,7 @@ fn fetch<T: DeserializeOwned>(
     names.filter(|name| name.starts_with(typed)).map(CompletionCandidate::new).collect()
 }
 
-/// The common options on the line to complete. The shell passes the line after `--`.
+/// Parses the common options from the command line being completed. The shell passes this line after `--`.
 fn typed_options(words: impl Iterator<Item = String>) -> Options {
     let mut options = Options::default();
     let mut words = words.skip_while(|word| word != "--").skip(1);

@@ -65,7 +65,7 @@ impl Failure {
         self
     }
 
-    /// Adds the failed action before the reason.
+    /// Prefixes the reason with the action that failed.
     #[must_use]
     pub fn during(mut self, what: impl fmt::Display) -> Self {
         self.message = format!("{what}: {}", self.message);

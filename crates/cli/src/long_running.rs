@@ -8,10 +8,10 @@ use crate::process::{RunArgs, WatchArgs};
 use clap::{Args as _, FromArgMatches as _};
 use std::ffi::OsString;
 
-/// Parses the command line of a long-running command, with the definition of this command alone. The definitions of all
+/// Parses the command line of a long-running command, using only that command's clap definition. The definitions of all
 /// commands would occupy several MB for as long as the process runs.
 ///
-/// `None` for other commands, for `--help`, and for a line that is not valid: the whole program handles them.
+/// Returns `None` for other commands, for `--help`, and for an invalid line. The full parser handles those cases.
 pub fn parse_long_running(line: impl IntoIterator<Item = OsString>) -> Option<ClientCommand> {
     let line: Vec<OsString> = line.into_iter().collect();
     let command = match line.get(1)?.to_str()? {

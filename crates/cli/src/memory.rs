@@ -25,7 +25,8 @@ pub fn use_small_pages() {
 const SMALL_HEAP: [(&str, &str); 2] = [("MIMALLOC_ARENA_RESERVE", "8192"), ("MIMALLOC_PURGE_DELAY", "0")];
 
 /// Gives an agent a small heap. The allocator reads its settings when a process starts, so the program re-executes
-/// itself with the same process id. Returns for other commands, and if the environment has one of the settings.
+/// itself with the same process id. Does nothing for other commands, or if one of the allocator's variables is already
+/// set.
 pub fn use_small_heap() {
     let line: Vec<OsString> = env::args_os().collect();
     let is_set = SMALL_HEAP.iter().any(|(name, _)| env::var_os(name).is_some());
@@ -40,7 +41,7 @@ pub fn use_small_heap() {
     }
 }
 
-/// Starts a command. It would inherit the settings of this process, but may need huge pages and a large heap.
+/// Starts a command without the memory settings of this process, because it may need huge pages and a large heap.
 pub fn spawn(command: &mut Command) -> io::Result<Child> {
     for (name, value) in SMALL_HEAP {
         if env::var_os(name).is_some_and(|found| found == value) {

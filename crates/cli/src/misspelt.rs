@@ -1,4 +1,4 @@
-//! Suggestions after a command whose project or environment does not exist.
+//! Suggests a similar name when a command's project or environment does not exist.
 
 use crate::failure::Failure;
 use crate::invocation::Invocation;

@@ -6,7 +6,7 @@ use dialoguer::{Input, Password};
 use guardian_client::api::Secret;
 use std::io::{self, IsTerminal as _, Write as _};
 
-/// Whether questions are possible.
+/// Whether there is a terminal for prompts.
 pub fn is_terminal() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
@@ -34,7 +34,7 @@ pub fn secret(question: &str) -> Result<Secret> {
     Ok(text.into())
 }
 
-/// Reads a text; only at a terminal. `option` is the option that can replace the answer.
+/// Prompts for a text. Without a terminal, fails and suggests the command-line `option` instead.
 pub fn text(question: &str, option: &str) -> Result<String> {
     if !is_terminal() {
         return Err(Failure::usage(format!("{question}: there is no terminal to ask"))

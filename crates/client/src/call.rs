@@ -85,8 +85,8 @@ impl Call {
         self.header(CONTENT_TYPE.as_str(), media_type)
     }
 
-    /// Replaces the generated `Idempotency-Key`, so that the call can be repeated by another process: 1 to
-    /// 255 visible ASCII characters. The server stores it for 24 hours.
+    /// Replaces the generated `Idempotency-Key`, so that another process can repeat the call. The key has 1 to 255
+    /// visible ASCII characters. The server stores it for 24 hours.
     pub fn idempotency_key(mut self, key: impl Into<String>) -> Self {
         self.request.idempotency_key = Some(key.into());
         self

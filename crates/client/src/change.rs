@@ -1,4 +1,4 @@
-//! Changes to configs, with their options. Each is made when it is awaited.
+//! Changes to configs, with their options. A change is sent when it is awaited.
 
 use crate::call::Call;
 use crate::error::Error;

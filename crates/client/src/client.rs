@@ -38,7 +38,8 @@ impl Client {
         Call::new(self.0.clone(), method, operation::path(segments))
     }
 
-    /// An operation by its path, such as `/api/v1/projects`. It may have a query; names in it are encoded already.
+    /// An operation by its path, such as `/api/v1/projects`. The path may have a query, and must already be
+    /// percent-encoded.
     pub fn call_path(&self, method: Method, path: impl Into<String>) -> Call {
         Call::new(self.0.clone(), method, path.into())
     }

@@ -16,7 +16,7 @@ pub enum Credential {
     #[default]
     None,
     ApiKey(Secret),
-    /// An API key in a file. It is read for each call, so that it can be replaced.
+    /// An API key in a file. The file is read for each call, so that the key can be replaced.
     ApiKeyFile(PathBuf),
     /// A user who has signed in.
     Session(SessionFile),

@@ -15,7 +15,7 @@ pub(crate) enum Failure {
         /// The pause that the server requests.
         retry_after: Option<Duration>,
     },
-    /// The response is not from Guardian, but for example from a proxy.
+    /// The response is not from Guardian. It may be from a proxy.
     Foreign {
         /// The HTTP status.
         status: u16,

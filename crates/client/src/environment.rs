@@ -45,7 +45,7 @@ impl EnvironmentClient {
         Call::new(self.transport.clone(), method, operation::path(&path))
     }
 
-    /// Reads a document as a value. The result reflects every change that was acknowledged before.
+    /// Reads a document as a value. The result reflects every change that was acknowledged before the call.
     pub async fn get<T: DeserializeOwned>(&self, key: &str) -> Result<T, Error> {
         let answer = self.call(Method::GET, &["configs", key, "content"]).send().await?;
         let differs = |source| Error::Document { key: key.to_owned(), source };
@@ -130,7 +130,7 @@ impl EnvironmentClient {
         selection.prefixes.iter().fold(call, |call, prefix| call.query("prefix", prefix))
     }
 
-    /// Keeps the selected configs current in memory. Returns when they are complete.
+    /// Keeps the selected configs current in memory. Returns once the initial state is loaded.
     pub async fn snapshot(&self, selection: Selection) -> Result<Snapshot, Error> {
         Snapshot::start(self.watch_call(&selection), |_| {}).await
     }

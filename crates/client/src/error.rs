@@ -29,12 +29,12 @@ pub enum Error {
         /// The last failure.
         source: Box<dyn StdError + Send + Sync>,
     },
-    /// The response is not from Guardian, but for example from a proxy.
+    /// The response cannot be read or parsed, or is not from Guardian. It may be from a proxy.
     #[error("invalid answer with status {status}: {detail}")]
     InvalidAnswer {
         /// The HTTP status.
         status: u16,
-        /// The error, or the address and its response.
+        /// The read or parse error, or the URLs of the nodes and the start of the response.
         detail: String,
     },
     /// The document does not have the requested type.
@@ -97,7 +97,7 @@ impl Error {
         }
     }
 
-    /// Whether the same call may succeed later without a change.
+    /// Whether retrying the same call later may succeed.
     pub fn is_temporary(&self) -> bool {
         match self {
             Self::Unavailable { .. } | Self::OutcomeUnknown { .. } => true,
@@ -113,7 +113,7 @@ impl Error {
 }
 
 /// Whether the node refuses a watch because the project or the principal has too many watchers there. Other nodes may
-/// have fewer, for example after the watchers of a lost node have moved to one of them.
+/// have fewer watchers, for example if those of a lost node all moved to this node.
 pub(crate) fn is_watcher_quota(problem: &ProblemBody) -> bool {
     problem.code == ProblemCode::Known(Code::QuotaExceeded)
         && problem.limit.as_ref().is_some_and(|limit| limit == "watchers")

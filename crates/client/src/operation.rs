@@ -24,8 +24,8 @@ pub(crate) fn is_change(method: &Method) -> bool {
     !method.is_safe()
 }
 
-/// Whether the operation accepts an `Idempotency-Key`: changes to the replicated state do, except imports. Changes to
-/// users, roles and members of the cluster do not.
+/// Whether the operation accepts an `Idempotency-Key`. Changes to the replicated state accept one, except imports.
+/// Changes to users, roles and cluster members do not.
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
     let Some(rest) = path.strip_prefix("/api/v1/projects") else { return false };
     let below_project = rest.trim_start_matches('/').split('/').nth(1);
@@ -38,7 +38,7 @@ mod tests {
     use std::path::Path;
     use yaml_serde::Value;
 
-    /// Every operation of the contract, with whether it has the header `Idempotency-Key`.
+    /// Every operation in `openapi.yaml`, and whether it accepts the header `Idempotency-Key`.
     fn operations() -> Vec<(Method, String, bool)> {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../openapi.yaml");
         let text = std::fs::read_to_string(file).expect("openapi.yaml can be read");

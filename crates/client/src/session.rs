@@ -22,8 +22,8 @@ const REFRESH_BEFORE: Duration = Duration::from_secs(30);
 /// Maximum time to wait for another process that refreshes the session.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(20);
 const LOCK_PAUSE: Duration = Duration::from_millis(20);
-/// After a lost response, the request can be repeated safely for 10 s. Later, the server considers the
-/// refresh token stolen.
+/// Timeout for a refresh with all its retries. After a lost response, a retry is safe for 10 s. After that, the server
+/// treats the refresh token as stolen.
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(8);
 const REFRESH_PAUSE: Duration = Duration::from_millis(100);
 
@@ -102,7 +102,7 @@ impl SessionFile {
         }
     }
 
-    /// An access token that is valid for a while.
+    /// Returns an access token that is not about to expire.
     pub(crate) async fn access_token(&self, nodes: &Nodes) -> Result<Secret, Error> {
         let tokens = self.read()?;
         if tokens.is_fresh() {

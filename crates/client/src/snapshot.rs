@@ -82,8 +82,8 @@ impl SnapshotState {
         }
     }
 
-    /// The changes from this view to the complete state with which a new watch begins. A new watch does not know this
-    /// view, so it reports no deletions.
+    /// Computes the changes between this view and the initial state of a new watch. This includes deletions, which a
+    /// new watch does not report.
     fn changes_to(&self, state: Vec<WatchUpdate>, revision: u64) -> Vec<WatchUpdate> {
         let mut missing: BTreeSet<String> = self.items.keys().cloned().collect();
         let mut changes = Vec::new();
@@ -162,8 +162,8 @@ impl Drop for Snapshot {
     }
 }
 
-/// Applies complete revisions until the watch ends. Returns the reason. `is_new`: the watch begins with the whole
-/// state.
+/// Applies complete revisions until the watch ends. Returns the reason. `is_new` means that the watch begins with the
+/// whole state.
 async fn follow(
     mut watch: Watch,
     mut is_new: bool,
@@ -193,7 +193,7 @@ async fn follow(
     ended()
 }
 
-/// A watch ends with an error, so this is not expected.
+/// The error for a watch that ends without reporting one, which should not happen.
 fn ended() -> Error {
     Error::Invalid("the watch has ended".to_owned())
 }

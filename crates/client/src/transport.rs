@@ -43,7 +43,7 @@ struct Attempts<'a> {
     left: usize,
     /// Whether an earlier attempt may have taken effect.
     unsettled: bool,
-    /// The time since which no node accepts a connection.
+    /// Since when all nodes have been unreachable.
     unreachable_since: Option<Instant>,
     /// Whether a new access token was fetched after a refusal.
     renewed: bool,
@@ -79,7 +79,7 @@ impl Transport {
         }
     }
 
-    /// Makes a call once, with a body that can be read once.
+    /// Makes a call without retries, because its body can be read only once.
     pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<ApiResponse, Error> {
         let mut attempts = Attempts::new(self, request);
         let token = self.credential.token(&self.nodes).await?;

@@ -193,7 +193,8 @@ fn snapshot(version: u64, revision: u64) -> String {
     )
 }
 
-/// Watches until the node refuses. Returns the versions, the complete revisions times ten, and the resume points.
+/// Watches until the node refuses. Returns the events and the resume points. A `Put` is recorded as its version, and a
+/// `Synced` as ten times its revision.
 async fn watched(
     answers: impl IntoIterator<Item = ScriptedResponse>,
     clusters: &[&'static str],

@@ -20,7 +20,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    /// `ca_file` is the authority of the nodes, if they have TLS.
+    /// `ca_file` is the CA certificate of the nodes, if they use TLS.
     pub(super) fn new(key: &str, ca_file: Option<&Path>) -> anyhow::Result<Self> {
         let mut http = reqwest::Client::builder().no_proxy().timeout(REQUEST_TIMEOUT);
         if let Some(file) = ca_file {

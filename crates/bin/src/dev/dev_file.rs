@@ -17,7 +17,7 @@ struct DevFile<'a> {
     api_key: &'a str,
     project: &'a str,
     environment: &'a str,
-    /// The authority of the nodes, if they have TLS.
+    /// The CA certificate of the nodes, if they use TLS.
     #[serde(skip_serializing_if = "Option::is_none")]
     ca_file: Option<&'a Path>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -32,14 +32,14 @@ struct AdminEntry<'a> {
 
 #[derive(Serialize)]
 struct NodeEntry<'a> {
-    /// A string, because JavaScript numbers cannot hold it.
+    /// A string, because the id is too large for a JavaScript number.
     id: String,
     name: &'a str,
     url: &'a str,
     pid: Option<u32>,
 }
 
-/// Writes the record atomically.
+/// Writes `dev.json` atomically.
 pub(super) fn write(folder: &Folder, pids: &Pids) -> anyhow::Result<()> {
     let content = DevFile {
         nodes: folder
@@ -65,7 +65,7 @@ pub(super) fn write(folder: &Folder, pids: &Pids) -> anyhow::Result<()> {
     private_file::replace(&folder.dir.join(FILE), &text).context("dev.json cannot be written")
 }
 
-/// Removes the record of an earlier run.
+/// Removes the `dev.json` of an earlier run.
 pub(super) fn remove(dir: &Path) -> io::Result<()> {
     match std::fs::remove_file(dir.join(FILE)) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),

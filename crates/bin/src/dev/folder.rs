@@ -59,10 +59,10 @@ pub(super) struct Folder {
     pub(super) dir: PathBuf,
     pub(super) program: PathBuf,
     pub(super) admin_key: String,
-    /// `None` in a folder of an older release without users.
+    /// `None` if the folder was created by an older release that had no users.
     pub(super) admin: Option<Admin>,
     pub(super) nodes: Vec<DevNode>,
-    /// The authority of the nodes, if they have TLS.
+    /// The CA certificate of the nodes, if they use TLS.
     pub(super) ca_file: Option<PathBuf>,
     _lock: File,
 }

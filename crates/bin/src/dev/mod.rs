@@ -25,8 +25,8 @@ const READY_TIMEOUT: Duration = Duration::from_mins(1);
 /// The file with the context of the cluster, in its folder.
 const CONTEXT_FILE: &str = "config.toml";
 
-/// Runs until a signal. The runtime is single-threaded: the nodes get a signal when the thread that started
-/// them ends, so this must be the main thread.
+/// Runs until a stop signal arrives. The runtime is single-threaded, so that the main thread starts the nodes. This
+/// matters because a node receives SIGTERM when the thread that started it ends.
 pub fn run(args: &DevArgs) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -96,7 +96,7 @@ fn store_context(folder: &Folder) -> anyhow::Result<()> {
         .context("the context cannot be stored")
 }
 
-/// Waits for every node, creates the first project, writes the record and composes the banner.
+/// Waits for every node, creates the first project, writes `dev.json` and composes the banner.
 async fn make_ready(folder: &Folder, pids: &Pids) -> anyhow::Result<String> {
     let client = Client::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {

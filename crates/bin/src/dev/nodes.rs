@@ -84,8 +84,8 @@ impl Nodes {
     }
 }
 
-/// Worker threads per node if `nodes` of them share this machine: an equal share of the cores, at least one;
-/// `TOKIO_WORKER_THREADS` overrides it.
+/// Worker threads per node when `nodes` nodes share this machine: an equal share of the cores, at least one.
+/// `TOKIO_WORKER_THREADS` overrides the number.
 fn threads_each(nodes: usize) -> String {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let each = (cores / nodes.max(1)).max(1);

@@ -1,4 +1,4 @@
-//! TLS for the clients of a development cluster: one certificate for this machine, from an authority of its own.
+//! TLS for the clients of a development cluster: one certificate for this machine, issued by a dedicated CA.
 
 use crate::cluster_files::{MemberPlan, SETTINGS_FILE};
 use crate::pki::ClusterCa;

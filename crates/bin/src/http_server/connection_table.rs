@@ -1,5 +1,5 @@
-//! The open connections and eviction: limits per client address first, then in total, with additional slots
-//! for probes.
+//! Tracks open connections and evicts idle ones. The limit per client address applies first, then the total limit.
+//! Probes have additional slots.
 
 use std::cmp::Reverse;
 use std::collections::{HashMap, VecDeque};
@@ -12,8 +12,8 @@ use tokio_util::sync::CancellationToken;
 
 /// Prefix length of IPv6 addresses that count as one client: a client usually has a whole /64.
 const CLIENT_PREFIX_BITS: u32 = 64;
-/// Maximum number of evictions per second and address for new connections of the same address; the search for
-/// an idle connection is expensive.
+/// Maximum number of times per second that an address may evict its own connections to open new ones. The search for an
+/// idle connection is expensive.
 const EVICTIONS_PER_SECOND_MAX: u32 = 200;
 /// Minimum interval between two log lines about evictions.
 const WARNING_INTERVAL: Duration = Duration::from_mins(1);
@@ -33,12 +33,12 @@ pub(super) struct ConnectionLimits {
 pub(super) struct ConnectionState {
     client: SocketAddr,
     began: Instant,
-    /// Requests whose responses are not sent yet; `requests` counts all requests.
+    /// The number of requests whose responses are not sent yet. The field `requests` counts all requests.
     in_flight: AtomicUsize,
     requests: AtomicUsize,
     /// When the last request ended, in milliseconds since `began`.
     idle_since_ms: AtomicU64,
-    /// Unsent parts of responses; `sent_ms` is the time of the last sent part.
+    /// The number of unsent response parts. The field `sent_ms` is the time at which the last part was sent.
     unsent: AtomicUsize,
     sent_ms: AtomicU64,
     /// Cancelled to evict the connection.
@@ -165,7 +165,7 @@ impl ConnectionTable {
     ///
     /// - At the limit of the address, an idle connection of this address is evicted.
     /// - At the total limit, an idle connection of the address with the most connections is evicted.
-    /// - If no connection is idle, the new one only serves probes.
+    /// - If no connection is idle, the new connection only serves probes.
     /// - `None` if the address exceeds [`EVICTIONS_PER_SECOND_MAX`]; the connection must be closed at once.
     pub(super) fn enter(self: &Arc<Self>, client: SocketAddr) -> Option<ConnectionSlot> {
         let key = client_key(client.ip());

@@ -1,5 +1,5 @@
-//! The maximum number of connections. Each uses a file descriptor; some are reserved for the store, the log,
-//! peers and the identity database.
+//! Computes the maximum number of connections. Each connection uses a file descriptor. Some descriptors are reserved
+//! for the store, the log, peers and the identity database.
 
 use super::ConnectionRules;
 use super::connection_table::ConnectionLimits;
@@ -32,7 +32,7 @@ pub(super) fn slots(rules: &ConnectionRules) -> ConnectionLimits {
             "connection limit reduced by the limit of open files: raise it (ulimit -n, LimitNOFILE)"
         );
     }
-    // One address never gets more than three quarters.
+    // One address never gets more than three quarters of all connections.
     let per_address = rules.per_address_max.map(|max| max.min(total - total / 4));
     ConnectionLimits { total, per_address, probes: PROBES_MAX }
 }

@@ -35,7 +35,8 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Timeout of the head of the first request, and of each later one on HTTP/1.1, including idle time.
+/// Timeout for reading the head of the first request. On HTTP/1.1 it also applies to each later request, and includes
+/// the idle time before that request.
 const HEADER_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum size of a request head, in bytes. Larger than the API's limits (16 KiB of headers, 8 KiB of URL),
 /// so that the API's limits apply first and the refusal is a problem document.
@@ -44,8 +45,8 @@ const HEAD_BYTES_MAX: u32 = 32 * 1024;
 const STREAMS_MAX: u32 = 100;
 /// Maximum HTTP/2 send buffer per stream, in bytes.
 const SEND_BUFFER_BYTES: usize = 64 * 1024;
-/// Maximum number of pending streams that the client has reset, and of streams reset after client errors,
-/// before the connection is closed ("rapid reset").
+/// Limits against "rapid reset" attacks: pending streams that the client has reset, and streams that were reset after
+/// client errors. Above either limit, the connection is closed.
 const RESETS_MAX: usize = 20;
 const ERROR_RESETS_MAX: usize = 256;
 /// Interval and timeout of HTTP/2 keep-alive pings.
@@ -67,7 +68,7 @@ pub(crate) fn listen(addr: SocketAddr) -> io::Result<TcpListener> {
 /// Binds an address without listening, so connections are still refused.
 pub(crate) fn bind(addr: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if addr.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // As `TcpListener::bind` does, so that a restarted node can bind at once.
+    // Set `SO_REUSEADDR`, as `TcpListener::bind` does, so that a restarted node can bind at once.
     socket.set_reuseaddr(true)?;
     socket.bind(addr)?;
     Ok(socket)
@@ -182,7 +183,7 @@ struct AcceptLoop {
 impl AcceptLoop {
     async fn run(self, listener: TcpListener, open_max: usize) {
         loop {
-            // One of the tasks is the accept loop.
+            // `>` rather than `>=`, because the accept loop itself is one of the tasks.
             while self.tasks.len() > open_max {
                 tokio::time::sleep(CLOSING_RETRY).await;
             }

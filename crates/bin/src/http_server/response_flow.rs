@@ -27,9 +27,9 @@ tokio::task_local! {
 /// One request and its response, until the response is sent or aborted.
 pub(super) struct ResponseFlow {
     state: Arc<ConnectionState>,
-    /// The data handed to the connection and not sent yet.
+    /// The number of parts that were handed to the connection but are not sent yet.
     unsent: AtomicUsize,
-    /// The time of the last sent part, or of the first unsent one, in milliseconds of the state's clock.
+    /// When the last part was sent or the first unsent part was queued, in milliseconds since the connection began.
     progress_ms: AtomicU64,
     /// Wakes the task that waits for the last part.
     waker: Mutex<Option<Waker>>,
@@ -72,7 +72,7 @@ impl ResponseFlow {
 
     /// Holds the reservation until the end of the response.
     pub(super) fn keep(&self, hold: ResponseReservation) {
-        // Set once: there is one response.
+        // Cannot be set twice, because there is only one response.
         let _ = self.hold.set(hold);
     }
 
@@ -196,7 +196,7 @@ impl<B: Body<Data = Bytes> + Unpin> Body for ChunkedBody<B> {
         Poll::Ready(Some(Ok(Frame::data(this.flow.part(part)))))
     }
 
-    /// A response of one part ends with that part, which saves a frame.
+    /// A single-part response ends the stream with that part, which saves a frame.
     fn is_end_stream(&self) -> bool {
         self.rest.is_empty() && self.handed_over < 2 && self.inner.is_end_stream()
     }

@@ -29,7 +29,7 @@ pub struct ClientTlsRules {
     pub cert_file: PathBuf,
     /// The private key, PEM.
     pub key_file: PathBuf,
-    /// The authority of client certificates, PEM; `None` to request none.
+    /// The CA of client certificates, PEM; `None` to not request client certificates.
     pub client_ca_file: Option<PathBuf>,
     /// The accepted versions of TLS.
     pub versions: Vec<&'static SupportedProtocolVersion>,
@@ -99,7 +99,7 @@ impl ClientTlsRules {
                 for certificate in certificate::chain(file, &authority)? {
                     roots.add(certificate)?;
                 }
-                // A client may also use an API key or sign in.
+                // A client certificate is optional, because a client may also use an API key or sign in.
                 let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider);
                 builder.with_client_cert_verifier(verifier.allow_unauthenticated().build()?)
             }

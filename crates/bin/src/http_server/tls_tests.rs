@@ -79,7 +79,7 @@ async fn connect_with(server: &HttpServer, config: ClientConfig) -> io::Result<T
     TlsConnector::from(Arc::new(config)).connect(name, tcp).await
 }
 
-/// Writes the pair into a new folder and lets the link `tls` point to it, as Kubernetes does.
+/// Writes the certificate and its key into a new folder and points the symlink `tls` to it, as Kubernetes does.
 fn place(dir: &Path, folder: &str, (certificate, key): &(String, String)) {
     let new = dir.join(folder);
     std::fs::create_dir(&new).expect("a folder");

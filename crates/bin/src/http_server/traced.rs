@@ -8,7 +8,7 @@ use tracing::Span;
 /// The header of W3C Trace Context.
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 
-/// The path of all operations of the API. Probes and scrapes of metrics have no traces.
+/// The path prefix of all API operations. Probes and metrics scrapes are not traced.
 const API: &str = "/api/";
 
 /// Begins the span of a request. If the span is exported, it replaces the client's span in `traceparent`, so that the

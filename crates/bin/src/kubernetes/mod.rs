@@ -1,7 +1,8 @@
 //! Commands that run in a pod, as Jobs of the chart.
 //!
-//! `guardian pki kubernetes` creates missing Secrets of a cluster, and renews certificates in steps with enough time
-//! between them for every pod. It never replaces other contents, so it can run at any time.
+//! `guardian pki kubernetes` creates the missing Secrets of a cluster and renews certificates. It renews in steps, and
+//! leaves every pod enough time to load the files of each step. It never replaces other contents, so it can run at any
+//! time.
 
 pub(crate) mod account;
 mod api;
@@ -74,7 +75,8 @@ struct ClusterSecrets<'a> {
 }
 
 impl ClusterSecrets<'_> {
-    /// Creates the administrator key in `NAME-admin`, and its digest and the secrets of the members in `NAME-secrets`.
+    /// Creates the administrator key in `NAME-admin`. Stores the key's digest and the members' secrets in
+    /// `NAME-secrets`.
     async fn create_missing(&self) -> anyhow::Result<()> {
         if self.api.get(&self.of("secrets")).await?.is_some() {
             return Ok(());

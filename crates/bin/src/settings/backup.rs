@@ -39,8 +39,8 @@ pub struct BackupSection {
     #[default = 7]
     #[schemars(range(min = 1, max = 10_000))]
     pub keep: usize,
-    /// A file with keys, to encrypt backups. `guardian backup new-key` and `age-keygen` create one. The file must
-    /// contain a secret key, because a new leader reads the backups that the previous leader wrote.
+    /// A file with the keys that encrypt backups. `guardian backup new-key` and `age-keygen` create such a file. It
+    /// must contain a secret key, because a new leader reads the backups that the previous leader wrote.
     #[schemars(extend("format" = PATH))]
     pub key_file: String,
 }

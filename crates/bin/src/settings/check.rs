@@ -56,7 +56,7 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
             for (at, table) in tables.iter_mut().enumerate() {
                 keep(table, items, &format!("{path}[{at}]"), faults);
             }
-            // An element whose invalid settings were removed would cause a second error.
+            // Remove the whole list if an element is invalid. The incomplete element would cause a second error.
             faults.len() == before
         }
         _ => {
@@ -94,7 +94,7 @@ fn validator(schema: &Json) -> Option<Validator> {
     options.build(schema).ok()
 }
 
-/// The refused value, unless it may be a secret.
+/// The refused value for an error message. Values that may be secret are left out.
 fn rejected_value(value: &Json, schema: &Json) -> String {
     match value {
         Json::String(text) if text.is_empty() => ", and is required".to_owned(),

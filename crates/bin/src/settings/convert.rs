@@ -43,7 +43,7 @@ impl Settings {
     }
 }
 
-/// The configured number of requests in progress, or as many as this machine can serve with short queues.
+/// The configured limit on in-flight requests. If it is 0, the number that this machine can serve with short queues.
 fn requests_max(limits: &LimitsSection) -> usize {
     match limits.requests_max {
         0 => REQUESTS_PER_CORE_MAX * std::thread::available_parallelism().map_or(1, usize::from),

@@ -25,7 +25,7 @@ pub(super) struct Members {
     pub(super) join: bool,
 }
 
-/// Checks the settings of this node and the members; `None` if they are not valid. The id of this node may be in
+/// Checks the settings of this node and the members; `None` if they are not valid. The id of this node may be read from
 /// `data_dir`.
 pub(super) fn members(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<Members> {
     let declared = &settings.cluster.members;

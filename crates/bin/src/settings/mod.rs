@@ -1,4 +1,4 @@
-//! Settings: a TOML file, then environment variables `GUARDIAN__SECTION__KEY`, then `--set`; the later wins.
+//! Settings come from a TOML file, environment variables `GUARDIAN__SECTION__KEY`, and `--set`. Later sources win.
 //!
 //! - Every setting is declared once, in the module `sections`; other keys are refused.
 //! - Relative paths are relative to the folder of the file.

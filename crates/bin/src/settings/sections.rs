@@ -40,8 +40,8 @@ pub struct Settings {
 #[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NodeSection {
-    /// The node id. If it is not set, the node draws a random id and stores it in the data folder, so that a lost disk
-    /// never returns with an old id.
+    /// The node id. If it is not set, the node generates a random id and stores it in the data folder. A node that lost
+    /// its disk then never returns with its old id.
     #[schemars(extend("format" = MEMBER_ID))]
     pub id: String,
     /// The name of this member, as in its certificate.
@@ -71,7 +71,7 @@ pub struct HttpSection {
     #[schemars(range(min = 100, max = 600_000))]
     pub request_timeout_ms: u64,
     /// Maximum number of clients that watch or wait for a change at the same time. Each needs a connection. A project
-    /// may use half of them, or as many as its quotas say, up to three quarters. A principal may use a quarter.
+    /// may use half of this limit, or up to three quarters if its quotas allow. A principal may use a quarter.
     #[default = 10_000]
     #[schemars(range(min = 1, max = 100_000))]
     pub watchers_max: usize,
@@ -79,8 +79,8 @@ pub struct HttpSection {
     #[default = 15_000]
     #[schemars(range(min = 100, max = 60_000))]
     pub watch_heartbeat_ms: u64,
-    /// The number of proxies that every request passes. That many entries of `X-Forwarded-For`, from the right,
-    /// are trusted, as is `X-Forwarded-Proto`. With 0 the address of the connection is used, so that all clients
+    /// The number of proxies that every request passes through. That many entries of `X-Forwarded-For`, counted from
+    /// the right, are trusted, as is `X-Forwarded-Proto`. With 0, the address of the connection is used, so all clients
     /// behind a proxy count as one address.
     #[default = 0]
     #[schemars(range(max = 8))]
@@ -125,11 +125,11 @@ pub struct TlsSection {
     /// The private key of the certificate, PEM.
     #[schemars(extend("format" = PATH))]
     pub key_file: String,
-    /// The authority of client certificates, PEM. Clients may then send a certificate. Without one they need an API key
-    /// or a session.
+    /// The authority of client certificates, PEM. If it is set, clients may send a certificate. Clients without a
+    /// certificate need an API key or a session.
     #[schemars(extend("format" = PATH))]
     pub client_ca_file: String,
-    /// The API keys that client certificates stand for: a name in the certificate (DNS name, URI, email address or
+    /// Maps client certificates to API keys. Each entry is a name in the certificate (DNS name, URI, email address or
     /// common name), `=`, the project, `/` and the id of the API key.
     #[schemars(length(max = 1000), extend("items" = { "type": "string", "format": CLIENT_KEY }))]
     pub client_keys: Vec<String>,
@@ -175,12 +175,13 @@ pub struct BootstrapSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftSection {
-    /// Number of log entries between two snapshots. As many entries, up to 100,000, are kept for members that lag.
+    /// Number of log entries between two snapshots. The same number of entries, up to 100,000, is kept for lagging
+    /// members.
     #[default = 100_000]
     #[schemars(range(min = 10, max = 10_000_000))]
     pub snapshot_every_entries: u64,
-    /// Size of the log entries between two snapshots, if it is reached before `raft.snapshot_every_entries`. The log
-    /// uses at most about three times as much plus 32 MiB, and 2 GiB more while a member receives a snapshot.
+    /// Size of log entries that triggers a snapshot, if it is reached before `raft.snapshot_every_entries`. The log
+    /// uses at most about three times this size plus 32 MiB, and 2 GiB more while a member receives a snapshot.
     #[default = 268_435_456]
     #[schemars(range(min = 1_048_576, max = 1_099_511_627_776_u64))]
     pub snapshot_every_bytes: u64,
@@ -195,8 +196,8 @@ pub struct StorageSection {
     #[default = 33_554_432]
     #[schemars(range(min = 1_048_576, max = 1_099_511_627_776_u64))]
     pub cache_bytes: u64,
-    /// Free space below which the cluster refuses changes that increase disk use with 507 `disk_full`. With 0
-    /// it is 5 % of the disk, at least 256 MiB and at most 1 GiB, and never more than a quarter of the disk.
+    /// Minimum free disk space. Below it, the cluster responds with 507 `disk_full` to changes that increase disk use.
+    /// 0 means 5 % of the disk, at least 256 MiB and at most 1 GiB, and never more than a quarter of the disk.
     #[schemars(range(max = 1_125_899_906_842_624_u64))]
     pub free_bytes_min: u64,
 }
@@ -209,8 +210,8 @@ pub struct LogSection {
     #[default = "json"]
     #[schemars(extend("enum" = ["json", "text"]))]
     pub format: String,
-    /// The log level, and the levels of single modules. openraft warns about every heartbeat that a member
-    /// misses. SIGHUP reloads this setting.
+    /// The log level, and the levels of individual modules. openraft warns about every heartbeat that a member misses.
+    /// SIGHUP reloads this setting.
     #[default = "info,openraft=error,chunked_wal=warn,raft_log=warn"]
     pub filter: String,
     /// Access log sampling: one line per this many requests. 0 disables the access log. Otherwise responses with
@@ -249,8 +250,8 @@ pub struct ClusterSection {
     /// data folder is in use: the cluster then stores its members itself.
     #[schemars(length(min = 1, max = MEMBERS_MAX))]
     pub members: Vec<MemberEntry>,
-    /// Time without a response after which a member is replaced by a node that waits under its name with an empty data
-    /// folder. 0 leaves this to `guardian cluster replace`.
+    /// Time after which an unresponsive member is replaced automatically. The replacement is a waiting node with the
+    /// same name and an empty data folder. With 0, only `guardian cluster replace` replaces members.
     #[schemars(range(max = 525_600))]
     pub auto_replace_after_minutes: u64,
 }
@@ -277,7 +278,7 @@ pub struct MemberEntry {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct LimitsSection {
-    /// Reads per principal, also the burst. 0 disables the limit.
+    /// Reads per principal. This is also the burst size. 0 disables the limit.
     #[default = 50_000]
     #[schemars(range(max = 1_000_000))]
     pub read_per_second: u32,
@@ -313,8 +314,8 @@ pub struct LimitsSection {
     #[default = 512]
     #[schemars(range(min = 16, max = 1_048_576))]
     pub answer_mib: usize,
-    /// Maximum number of requests in progress; 0 means 256 for each processor core. A project runs an eighth of this
-    /// number at a time. Lower it if the node shares its cores. Raise it if disks or the network are slow.
+    /// Maximum number of requests in progress; 0 means 256 for each processor core. One project may run an eighth of
+    /// this number at a time. Lower the limit if the node shares its cores. Raise it if disks or the network are slow.
     #[schemars(range(max = 1_048_576))]
     pub requests_max: usize,
 }
@@ -336,12 +337,12 @@ pub struct IdentitySection {
     pub migrate: bool,
     /// The folder with the secrets of the cluster, identical on every member: `signing-N.pem`, `pepper-N.key`,
     /// `cluster-N.key`. `guardian init` creates them. The environment variables `GUARDIAN_SIGNING_KEY`,
-    /// `GUARDIAN_PEPPER` and `GUARDIAN_CLUSTER_KEY` add one of each, which counts as the newest.
+    /// `GUARDIAN_PEPPER` and `GUARDIAN_CLUSTER_KEY` each add one secret, which counts as the newest of its kind.
     #[default = "secrets"]
     #[schemars(extend("format" = PATH))]
     pub secrets_dir: String,
-    /// Secrets, such as `signing-1`, to use for new tokens and hashes instead of the newest of their kind, while
-    /// newer ones are distributed to all members.
+    /// Secrets, such as `signing-1`, to use for new tokens and hashes instead of the newest of their kind. Set this
+    /// while newer secrets are being distributed to all members.
     pub secrets_in_use: Vec<String>,
     /// The issuer of access tokens (`iss`). If not set, `guardian:<cluster id>`.
     pub issuer: String,
@@ -356,7 +357,7 @@ pub struct IdentitySection {
     #[default = 12]
     #[schemars(range(min = 10, max = 16))]
     pub bcrypt_cost: u32,
-    /// Time after which a session that is not refreshed ends.
+    /// Time without a refresh after which a session ends.
     #[default = 30]
     #[schemars(range(min = 5, max = 1_440))]
     pub session_idle_minutes: u64,
@@ -373,7 +374,7 @@ pub struct IdentitySection {
     #[schemars(range(min = 1, max = 3_650))]
     pub audit_kept_days: u64,
     /// The identity providers.
-    // An empty list in a generated file would conflict with an added `[[identity.providers]]`.
+    // Omitted from generated files if empty, because it would conflict with `[[identity.providers]]` added later.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("default" = []))]
     pub providers: Vec<ProviderEntry>,

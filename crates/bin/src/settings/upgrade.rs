@@ -12,8 +12,8 @@ const MINUTE_S: u64 = 60;
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpgradeSection {
-    /// Time after an upgrade of all members until the leader activates the newest format version. Until then, every
-    /// member can return to the previous release. 0 leaves the activation to `guardian cluster activate`.
+    /// How long the leader waits, after all members are upgraded, before it activates the newest format version. Until
+    /// then, every member can return to the previous release. 0 leaves the activation to `guardian cluster activate`.
     #[default = 1440]
     #[schemars(range(max = 525_600))]
     pub activate_after_minutes: u64,

@@ -84,7 +84,7 @@ pub struct UpdateOutcome {
 pub struct Board(watch::Sender<Vec<Entry>>);
 
 impl Board {
-    /// Creates the board from each target's path and the configs that it was written from in the previous run.
+    /// Creates the board. Each item is a target's path and the configs that the previous run wrote to the target.
     pub fn new(targets: impl Iterator<Item = (String, Option<Arc<Configs>>)>) -> Self {
         let entry = |(path, applied)| {
             let state = TargetState::Pending;
@@ -134,7 +134,7 @@ impl Board {
         }
     }
 
-    /// Changes an entry, and logs a new state once.
+    /// Changes an entry. Logs its status if the state or the content has changed.
     fn change(&self, target: usize, change: impl FnOnce(&mut Entry)) {
         self.0.send_if_modified(|entries| {
             let entry = &mut entries[target];

@@ -1,4 +1,4 @@
-//! The agent without network and processes: follows environments, and updates targets.
+//! The core of the agent: follows environments and updates targets. Network access and processes are injected.
 
 use super::board::Board;
 use super::keep::Keeper;
@@ -32,7 +32,7 @@ pub struct Plan {
     pub served: Vec<Pattern>,
     /// Whether the last config of a served pattern is removed when the server deletes it.
     pub allow_empty: bool,
-    /// The maximum age of a copy.
+    /// The maximum age of the last known good copy on disk.
     pub max_stale: Option<Duration>,
 }
 
@@ -61,7 +61,7 @@ pub struct FollowedEnvironment {
     pub replica: watch::Receiver<Replica>,
 }
 
-/// An environment before it is followed.
+/// The data needed to start following an environment.
 struct Start {
     name: String,
     /// The targets with their indices.
@@ -151,7 +151,7 @@ impl Core {
         }
     }
 
-    /// Whether every target has handled the newest state or the newest failure, and no reload is pending.
+    /// Whether every target has processed the newest state or failure of its environment, and no reload is pending.
     pub fn is_settled(&self) -> bool {
         let entries = self.board.subscribe();
         let entries = entries.borrow();

@@ -72,7 +72,7 @@ struct Network {
 }
 
 impl Cluster {
-    /// The events that give the current state.
+    /// The watch events that describe the current state.
     fn events(&self) -> Result<VecDeque<WatchUpdate>, Error> {
         let synced = |cluster_id: &str, revision| {
             let origin =
@@ -191,7 +191,7 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
         cluster.send_modify(|cluster| *cluster = Cluster { revision: cluster.revision + 1, fault });
         sleep(HOUR / 2).await;
         if fault == Some(Fault::Unreachable) {
-            // The machine restarts, and its files were in memory.
+            // Simulate a reboot that loses the target file, as on a tmpfs.
             core.close().await;
             fs::remove_file(&file).expect("the file exists");
             core = start();

@@ -81,14 +81,14 @@ fn to_toml(document: &Document) -> Result<String, String> {
     toml::to_string(&table).map_err(|error| error.to_string())
 }
 
-/// Returns the text if it has the same values as the document.
+/// Returns `text` if parsing it gives the same values as the document. Fails otherwise.
 fn exact(document: &Document, text: String, syntax: Syntax) -> Result<String, String> {
     let back = parse(&text, syntax, "the file").map_err(|failure| failure.message().to_owned())?;
     let (before, after) = (sorted(document), sorted(&back));
     let differing = before.iter().zip(&after).find(|(before, after)| !same(before, after));
     match differing {
         None if before.len() == after.len() => Ok(text),
-        // The value may be a secret, and the reason is printed, so the reason does not contain the value.
+        // The error is printed, so it omits the value, which may be a secret.
         differing => {
             let place = differing.map(|(before, _)| before.pointer()).unwrap_or_default();
             Err(format!("{place} cannot be written exactly in this format"))

@@ -31,12 +31,12 @@ pub struct Keeper {
     pub reloader: Option<Arc<Reloader>>,
     /// The configs of the last accepted content.
     pub applied: Option<Arc<Configs>>,
-    /// Whether this process has compared the content on the disk.
+    /// Whether this process has checked that the content on disk matches the configs.
     pub verified: bool,
 }
 
 impl Keeper {
-    /// Updates the target until the replica ends.
+    /// Keeps the target up to date until the replica's channel closes.
     pub async fn run(mut self) {
         self.restore().await;
         let mut pause = RETRY_MIN;
@@ -61,8 +61,8 @@ impl Keeper {
         }
     }
 
-    /// Writes the last accepted content if the path does not exist, for example after a restart if the path was in
-    /// memory. The newest content may be rejected, so it cannot be used for this.
+    /// Restores the last accepted content if the path is missing, for example on a tmpfs after a reboot. Does not use
+    /// the newest content, which may be rejected.
     async fn restore(&mut self) {
         let Some(good) = self.applied.clone() else { return };
         if !self.target.path.exists() && self.write(&good, false).await.is_err() {
@@ -85,7 +85,7 @@ impl Keeper {
         }
         let same = self.applied.clone().filter(|applied| **applied == *configs);
         if same.is_none() || !self.verified {
-            // If the agent was killed, the copy may be older than the file.
+            // If the agent was killed, its last known good copy may be older than the target file.
             if !replica.is_confirmed() && self.target.path.exists() && !self.is_written(&configs).await {
                 let reason = "it differs from the last copy, and stays until a node can be reached";
                 return outcome(TargetState::Pending, Some(reason.to_owned()));
@@ -98,7 +98,7 @@ impl Keeper {
             }
         }
         self.verified = true;
-        // The same pointer means that nothing has changed.
+        // Reuse the old `Arc` if the configs are equal: the board detects changes by comparing pointers.
         let configs = same.unwrap_or(configs);
         self.applied = Some(configs.clone());
         let reason = state.retained_among(&configs);

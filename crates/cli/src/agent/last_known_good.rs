@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
-/// Time for which changes are collected before a copy is written. Each copy contains all configs.
+/// Delay that batches changes before a copy is written, because each write stores all configs.
 const COLLECT_TIME: Duration = Duration::from_secs(1);
 /// Interval at which the age of the copy is stored.
 const CONFIRM: Duration = Duration::from_secs(30);
@@ -34,14 +34,14 @@ impl LastKnownGood {
     pub fn applied(&self, target: &Target) -> Option<Arc<Configs>> {
         let path = target.path.display().to_string();
         if self.newest.contains(&path) {
-            // The settings of the target may have changed, so that it has none of the stored configs.
+            // If the target's settings have changed, its patterns may match none of the stored configs.
             let configs = self.state.select(&target.patterns);
             return Some(Arc::new(configs)).filter(|configs| !configs.is_empty() || target.allow_empty);
         }
         self.older.get(&path).cloned().map(Arc::new)
     }
 
-    /// Whether only the revision differs.
+    /// Whether the two copies are equal, ignoring the revision.
     fn has_configs_of(&self, other: &Self) -> bool {
         let ReplicaState { origin, configs, retained, .. } = &self.state;
         (origin, configs, retained) == (&other.state.origin, &other.state.configs, &other.state.retained)
@@ -83,7 +83,7 @@ impl Saver {
             let replica = self.replica.borrow_and_update().clone();
             if let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) {
                 let copy = LastKnownGood::new(state, &self.targets, &entries.borrow_and_update());
-                // The copy is as old as the last response of a server.
+                // The age of the copy is the time since a server last confirmed the configs.
                 let age = replica.age().unwrap_or_default();
                 let result = if written.as_ref().is_some_and(|written| copy.has_configs_of(written)) {
                     self.folder.set_age(&self.name, age)
@@ -101,7 +101,7 @@ impl Saver {
             if last {
                 return;
             }
-            // The senders end with the agent.
+            // Errors are ignored: the senders are dropped only when the agent stops.
             let changed = async {
                 tokio::select! { _ = self.replica.changed() => {}, _ = entries.changed() => {} }
             };

@@ -185,7 +185,7 @@ fn plan(origin: &Origin, settings: &AgentSettings, home: &Path) -> Result<Plan> 
 mod tests {
     use super::*;
 
-    /// Compares the reason why settings are refused.
+    /// Asserts that the settings are refused with this reason.
     fn check(settings: &str, reason: &str) {
         let settings: AgentSettings = toml::from_str(settings).expect("settings of the right form");
         let context = settings.context.clone().unwrap_or_default();

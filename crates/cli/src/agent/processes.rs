@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 use tokio::process::Command;
 use tokio::time::timeout;
 
-/// Maximum size of the output in the reason for a failed command, in bytes.
+/// Maximum number of output bytes quoted in the error of a failed command.
 const OUTPUT_BYTES_MAX: usize = 1024;
 /// Maximum wait for the rest of the output after a command has exited.
 const OUTPUT_PAUSE: Duration = Duration::from_millis(100);
@@ -106,7 +106,7 @@ fn failure(program: &str, status: ExitStatus, output: &[u8]) -> String {
     format!("`{program}` failed with {status}{separator}{}", output.trim())
 }
 
-/// Reads to the end. `last` contains the last bytes.
+/// Reads the stream to its end, and keeps its last bytes in `last`.
 async fn end_of(stream: Option<impl AsyncRead + Unpin>, last: &mut Vec<u8>) {
     let (Some(mut stream), mut buffer) = (stream, [0; OUTPUT_BYTES_MAX]) else { return };
     while let Ok(count @ 1..) = stream.read(&mut buffer).await {

@@ -80,11 +80,12 @@ impl Reload {
 #[derive(Debug)]
 pub struct Reloader {
     reload: Reload,
-    /// The name of the marker file that exists until the reload has succeeded, even if the agent is killed.
+    /// The name of the marker file for a pending reload. The file stays until the reload succeeds, even if the agent is
+    /// killed.
     mark: String,
     folder: Arc<StateFolder>,
     changed: Notify,
-    /// Also locked while the mark is set or removed.
+    /// This lock is also held while the marker file is created or removed.
     progress: Mutex<Progress>,
 }
 
@@ -102,7 +103,7 @@ struct Progress {
 }
 
 impl Reloader {
-    /// Creates a reloader. Requests a reload if the agent was killed before the last one.
+    /// Creates a reloader. Requests a reload if the previous run left one pending.
     pub fn new(reload: Reload, folder: Arc<StateFolder>) -> Self {
         let mark = format!("reload.{:08x}", crc32fast::hash(format!("{:?}", reload.action).as_bytes()));
         let (changed, mut progress) = (Notify::new(), Progress::default());
@@ -114,7 +115,7 @@ impl Reloader {
         Self { reload, mark, folder, changed, progress: Mutex::new(progress) }
     }
 
-    /// Whether this reloader performs this reload.
+    /// Whether this reloader is responsible for `reload`.
     pub fn does(&self, reload: &Reload) -> bool {
         self.reload == *reload
     }
@@ -145,7 +146,7 @@ impl Reloader {
         let mut earliest = Instant::now();
         loop {
             self.changed.notified().await;
-            // After the timeout, the other targets get a reload of their own.
+            // Targets that miss this timeout trigger a separate reload later.
             let _ = timeout(TOGETHER_MAX, all_handled(board, targets)).await;
             sleep_until(earliest).await;
             let mut pause = RETRY_MIN;
@@ -158,7 +159,7 @@ impl Reloader {
                 if done.is_ok() {
                     break;
                 }
-                // A further change may repair the failure.
+                // Retry early after another change, which may fix the failure.
                 let _ = timeout(pause, self.changed.notified()).await;
                 pause = (pause * 2).min(RETRY_MAX);
             }

@@ -52,7 +52,7 @@ pub struct ApiSettings {
     /// Additional configs to serve: keys, or prefixes followed by a star.
     #[serde(default)]
     pub configs: Vec<String>,
-    /// Whether the last of these `configs` is removed when the server deletes it.
+    /// Whether the last config that matches an entry of `configs` is removed when the server deletes it.
     #[serde(default)]
     pub allow_empty: bool,
 }

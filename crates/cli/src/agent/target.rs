@@ -49,7 +49,7 @@ pub struct Target {
 #[derive(Debug)]
 enum Source {
     File(Format),
-    /// File names do not contain the prefix up to its last slash.
+    /// The key prefix and the format. File names omit the prefix up to its last slash.
     Tree(String, Format),
     Template(Template),
 }

@@ -10,8 +10,8 @@ use std::error::Error as _;
 use std::fs;
 use std::path::PathBuf;
 
-/// Maximum number of instructions of one rendering, each with up to 64 bytes of text. Ends templates that do not
-/// terminate.
+/// Maximum number of instructions in one rendering; 64 bytes of text count as one instruction. Aborts templates that do
+/// not terminate.
 const FUEL: u64 = 1_000_000;
 
 /// A template in a file. The file is read for each change, so it can be edited.

@@ -5,7 +5,7 @@ use crate::follow::Configs;
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
-/// The files of the configs by relative path. File names do not contain the part of `prefix` up to its last slash.
+/// Renders one file per config, by relative path. File names omit `prefix` up to its last slash.
 pub fn files(configs: &Configs, prefix: &str, format: Format) -> Result<BTreeMap<PathBuf, Vec<u8>>, String> {
     let folder = prefix.rfind('/').map_or(0, |slash| slash + 1);
     let mut files: BTreeMap<PathBuf, Vec<u8>> = BTreeMap::new();
@@ -18,7 +18,7 @@ pub fn files(configs: &Configs, prefix: &str, format: Format) -> Result<BTreeMap
         let content = format.write(&config.content).map_err(|reason| format!("{key}: {reason}"))?;
         files.insert(name, content);
     }
-    // A path cannot be a file and a folder.
+    // A path cannot be both a file and a folder.
     let clash = files.keys().find_map(|name| {
         let above = name.ancestors().skip(1).find(|above| files.contains_key(*above))?;
         Some((above.to_owned(), name.clone()))

@@ -38,7 +38,7 @@ struct Draft {
     text: String,
     /// Remarks above the text.
     remarks: Vec<String>,
-    /// Whether the text is the result of a merge, which can be written unchanged.
+    /// Whether the text is the result of a merge. Such a text is saved even if the user does not edit it.
     is_merged: bool,
 }
 

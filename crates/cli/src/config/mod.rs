@@ -69,7 +69,7 @@ pub fn binding(text: &str) -> std::result::Result<BindingField, String> {
     Ok(BindingField::Named(BindingBody { name: name.to_owned(), version }))
 }
 
-/// Adds a suggestion to the failure of a command on a config: a similar key, or the invalid one.
+/// Improves the error of a config command: suggests a similar key if the config is missing, or names an invalid key.
 async fn suggest<T>(environment: &EnvironmentClient, key: &str, result: Result<T>) -> Result<T> {
     let failure = match result {
         Err(failure) if failure.code == Some(Code::ConfigNotFound) => failure,

@@ -8,7 +8,8 @@ use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
 use std::collections::BTreeSet;
 use time::OffsetDateTime;
 
-/// The revision of `text`: a number, or the last change at or before a time (RFC 3339).
+/// Resolves `text` to a revision. `text` is a revision number or a time (RFC 3339). A time resolves to the last change
+/// at or before it.
 pub async fn revision(environment: &EnvironmentClient, text: &str) -> Result<u64> {
     if let Ok(revision) = text.parse() {
         return Ok(revision);
@@ -21,8 +22,7 @@ pub async fn revision(environment: &EnvironmentClient, text: &str) -> Result<u64
     let then = list(environment, &[("at", text)]).await?;
     let mut newest = environment.call(Method::GET, &[]).json::<EnvironmentBody>().await?.revision;
     newest = then.iter().map(|config| config.meta.revision).fold(newest, u64::max);
-    // A config that did not exist at that time may have been deleted shortly before. The last change is then
-    // this deletion.
+    // The last change may be a deletion, so also check the configs that did not exist at that time.
     let existed: BTreeSet<&String> = then.iter().map(|config| &config.meta.key).collect();
     let now =
         list(environment, &[]).await?.into_iter().chain(list(environment, &[("deleted", "true")]).await?);

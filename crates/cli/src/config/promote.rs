@@ -25,7 +25,7 @@ pub struct PromoteArgs {
     /// Target environment
     #[arg(long, value_name = "ENVIRONMENT", add = complete::environments())]
     to: String,
-    /// JSON Pointer to a value that does not change, such as /db/url
+    /// JSON Pointer to a value to leave unchanged, such as /db/url
     #[arg(long, value_name = "POINTER")]
     exclude: Vec<String>,
     /// Resolution of conflicts: values that both environments changed

@@ -64,7 +64,7 @@ async fn all(invocation: &Invocation, environment: &EnvironmentClient, args: Rol
     }
     let name = environment.name();
     confirm(&format!("Roll back {count} of {name} to revision {to_revision}?"), args.yes)?;
-    // A person may take minutes to answer, and the operation has no precondition.
+    // Check the plan again: the user may take minutes to answer, and the rollback has no precondition.
     if !args.yes && dry_run().await? != plan {
         let changed = Failure::new(exit::CONFLICT, format!("{name} has changed since the plan was shown"));
         return Err(changed.advise("nothing was rolled back; run the command again to see the new plan"));

@@ -74,8 +74,8 @@ impl ContextFile {
         Self::open(path)
     }
 
-    /// Reads the file to change it. A missing file counts as empty. Other processes that change it wait until this is
-    /// dropped, so no change is lost.
+    /// Locks and reads the file for a change. A missing file counts as empty. Other writers wait until the returned
+    /// value is dropped, so no change is lost.
     pub fn read_for_change() -> Result<Self> {
         Self::open_for_change(path()?)
     }
@@ -100,7 +100,7 @@ impl ContextFile {
         Ok(Self { path, content, _lock: None })
     }
 
-    /// No contexts, for a file at this path.
+    /// A context file at this path, without any contexts.
     pub fn empty(path: PathBuf) -> Self {
         Self { path, content: Contexts::default(), _lock: None }
     }
@@ -168,7 +168,7 @@ fn path() -> Result<PathBuf> {
     })
 }
 
-/// Waits until no other process has the lock. Dropping the returned file releases it.
+/// Waits until no other process has the lock. Dropping the returned file releases the lock.
 fn lock(path: &Path) -> io::Result<File> {
     let file = File::create(path)?;
     for _ in 0..LOCK_ATTEMPTS {

@@ -85,14 +85,14 @@ impl Target {
         self.client_of(self.servers()?, credential, self.options.timeout)
     }
 
-    /// A client of one node, independent of the servers of the command. It has a short default timeout.
+    /// A client for the single node at `url`, instead of the command's servers. It has a short default timeout.
     pub fn client_at(&self, url: &str) -> Result<Client> {
         let seconds = self.options.timeout.unwrap_or(NODE_TIMEOUT_SECONDS);
         self.client_of(&[url.to_owned()], self.credential_at(url)?, Some(seconds))
     }
 
-    /// The credential for one node. A node behind a TLS proxy gets no credential unless the node itself uses TLS,
-    /// because the credential would be sent in plain text.
+    /// The credential for one node. If the command's servers all use HTTPS but `url` does not, as behind a TLS proxy,
+    /// returns no credential, because it would be sent in plain text.
     fn credential_at(&self, url: &str) -> Result<Credential> {
         let has_tls = |url: &str| url.starts_with("https:");
         let exposes = self.servers()?.iter().all(|server| has_tls(server)) && !has_tls(url);
@@ -143,7 +143,7 @@ impl Target {
         }
     }
 
-    /// The file with the session of the context, which may not exist.
+    /// The session file of the context. The file may not exist.
     pub fn session(&self) -> Option<SessionFile> {
         self.name.as_ref().map(|name| SessionFile::new(self.file.session(name)))
     }

@@ -1,4 +1,4 @@
-//! A part of a document by its JSON Pointer (RFC 6901), with the text as it is in the document.
+//! Selects a part of a document by its JSON Pointer (RFC 6901). The text of the part is unchanged.
 
 use guardian_client::api::Document;
 use serde_json::value::RawValue;

@@ -9,7 +9,7 @@ use std::collections::HashSet;
 use yaml_serde::{Mapping, Value};
 
 /// The key that includes the members of other mappings (<https://yaml.org/type/merge.html>). The parser does not report
-/// quotes, so a member with this name needs JSON.
+/// whether a key was quoted, so a document with a real `<<` member must be written in JSON.
 const MERGE_KEY: &str = "<<";
 /// The reason why a text with `---` between documents is refused.
 pub const SEVERAL_DOCUMENTS: &str = "several YAML documents in one file are not supported";
@@ -48,10 +48,10 @@ impl Serialize for AsJson<'_> {
     }
 }
 
-/// The members of a mapping, with included members in the place of the merge key. Own members take precedence, then
-/// those of earlier mappings. `None` if anything other than a mapping is included.
+/// The members of a mapping, with the merge key replaced by the members that it includes. The mapping's own members
+/// take precedence, then those of earlier included mappings. `None` if an included value is not a mapping.
 ///
-/// `Value::apply_merge` changes the order, and does not resolve the merge keys of included mappings.
+/// `Value::apply_merge` is not used: it changes the order, and does not resolve nested merge keys.
 fn merged_members(mapping: &Mapping) -> Option<Vec<(&Value, &Value)>> {
     let (mut members, mut included) = (Vec::new(), HashSet::new());
     for (name, value) in mapping {

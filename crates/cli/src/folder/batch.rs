@@ -19,7 +19,7 @@ pub fn batches(configs: &[PlannedChange]) -> Vec<&[PlannedChange]> {
             bytes += config.bytes();
             bytes <= BYTES_MAX
         });
-        // The server refuses a single document that is too large, with the reason.
+        // An oversized document is sent anyway, so that the server refuses it and gives the reason.
         let (batch, after) = rest.split_at(whole_keys(rest, fitting.count().max(1)));
         batches.push(batch);
         rest = after;

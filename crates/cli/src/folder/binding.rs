@@ -6,14 +6,14 @@ use crate::failure::{Failure, Result};
 use guardian_client::api::BindingField;
 
 impl Manifest {
-    /// The binding of a config: the pattern that equals its key, otherwise the longest `PREFIX*`.
+    /// The binding of a config. Uses the pattern that equals the key, or else the longest matching `PREFIX*`.
     pub fn binding(&self, key: &str) -> Result<BindingField> {
         let fits = |pattern: &str| match pattern.strip_suffix('*') {
             Some(prefix) => key.starts_with(prefix),
             None => key == pattern,
         };
         let fitting = self.bindings.iter().filter(|(pattern, _)| fits(pattern));
-        // An exact key is longer than each prefix of it with its star removed.
+        // An exact key wins over any prefix. Among prefixes, the longest wins.
         match fitting.max_by_key(|(pattern, _)| (!pattern.ends_with('*'), pattern.len())) {
             None => Ok(BindingField::Missing),
             Some((_, None)) => Ok(BindingField::Null),

@@ -78,7 +78,7 @@ impl PlannedChange {
         self
     }
 
-    /// The operation of a transaction. It fails if the config has changed since.
+    /// The operation of a transaction. It fails if the config has changed since the plan was made.
     pub fn operation(&self) -> TransactionOperationBody {
         let version = self.before.as_ref().map_or(0, |before| before.version);
         TransactionOperationBody {

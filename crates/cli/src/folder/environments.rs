@@ -38,8 +38,8 @@ impl EnvironmentDifference {
         differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract })
     }
 
-    /// Makes the changes that configs may need, such as a new base. A new environment with a base is abstract until its
-    /// own configs are written, because its documents may be incomplete without them.
+    /// Makes the changes that must precede the configs, such as setting a new base. A new environment with a base is
+    /// abstract until its own configs are written, because its documents may be incomplete without them.
     pub async fn prepare(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         if self.is_new {
             let base = if let BaseField::Named(base) = &self.base { Some(base.clone()) } else { None };

@@ -53,13 +53,13 @@ fn check_link_in(path: &Path, root: &Path) -> Result {
 }
 
 /// Finds the documents below a folder, and maps their names to their paths. Hidden files and files of other types are
-/// ignored. Fails if the folder is a link to another place.
+/// ignored. Fails if the folder is a symbolic link that points outside its parent.
 pub fn find(folder: &Path) -> Result<BTreeMap<String, PathBuf>> {
     check_link(folder)?;
     find_by(folder, |path| Syntax::of(path).is_some())
 }
 
-/// As [`find`], with the files that `is_document` accepts.
+/// Like [`find`], but selects the files that `is_document` accepts.
 pub fn find_by(folder: &Path, is_document: fn(&Path) -> bool) -> Result<BTreeMap<String, PathBuf>> {
     let mut found = BTreeMap::new();
     if folder.exists() {

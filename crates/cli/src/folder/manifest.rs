@@ -45,7 +45,7 @@ fn schemas() -> String {
     SCHEMAS.to_owned()
 }
 
-/// Whether a name is that of a folder beside `guardian.yaml`.
+/// Whether `name` is a valid name for a folder next to `guardian.yaml`.
 pub fn is_folder(name: &str) -> bool {
     !name.is_empty() && !name.starts_with('.') && !name.contains(['/', '\\'])
 }

@@ -78,7 +78,8 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     for (key, mut found) in bindings {
         match found.pop_first().filter(|_| found.is_empty()) {
             Some(binding) => manifest.bind(&key, binding)?,
-            // The manifest has one binding for a key. Choosing one would make `apply` change the others.
+            // The manifest has one binding per key. Picking one would make `apply` change the binding in the other
+            // environments.
             None => note(&format!(
                 "warning: {key} has different bindings in the environments, so none was pulled"
             )),
@@ -103,7 +104,7 @@ async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
         manifest.environments.insert(name, EnvironmentSettings::default());
     }
     if manifest.environments.contains_key(&manifest.schemas) {
-        // No environment has a name with this character.
+        // Environment names cannot contain `_`, so this avoids the name clash.
         manifest.schemas.push('_');
     }
     Ok(manifest)

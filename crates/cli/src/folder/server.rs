@@ -37,8 +37,8 @@ pub async fn environment(project: &ProjectClient, name: &str) -> Result<Environm
     Ok(project.call(Method::GET, &["environments", name]).json().await?)
 }
 
-/// The configs of an environment; `None` if it does not exist. With `has_base`, the caller knows that the environment
-/// has a base. Otherwise, this is derived from its configs.
+/// The configs of an environment; `None` if it does not exist. Set `has_base` if the environment is known to have a
+/// base. Otherwise, the function infers it from the configs.
 pub async fn configs(
     project: &ProjectClient,
     environment: &str,

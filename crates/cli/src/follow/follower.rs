@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 /// Shortest pause after a refused watch. The credential may be replaced meanwhile.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// Time limit for each event of the first state. A watch itself waits for the cluster without a limit.
+/// Timeout for each event of the initial snapshot. The watch itself would wait for the cluster forever.
 const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The events of a watch.
@@ -71,7 +71,7 @@ impl Replica {
         self.generation
     }
 
-    /// Whether the configs are from a server, not only from a copy.
+    /// Whether the configs are from a server, not only from the copy on disk.
     pub fn is_confirmed(&self) -> bool {
         self.confirmed
     }
@@ -81,7 +81,7 @@ impl Replica {
 pub struct Follower<U> {
     /// The source of events.
     pub upstream: U,
-    /// The patterns that never become empty; see [`ReplicaState::next`].
+    /// The patterns that never lose their last config; see [`ReplicaState::next`].
     pub protected: Vec<Pattern>,
     /// The replica. Receivers are notified when the configs or the failure change.
     pub replica: watch::Sender<Replica>,
@@ -138,7 +138,7 @@ impl<U: Upstream> Follower<U> {
             let first = !mem::replace(&mut replica.confirmed, true);
             let recovered = replica.trouble.take().is_some();
             let mut state = replica.state.take().unwrap_or_default();
-            // Often only the revision has changed, so a full comparison is not necessary.
+            // Often only the revision has changed. In that case, skip rebuilding the state.
             let changed = batch.whole || !batch.changes.is_empty() || *batch.origin != state.origin;
             if changed {
                 state = Arc::new(state.next(batch, &self.protected));

@@ -31,10 +31,10 @@ pub struct ReplicaState {
 /// The reason for retaining a config that the server no longer has.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct RetentionReason {
-    /// The event on the server.
+    /// What happened to the config on the server.
     pub reason: String,
-    /// The reason why the event may be a mistake. `None` if the deletion is certain, and the config is retained only as
-    /// the last one of a target.
+    /// Why the config may have been lost rather than deleted. `None` if the deletion is certain; the config is then
+    /// retained only because it is the last config of a target.
     pub doubt: Option<String>,
 }
 
@@ -50,7 +50,8 @@ impl RetentionReason {
 /// The events of a watch up to a complete revision.
 #[derive(Clone, Debug)]
 pub struct EventBatch {
-    /// Whether the events are a snapshot, as at the start of a watch. All other configs are then missing.
+    /// Whether the events are a snapshot, as at the start of a watch. Configs that are not in a snapshot count as
+    /// missing.
     pub whole: bool,
     pub changes: Vec<WatchUpdate>,
     pub revision: u64,
@@ -76,7 +77,7 @@ impl ReplicaState {
             match event {
                 WatchUpdate::Put(put) => {
                     next.retained.remove(&put.meta.key);
-                    // An unchanged config keeps its pointer, so that no file is written again.
+                    // An unchanged config keeps its `Arc`, so that no file is rewritten.
                     if next.configs.get(&put.meta.key).is_none_or(|known| **known != *put) {
                         next.configs.insert(put.meta.key.clone(), Arc::new(*put));
                     }
@@ -98,7 +99,7 @@ impl ReplicaState {
         next
     }
 
-    /// The reason why missing configs may still exist.
+    /// Why missing configs may have been lost rather than deleted; `None` if their deletion is certain.
     fn doubt(&self, revision: u64, origin: &ConfigOrigin) -> Option<String> {
         if self.revision == 0 {
             return None;

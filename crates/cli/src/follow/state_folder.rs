@@ -1,5 +1,5 @@
-//! A folder with copies of the last known state, for a start without a reachable node. Copies may contain secrets, so
-//! only their owner can read them. Damaged copies are refused.
+//! A folder with copies of the last known state, used to start when no node can be reached. Copies may contain secrets,
+//! so only their owner can read them. Damaged copies are refused.
 
 use crc32fast::Hasher;
 use serde::Serialize;
@@ -26,7 +26,7 @@ pub struct StateFolder {
 impl StateFolder {
     /// Opens a folder, or creates it with access for its owner only.
     ///
-    /// Fails if another process uses the folder. Also fails if another user owns it or can write to it, because this
+    /// Fails if another process uses the folder. Also fails if another user owns it or can write to it, because that
     /// user could change the copies.
     pub fn open(path: &Path) -> io::Result<Self> {
         DirBuilder::new().recursive(true).mode(0o700).create(path)?;
@@ -62,7 +62,7 @@ impl StateFolder {
             return Err(damaged());
         }
         let written = OffsetDateTime::from(fs::metadata(path)?.modified()?);
-        // After a change of the clock, the copy may seem to come from the future.
+        // If the clock was set back, the copy's timestamp may be in the future.
         let age = (OffsetDateTime::now_utc() - written).try_into().unwrap_or_default();
         Ok(Some((serde_json::from_str(body)?, age)))
     }
@@ -115,7 +115,7 @@ impl Write for ChecksumWriter {
     }
 }
 
-/// Writes a copy to a file in pieces, because it may be large, and flushes it to the disk.
+/// Streams a copy to a file, because the copy may be large. Then flushes the file to disk.
 fn fill(file: File, content: &impl Serialize, age: Duration) -> io::Result<()> {
     file.set_len(0)?;
     let mut body = ChecksumWriter { file: BufWriter::new(file), checksum: Hasher::new() };
@@ -180,7 +180,7 @@ mod tests {
         assert!(age() >= hour && age() < hour * 2, "{:?}", age());
         folder.set_age("a", Duration::ZERO).expect("there is a copy");
         assert!(age() < hour, "{:?}", age());
-        // After a change of the clock, a copy may seem to come from the future.
+        // If the clock was set back, a copy's timestamp may be in the future.
         let later = SystemTime::now() + hour;
         let copy = File::options().append(true).open(home.path().join("state/a")).expect("the file");
         copy.set_modified(later).expect("the time can be set");

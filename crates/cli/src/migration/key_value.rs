@@ -69,7 +69,7 @@ pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
             "key": BASE64_STANDARD.encode(if from.is_empty() { b"\0" } else { &from[..] }),
             "range_end": BASE64_STANDARD.encode(end_of(prefix.as_bytes())),
             "limit": PAGE_SIZE,
-            // The first page shows the newest state. Later pages show the same revision.
+            // The first page is read at the newest revision. Later pages are read at that same revision.
             "revision": revision.clone().unwrap_or(json!(0)),
         });
         let answer =
@@ -88,7 +88,8 @@ pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
     }
 }
 
-/// The end of the range of a prefix: its last byte plus one. `0` stands for the end of all keys.
+/// The end of the key range for a prefix: the prefix with its last byte incremented. `0` stands for the end of all
+/// keys.
 fn end_of(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {

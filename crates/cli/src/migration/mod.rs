@@ -52,7 +52,8 @@ pub struct Migration {
 pub struct ForeignConfig {
     /// Its name in the other system.
     pub name: String,
-    /// The environment of a profile; `None` for the environment of the command, which is the base of all profiles.
+    /// The environment for the config's Spring profile. `None` means the command's environment, which is the base of
+    /// all profile environments.
     pub environment: Option<String>,
     /// The document.
     pub content: Document,

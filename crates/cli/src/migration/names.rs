@@ -15,7 +15,7 @@ pub struct Names {
 }
 
 impl Names {
-    /// The key for `rest`, the name without its prefix. Fails if another name has the same key.
+    /// The key for `rest`, the name without its prefix. Fails if another name maps to the same key.
     pub fn key(&mut self, environment: &str, name: &str, rest: &str) -> Result<String> {
         let key = key(rest);
         if key.is_empty() {

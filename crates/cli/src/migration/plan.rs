@@ -45,8 +45,8 @@ impl Layers {
     }
 }
 
-/// Adds the environment of a profile to the plan, and returns its configs. Fails if it exists without this base,
-/// because a new base would also change configs that are not imported.
+/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment exists without this
+/// base, because changing its base would also affect configs that are not imported.
 async fn add_environment(
     plan: &mut Plan,
     project: &ProjectClient,

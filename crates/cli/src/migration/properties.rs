@@ -24,7 +24,7 @@ pub fn parse(bytes: &[u8]) -> Result<BTreeMap<String, String>, String> {
     Ok(values)
 }
 
-/// Whether the last backslash of a line is not escaped itself.
+/// Whether a line ends with an unescaped backslash, and so continues on the next line.
 fn is_continued(line: &str) -> bool {
     line.chars().rev().take_while(|c| *c == '\\').count() % 2 == 1
 }

@@ -8,7 +8,7 @@ use guardian_client::api::Document;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// The name of the files for all applications.
+/// The base name of the files that apply to all applications.
 const COMMON: &str = "application";
 const SPLIT_ADVICE: &str =
     "put the values of each profile into a file NAME-PROFILE.yml, without the condition";
@@ -54,8 +54,8 @@ fn condition(document: &Document) -> Option<String> {
     })
 }
 
-/// Splits a file name into application and profile. A hyphen can also be a part of the application's name, so another
-/// file must confirm the split: a file without the profile, or a file of this profile for all applications.
+/// Splits a file name into application and profile. An application's name may also contain a hyphen, so `web-prod` is
+/// split only if the file `web` or `application-prod` exists.
 fn profile(name: &str, names: &BTreeSet<String>) -> Option<(String, String)> {
     let (folder, file) = name.rsplit_once('/').map_or(("", name), |(folder, file)| (folder, file));
     let within = |file: &str| if folder.is_empty() { file.to_owned() } else { format!("{folder}/{file}") };

@@ -57,7 +57,7 @@ pub async fn run(invocation: &Invocation, args: BackupArgs) -> Result {
         .await
 }
 
-/// The estimated size of the backup, in bytes; `None` if it is not known in time, which must not prevent a backup.
+/// The estimated size of the backup, in bytes. `None` if the estimate fails or times out; the backup runs anyway.
 async fn estimate(invocation: &Invocation) -> Option<u64> {
     let sum = async {
         let projects = invocation.call(Method::GET, &["projects"]).ok()?.pages::<ProjectBody>();

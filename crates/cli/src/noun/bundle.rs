@@ -35,7 +35,7 @@ async fn node(client: &Client) -> Value {
     })
 }
 
-/// The body of the response as JSON or text; the reason after a failure.
+/// Makes the call. Returns the response body as JSON or text, or the error if the call fails.
 async fn asked(call: Call) -> Value {
     match call.send().await {
         Ok(answer) => {

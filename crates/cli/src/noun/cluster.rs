@@ -225,7 +225,7 @@ fn new_member(text: &str) -> Result<NewMemberBody> {
     })
 }
 
-/// The id of a member that is named by its name or id.
+/// Resolves a member's name or id to its id.
 async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     Ok(find(invocation, name).await?.id)
 }
@@ -240,8 +240,8 @@ async fn find(invocation: &Invocation, name: &str) -> Result<MemberBody> {
     })
 }
 
-/// The member that `new` replaces. A removed member cannot be distinguished from a misspelt name, so an interrupted
-/// replacement is not continued.
+/// Finds the member that `new` replaces. Does not resume an interrupted replacement, because the name of a removed
+/// member cannot be distinguished from a misspelt name.
 async fn find_dead(invocation: &Invocation, name: &str, new: &NewMemberBody) -> Result<MemberBody> {
     let resume = "to finish an interrupted replacement, use `guardian cluster add` with the new member";
     let old = match find(invocation, name).await {

@@ -155,8 +155,9 @@ fn changed(present: Option<u64>, limit: Option<Limit>) -> Option<u64> {
     }
 }
 
-/// The quotas that differ from their defaults. The API shows only the quotas in force, so dry runs find the defaults.
-/// The default of `history_bytes` depends on `bytes`, so every difference is part of the next dry run.
+/// The quotas that differ from their defaults. The API returns only the effective quotas, so the defaults are found
+/// with dry runs. The default of `history_bytes` depends on `bytes`, so each dry run includes the differences found so
+/// far.
 async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody) -> Result<Value> {
     let (mut own, present) = (json!({}), json!(present));
     let mut defaults = quotas_with(invocation, project, &own).await?;
@@ -176,7 +177,7 @@ async fn quotas_with(invocation: &Invocation, project: &str, own: &Value) -> Res
     Ok(json!(changed.quotas))
 }
 
-/// The quotas after some have changed. A misspelt name is refused.
+/// Applies `changes` to the quotas in `own`. A misspelt name is refused.
 fn quotas_of(mut own: Value, changes: Vec<(String, Limit)>) -> Result<QuotasChange> {
     for (name, limit) in changes {
         own[name] = changed(None, Some(limit)).into();

@@ -105,7 +105,7 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
     save(invocation, content, Progress::bytes("Exporting", usage.as_ref().map(export_bytes)), file).await
 }
 
-/// The usage of a project; `None` if it cannot be read, which must not prevent an export.
+/// The usage of a project. `None` if it cannot be read; the export runs anyway.
 async fn read_usage(project: &ProjectClient) -> Option<UsageBody> {
     project.call(Method::GET, &[]).timeout(ESTIMATE_TIMEOUT).json::<ProjectBody>().await.ok()?.usage
 }

@@ -175,7 +175,7 @@ fn made_keys(invocation: &Invocation, keys: &UserApiKeysBody) -> Result {
     invocation.out.list(&keys.active, &table)
 }
 
-/// The id of a user who is named by e-mail address. Ids and groups stay as they are.
+/// Resolves an e-mail address to a user id. Returns ids and group names unchanged.
 pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     if !name.contains('@') {
         return Ok(name.to_owned());

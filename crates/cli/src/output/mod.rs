@@ -97,7 +97,7 @@ impl Output {
         self.text(text)
     }
 
-    /// Prints a value in the format for programs, or the result of `text` for users.
+    /// Prints a value in the requested machine-readable format. By default, prints the result of `text`.
     pub fn value<T: Serialize>(&self, value: &T, name: &str, text: impl FnOnce() -> String) -> Result {
         match self.format.unwrap_or(Format::Table) {
             Format::Table => self.text(&text()),
@@ -108,13 +108,13 @@ impl Output {
         }
     }
 
-    /// Prints all members of one object; as YAML for users.
+    /// Prints all members of one object, by default as YAML.
     pub fn details<T: Serialize>(&self, value: &T, name: &str) -> Result {
         let yaml = yaml::from_json(&json_text(value)?)?;
         self.value(value, name, || yaml)
     }
 
-    /// Prints a list in the format for programs, or a table for users.
+    /// Prints a list in the requested machine-readable format. By default, prints a table.
     pub fn list<T: Serialize>(&self, items: &[T], table: &ListTable<T>) -> Result {
         match self.format.unwrap_or(Format::Table) {
             Format::Table if items.is_empty() => {

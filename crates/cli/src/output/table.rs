@@ -36,7 +36,7 @@ impl<T> ListTable<T> {
         self.columns[0].1(item)
     }
 
-    /// The table as text, at most `width` wide if there is one.
+    /// The table as text, at most `width` characters wide if `width` is set.
     pub fn render(&self, items: &[T], width: Option<usize>) -> String {
         let rows: Vec<Vec<String>> = items
             .iter()

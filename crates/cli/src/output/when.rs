@@ -6,7 +6,7 @@ use time::format_description::well_known::Rfc3339;
 const MINUTE: i64 = 60;
 const HOUR: i64 = 60 * MINUTE;
 const DAY: i64 = 24 * HOUR;
-/// An older time is shown as a date.
+/// A time that is at least this many seconds from now is shown as a date.
 const RELATIVE_MAX: i64 = 60 * DAY;
 
 /// The time of an RFC 3339 text.

@@ -1,4 +1,4 @@
-//! Follows the configs of `guardian run`, with a copy on disk for a start without a reachable node.
+//! Follows the configs of `guardian run`, with a copy on disk for starting when no node can be reached.
 
 use super::RunArgs;
 use crate::failure::{Failure, Result};
@@ -25,7 +25,7 @@ pub struct FollowedValues {
 }
 
 impl FollowedValues {
-    /// Reads the configs. If no node can be reached, uses the copy in the folder of the arguments.
+    /// Reads the configs. If no node can be reached, uses the copy in `--state-dir`.
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
@@ -52,7 +52,7 @@ impl FollowedValues {
         }
         if let Some(folder) = folder {
             let mut copy = ValuesCopy { folder, names, written: None };
-            // The command may end before anything changes.
+            // Write the copy now, because the command may exit before anything changes.
             copy.update(&replica);
             tasks.spawn(save(copy, receiver.clone()));
         }
@@ -67,7 +67,7 @@ impl FollowedValues {
     /// Waits for a change.
     pub async fn changed(&mut self) {
         if self.replica.changed().await.is_err() {
-            // The follower runs as long as this exists.
+            // The follower runs as long as `self` exists.
             std::future::pending::<()>().await;
         }
     }

@@ -21,7 +21,7 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Opens a folder. Fails if the journal is damaged, because every command would be repeated.
+    /// Opens the journal in a folder. Fails if it is damaged, because the command would run again for every config.
     pub fn open(path: &Path) -> Result<Self> {
         let failed = |error| {
             let failure = Failure::usage(format!("the folder {} cannot be used: {error}", path.display()));

@@ -26,7 +26,7 @@ pub struct RunArgs {
     /// Key prefix of several configs. May be repeated
     #[arg(long = "prefix", value_name = "PREFIX")]
     pub prefixes: Vec<String>,
-    /// Leave the key out of the names: `PORT` instead of `WEB_PORT`
+    /// Omit the config key from variable names: `PORT` instead of `WEB_PORT`
     #[arg(long)]
     no_key: bool,
     /// Restart the command when a value changes

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 /// Maximum size of a variable on Linux (`MAX_ARG_STRLEN`), including its name and the terminating NUL byte.
 const BYTES_MAX: usize = 128 * 1024;
 
-/// Variables with the config and the place that each value comes from.
+/// Environment variables, each with the source of its value: the config and the position in its document.
 #[derive(Debug, Default)]
 pub struct Variables {
     values: BTreeMap<String, (String, String)>,

@@ -41,15 +41,15 @@ pub struct WatchArgs {
     /// Exit after the current state
     #[arg(long)]
     once: bool,
-    /// End when the command fails, with its exit status
+    /// If the command fails, exit with its status
     #[arg(long, requires = "command")]
     fail: bool,
     /// Shortest time between two runs, in milliseconds. The command then runs once for each config that changed
     /// meanwhile
     #[arg(long, value_name = "MS", default_value_t = 0, requires = "command")]
     debounce: u64,
-    /// Folder for the handled versions. A restart then runs the command only for new changes, and waits while no node
-    /// can be reached
+    /// Folder that records the handled versions. After a restart, the command runs only for new changes, and the watch
+    /// waits until a node can be reached
     #[arg(long, value_name = "DIR", requires = "command")]
     state_dir: Option<PathBuf>,
     /// Command to run for each event, with its arguments. It gets the document on standard input, and `GUARDIAN_EVENT`,
@@ -139,7 +139,7 @@ where
     batch
 }
 
-/// Leaves only the last event of each config.
+/// Keeps only the last event of each config.
 fn newest(
     mut batch: Vec<std::result::Result<WatchUpdate, Error>>,
     journal: &mut Option<Journal>,
@@ -152,7 +152,8 @@ fn newest(
             Ok(WatchUpdate::Deleted(deleted)) => &deleted.key,
             Ok(WatchUpdate::Synced { .. }) | Err(_) => return true,
         };
-        // The last event may follow the first snapshot, which would otherwise seem to lack the config.
+        // Mark the key as seen now. If its event in the first snapshot is dropped here, the config would otherwise
+        // count as deleted.
         if let Some(journal) = journal {
             journal.see(key);
         }
@@ -244,7 +245,7 @@ async fn execute(command: &[String], change: &Change, signals: &mut Signals) -> 
         .stdin(Stdio::piped());
     let mut child = Child::start(process)?;
     if let (Some(mut input), Some(content)) = (child.stdin(), change.content.clone()) {
-        // The command may not read its input, which must not delay the watch.
+        // Write in a separate task, so that a command that never reads its input does not block the watch.
         tokio::spawn(async move {
             let _ = input.write_all(content.as_str().as_bytes()).await;
         });

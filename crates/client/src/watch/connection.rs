@@ -44,8 +44,8 @@ impl Connection {
     pub(super) async fn connect(&mut self) -> Result<(), Error> {
         let mut answer = self.open().await;
         if matches!(&answer, Err(error) if error.code() == Some(Code::Behind)) {
-            // No node has reached the position, so the cluster was restored from a backup. A watch from the start needs
-            // a leader, so it never returns an outdated state.
+            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. It
+            // needs a leader, so it never returns an outdated state.
             self.delivered.forget_revisions();
             answer = self.open().await;
         }
@@ -106,7 +106,7 @@ impl Connection {
         match WatchEvent::parse(name, data).map_err(invalid)? {
             Some(WatchEvent::Bookmark(_)) if name == "reset" => self.delivered.begin_snapshot(),
             Some(event) => self.delivered.receive(event, id, &mut self.ready),
-            // An event of a newer server.
+            // Ignore an unknown event from a newer server.
             None => {}
         }
         Ok(())

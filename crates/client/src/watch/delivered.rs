@@ -48,7 +48,7 @@ impl DeliveredConfigs {
         self.snapshot = None;
     }
 
-    /// Adds the events that result from an event of the server. `id` is the revision that it completes.
+    /// Converts a server event to updates, and appends them to `out`. `id` is the revision that the event completes.
     pub(super) fn receive(&mut self, event: WatchEvent, id: Option<u64>, out: &mut VecDeque<WatchUpdate>) {
         match event {
             WatchEvent::Put(put) => self.put(put, out),
@@ -180,7 +180,7 @@ mod tests {
     #[test]
     fn a_later_snapshot_is_converted_to_changes() {
         check("reset +a@1 +b@2 +c@3 synced@3 reset +a@1 +c@8 synced@9", "+a@1 +b@2 +c@3 =3 +c@8 -b@9 =9");
-        // A project that was created again: everything is new, although revisions and versions are higher or equal.
+        // The project was recreated, so its configs are delivered as new.
         check("reset +a@5 synced@5 reset +a@4 synced@9", "+a@5 =5 +a@4 =9");
     }
 

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 /// The timeout until the server's bookmark interval is known: the maximum of `http.watch_heartbeat_ms`, plus a margin
 /// for delays.
 const SILENCE_MAX: Duration = Duration::from_secs(75);
-/// The lower limit. A process that was suspended receives its events late and seems to see a shorter interval.
+/// The minimum timeout. A suspended process receives its events in a burst, so it measures too short an interval.
 const SILENCE_MIN: Duration = Duration::from_secs(30);
 /// The additional time for a slow network.
 const DELAY_MAX: Duration = Duration::from_secs(5);

@@ -6,8 +6,7 @@ use hyper::{HeaderMap, StatusCode};
 use std::fs;
 use std::path::PathBuf;
 
-/// The host names of this machine. A request with another name may come from a website whose name resolves to this
-/// machine.
+/// The host names of this machine. A request with any other host name may be a DNS rebinding attack by a website.
 const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 /// The permitted clients of a listener.

@@ -97,7 +97,7 @@ impl Refusal {
         Self::new(StatusCode::BAD_REQUEST, "invalid_parameter", "Invalid parameter", detail)
     }
 
-    /// The refusal while configs are not available.
+    /// The refusal to send while the configs are not available.
     pub fn unavailable(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", "Not available", detail)
     }

@@ -47,7 +47,7 @@ pub async fn answer(
     }
 }
 
-/// Reads a config. With `wait`, first waits until it differs from the client's version.
+/// Reads a config. With `wait`, first waits until the config differs from the client's version.
 async fn get(
     source: &Source,
     followed: &FollowedEnvironment,

@@ -78,8 +78,8 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
     Ok(listeners)
 }
 
-/// Opens a Unix socket. It appears at its path only after its mode and owner are set. Replaces the socket of a killed
-/// agent.
+/// Opens a Unix socket. The socket appears at its path only after its mode and owner are set. Replaces a stale socket
+/// left by a killed agent.
 fn unix(path: &Path, attributes: Attributes) -> io::Result<UnixListener> {
     match fs::symlink_metadata(path) {
         Ok(found) if !found.file_type().is_socket() => {

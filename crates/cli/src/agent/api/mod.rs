@@ -34,7 +34,7 @@ pub struct Source {
 }
 
 impl Source {
-    /// The configs of an environment and their age, unless they are too old.
+    /// Returns the configs of an environment and their age. Fails if there are none yet, or if they are too old.
     fn current(&self, replica: &Replica) -> Result<(Arc<ReplicaState>, Duration), Refusal> {
         let Some((state, age)) = replica.state.clone().zip(replica.age()) else {
             let reason =

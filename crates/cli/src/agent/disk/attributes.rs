@@ -38,8 +38,8 @@ impl Attributes {
         file.set_permissions(Permissions::from_mode(self.mode))
     }
 
-    /// Sets the mode and the owner of a socket or a folder. A user that may read files may also enter a folder. The
-    /// owner may always change a folder.
+    /// Sets the mode and the owner of a socket or a folder. A folder also gets an execute bit for each read bit, and
+    /// full access for its owner.
     pub fn set_at(self, path: &Path) -> io::Result<()> {
         if self.user.is_some() || self.group.is_some() {
             chown(path, self.user, self.group)?;

@@ -18,7 +18,7 @@ pub struct NewFile {
 impl NewFile {
     /// Writes the file to the disk. Missing folders are created.
     pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<Self> {
-        // From here on, the file is removed after an error.
+        // From here on, an error drops `new`, which removes the file.
         let new = Self { path: beside(path, None), target: path.to_owned(), moved: false };
         match write(&new.path, content, attributes) {
             Err(error) if error.kind() == ErrorKind::NotFound => {

@@ -73,7 +73,8 @@ impl StagedContent {
     }
 }
 
-/// A hidden name in the same folder. It has the same extension, because checks may derive the format from it.
+/// A hidden path in the same folder as `path`. It keeps the extension, because a check command may use the extension to
+/// detect the format.
 pub fn beside(path: &Path, number: Option<u64>) -> PathBuf {
     let mut name = OsString::from(".guardian.");
     if let Some(number) = number {
@@ -83,7 +84,7 @@ pub fn beside(path: &Path, number: Option<u64>) -> PathBuf {
     path.with_file_name(name)
 }
 
-/// The result of a removal. A missing file is not an error.
+/// Treats the removal of a missing file as a success.
 fn absent(removed: io::Result<()>) -> io::Result<()> {
     match removed {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),

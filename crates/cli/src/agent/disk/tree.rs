@@ -90,8 +90,8 @@ impl Drop for NewTree {
     }
 }
 
-/// The folder to which a link of the agent points; `None` if the path is free or an empty folder. Fails for anything
-/// else, because the agent must not replace it.
+/// The folder that the agent's symbolic link at `path` points to; `None` if `path` is missing or an empty folder. Fails
+/// for anything else, because the agent must not replace what it did not write.
 fn present(path: &Path) -> io::Result<Option<PathBuf>> {
     let foreign = || io::Error::other("there is something that the agent did not write; remove it first");
     match fs::read_link(path) {
