@@ -3,8 +3,8 @@
 #   docker build --file deploy/Dockerfile --tag guardian:local .
 #   docker build --file deploy/Dockerfile --tag guardian:local --target prebuilt .
 #
-# The second command uses target/release/guardian and needs the network only for the base image. The libc of the build must not
-# be newer than that of the base.
+# The second command uses target/release/guardian and needs the network only for the base image. The binary must not be
+# built against a newer libc than the base image has.
 
 ARG BUILD_IMAGE=rust:1.95-bookworm
 # Debian's libc and libgcc, and the certificates of public authorities, for identity providers and object storage.
@@ -12,7 +12,7 @@ ARG BASE_IMAGE=gcr.io/distroless/cc-debian12
 # The binary for the target `prebuilt`.
 ARG PREBUILT=target/release/guardian
 
-# No command runs in this stage or the stages from it, so the base needs no shell.
+# No command runs in this stage or in the stages built on it, so the base image needs no shell.
 FROM ${BASE_IMAGE} AS base
 LABEL org.opencontainers.image.title="guardian" \
       org.opencontainers.image.description="Keeps configuration: JSON documents that services read at run time" \

@@ -12,7 +12,8 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   environment:
-    # `guardian init` takes the port of the API's URL, which is the published one.
+    # `guardian init` sets the listen port from the API's URL. That is the published port, not the port in the
+    # container.
     GUARDIAN__HTTP__LISTEN: "0.0.0.0:8080"
     GUARDIAN__PEER__LISTEN: "0.0.0.0:9080"
   logging:
@@ -23,7 +24,7 @@ x-node: &node
 services:
   node1:
     <<: *node
-    # Only on this machine, because HTTP has no TLS by default. Peers use the network of the project, with TLS.
+    # Published only to this machine, because HTTP has no TLS by default. Peers use the Compose network, with TLS.
     ports: ["127.0.0.1:8081:8080"]
     volumes:
       - ${GUARDIAN_CLUSTER:-./cluster}/node1:/etc/guardian:ro

@@ -4,7 +4,7 @@
 
 x-users: &users
   environment:
-    # The network of the project is private to this machine, so the connection needs no TLS.
+    # The Compose network is private to this machine, so the connection needs no TLS.
     GUARDIAN__IDENTITY__DATABASE: "postgres://guardian@postgres/guardian?sslmode=disable"
     GUARDIAN__IDENTITY__REGISTRATION: invitation
     PGPASSWORD: ${POSTGRES_PASSWORD:?set a password for the database}
@@ -26,7 +26,7 @@ services:
     restart: unless-stopped
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      # Relative to the first file.
+      # Relative to the first Compose file, ../compose.yaml.
       - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./prometheus/rules.yaml:/etc/prometheus/rules.yaml:ro
       - prometheus:/prometheus

@@ -245,7 +245,8 @@ tests:
   - name: certificates and API keys expire
     interval: 2m
     input_series:
-      # 14 days and 30 minutes after the start, and 2 days and 30 minutes; renewed after 100 minutes.
+      # The peer certificate expires 14 days and 30 minutes after the start, the http certificate 2 days and 30 minutes
+      # after it. Both are renewed after 100 minutes.
       - {series: 'guardian_certificate_not_after_seconds{job="guardian", instance="a", certificate="peer"}', values: 1211400x49 9999999x50}
       - {series: 'guardian_certificate_not_after_seconds{job="guardian", instance="a", certificate="http"}', values: 174600x49 9999999x50}
       - {series: 'guardian_api_keys_expiring{job="guardian", instance="a"}', values: 0x10 2x90}

@@ -86,7 +86,7 @@ groups:
   - name: guardian-requests
     rules:
       - alert: GuardianErrors
-        # Longer than the range of the ratio, so that a single error of a quiet cluster does not fire.
+        # `for` exceeds the range of the ratio, so that a single error on a quiet cluster does not fire the alert.
         expr: job:guardian_http_errors:ratio_rate5m > 0.01
         for: 10m
         labels: {severity: critical}

@@ -1,5 +1,5 @@
-# Functions of the scripts that start servers. Sourced; the caller defines `say` and `fail`. `root` is the folder of
-# the run, and `pids` has the processes to stop at its end.
+# Functions for the scripts that start servers. The script that sources this file defines `say` and `fail`. `root` is
+# the folder of the run, and `pids` lists the processes to stop at the end.
 
 # The measured program.
 program=${GUARDIAN_BIN:-$PWD/target/release/guardian}
@@ -7,7 +7,7 @@ program=${GUARDIAN_BIN:-$PWD/target/release/guardian}
 # Installs Debian's etcd.
 install_etcd() { install_server etcd-server; }
 
-# Installs a Debian package, which must not start its own server.
+# Installs a Debian package, and prevents it from starting its own server.
 install_server() {
     if [ "$(id -u)" -ne 0 ]; then
         fail "$1 is missing; as root: apt-get update && apt-get install $1"
@@ -26,7 +26,7 @@ install_server() {
     if [ "$done" = 0 ]; then fail "apt-get could not install $1"; fi
 }
 
-# The first port of a run of free ones: the given offsets are all unused.
+# free_port START OFFSET...: prints a base port, START or higher, such that the port at every offset is unused.
 free_port() {
     local base offset
     for base in $(seq "$1" 20 "$(($1 + 800))"); do
@@ -67,7 +67,7 @@ stop_servers() {
         kill -KILL "$pid" 2>/dev/null || true
         wait "$pid" 2>/dev/null || true
     done
-    # Nodes that outlive `guardian dev`: only processes that were started on this run's folder.
+    # Kill nodes that outlived `guardian dev`, but only those whose command line contains this run's folder.
     for pid in $(grep -o '"pid": *[0-9]*' "${root:-/}/guardian/dev.json" 2>/dev/null | grep -o '[0-9]*$'); do
         if grep -qaF "$root" "/proc/$pid/cmdline" 2>/dev/null; then kill -KILL "$pid" 2>/dev/null || true; fi
     done

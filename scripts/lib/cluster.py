@@ -34,7 +34,7 @@ def connect(url):
 
 
 def exchange(connection, method, path, key, body=None, headers=None):
-    """The status, headers and body of the response; status 0 without a response. Opens a closed connection again."""
+    """The status, headers and body of the response; status 0 without a response. Reopens a closed connection."""
     headers = {"Authorization": f"Bearer {key}", "Content-Type": "application/json", **(headers or {})}
     try:
         connection.request(method, path, None if body is None else json.dumps(body), headers)
@@ -85,8 +85,8 @@ class Node:
 
 
 class Client(threading.Thread):
-    """Writes and reads one config through all nodes in turn. Repeats a request only after a lost connection and
-    the statuses in `retried`, and a write with the same Idempotency-Key."""
+    """Writes and reads one config through all nodes in turn. Retries only after a lost connection or a status in
+    `retried`. A retried write keeps its Idempotency-Key."""
 
     def __init__(self, number, cluster, retried):
         super().__init__(daemon=True)

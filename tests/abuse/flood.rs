@@ -103,7 +103,7 @@ pub async fn connect(from: u8, to: &str, receives: Option<u32>) -> std::io::Resu
 }
 
 /// Holds `count` connections open; closed ones are replaced. Each sends `opening` first.
-/// With `drip`, these bytes follow every half a second.
+/// If `drip` is set, its bytes are then sent every half second.
 #[derive(Clone, Copy, Debug)]
 pub struct OpenConnections<'a> {
     pub count: usize,

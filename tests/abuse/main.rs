@@ -32,7 +32,7 @@ const SECONDS_SHORT: u64 = 3;
 const WARM_UP: Duration = Duration::from_millis(500);
 /// Pause between two attacks.
 const ATTACK_PAUSE: Duration = Duration::from_millis(1500);
-/// Maximum factor of the neighbour's p99.
+/// Maximum ratio of the neighbour's p99 during an attack to its p99 without one.
 const SLOWER_MAX: f64 = 10.0;
 /// In the short form, a p99 below this limit is accepted: everything shares the two cores of a CI machine.
 const P99_SHORT_MIN: Duration = Duration::from_millis(150);

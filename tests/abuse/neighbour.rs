@@ -73,7 +73,7 @@ impl Neighbour {
         Self { nodes, project: own, key, http: client() }
     }
 
-    /// Works for this time; returns the measurements.
+    /// Sends requests for this duration; returns the measurements.
     pub async fn measure(&self, time: Duration) -> Sample {
         let (noted, until) = (SharedSample::default(), Instant::now() + time);
         let mut tasks = JoinSet::new();

@@ -171,7 +171,7 @@ async fn old_versions_are_pruned_and_the_newest_stays() {
     }
     assert_eq!(project.read("a").await["content"], 9);
     assert_eq!(project.read("still").await["version"], 1);
-    // An earlier state is pruned; it is not reported as missing.
+    // A read of an earlier revision is refused as pruned, not reported as missing.
     let before = format!("{}?revision={first}", project.config("a"));
     let refused = project.client.get(&before).send().await.refused(410, "history_pruned");
     assert_eq!((&refused["key"], &refused["oldest_version"]), (&json!("a"), &json!(7)));

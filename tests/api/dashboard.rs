@@ -8,7 +8,7 @@ use std::time::Duration;
 use testkit::{free_ports, print, within, workspace};
 
 const DASHBOARD: &str = "deploy/grafana/guardian.json";
-/// Longer than the start of Prometheus and the range of the queries.
+/// Longer than the startup time of Prometheus plus the range of the queries.
 const SHOWN_WITHIN: Duration = Duration::from_mins(1);
 
 /// A running Prometheus.
@@ -49,7 +49,7 @@ async fn every_query_of_the_dashboard_has_a_result() {
     let address = format!("127.0.0.1:{}", free_ports(1)[0]);
     let nodes = cluster().await.clients();
     let targets: Vec<&str> = nodes.iter().map(|node| node.url().trim_start_matches("http://")).collect();
-    // JSON is YAML.
+    // JSON is valid YAML.
     let settings = json!({
         "global": { "scrape_interval": "1s" },
         "scrape_configs": [{ "job_name": "guardian", "static_configs": [{ "targets": targets }] }],

@@ -21,7 +21,7 @@ pub async fn cluster() -> &'static TestCluster {
         ("identity.bootstrap_token_sha256", Digest::of(&[BOOTSTRAP_TOKEN.as_bytes()]).to_string()),
         ("backup.dir", "../backups".to_owned()),
     ];
-    // The most verbose log, so that a secret in it is found (scripts/leaks).
+    // Use the most verbose log, so that scripts/leaks finds any secret that is logged.
     let everything = ("log.filter".to_owned(), "debug,h2=info,openraft=info,chunked_wal=info".to_owned());
     let mut settings = vec![often, everything];
     settings.extend(own.map(|(key, value)| (key.to_owned(), value)));

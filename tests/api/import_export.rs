@@ -184,7 +184,7 @@ async fn invalid_documents_are_refused() {
     assert_eq!(counts(&problem["report"], "configs"), [0, 0, 0, 0]);
     assert!(keys(&project).await.is_empty() && project.all(&project.path("/schemas")).await.is_empty());
 
-    // The same with an existing schema, and with one that the file would make stricter.
+    // The import is also refused if the schema already exists, and if the file would make the schema too strict.
     project.create_schema("limits", &json!({ "type": "integer" })).await;
     import(&project, "", &lines).await.refused(422, "import_refused");
     project.create_bound("large", "limits", &json!(1000)).await;

@@ -60,13 +60,13 @@ fn shown(items: &[Value]) -> Vec<(&str, &Value)> {
     items.iter().map(|item| (item["key"].as_str().expect("a key"), &item["content"])).collect()
 }
 
-/// Writes four keys at one moment, then changes them.
+/// Writes four keys, then changes them. Returns the last response before the changes.
 async fn changed(project: &Project) -> Answer {
     for key in ["a", "b", "c", "d"] {
         project.create_config(key, &json!(if key == "d" { "older" } else { "old" })).await;
     }
     let last = project.write("d", &json!("old")).await;
-    // Waits for another millisecond, so that the time separates the two states.
+    // Waits for the next millisecond, so that the two states have different timestamps.
     let mut tick = 100;
     while made_at(&project.write("clock", &json!(tick)).await) == made_at(&last) {
         tick += 1;

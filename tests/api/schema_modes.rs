@@ -17,7 +17,7 @@ async fn failing(project: &Project) -> Vec<Value> {
     found.iter().map(|one| one["key"].clone()).collect()
 }
 
-/// Schema `s` requires `x` with the mode `ratchet`; the earlier `old` lacks it, `new` has it.
+/// A project whose schema `s` requires `x` in the mode `ratchet`. The config `old` lacks `x`, and `new` has it.
 async fn ratcheted() -> Project {
     let project = project().await;
     project.create_schema("s", &json!({ "type": "object" })).await;

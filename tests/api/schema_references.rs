@@ -82,7 +82,7 @@ async fn a_referenced_schema_cannot_be_deleted() {
     project.client.delete(&port).send().await.is(204);
 }
 
-/// A schema that sorts before the schema it references, and references to an old version and to the newest.
+/// Covers a schema that sorts before the schema it references, and references to an old and to the newest version.
 #[tokio::test]
 async fn references_survive_an_export_and_an_import() {
     let source = project().await;

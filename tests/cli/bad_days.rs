@@ -72,7 +72,7 @@ async fn a_failing_editor_changes_nothing() {
 async fn a_missing_editor_is_reported() {
     let shell = Shell::new().await;
     shell.run(&["set", "web", "1"]).ok();
-    // The folder contains only a shell.
+    // `PATH` contains only `sh`, so no editor is found.
     fs::create_dir(shell.path("bin")).expect("a folder");
     symlink("/bin/sh", shell.path("bin/sh")).expect("a link");
     let path = shell.path("bin").display().to_string();
@@ -85,7 +85,7 @@ async fn a_refused_document_is_opened_again_with_the_reasons() {
     let shell = Shell::new().await;
     shell.run(&["schema", "set", "web", r#"{"properties": {"port": {"type": "integer"}}}"#]).ok();
     shell.run(&["set", "web", r#"{"port": 80}"#, "--schema", "web"]).ok();
-    // The first text is not a number. The second time, the file contains the remark.
+    // The editor first writes an invalid port. On its second run, the file contains the error comment.
     let editor = shell.script(
         "editor",
         "if grep -q '^#! .*/port' \"$1\"; then echo 'port: 81' > \"$1\"; else echo 'port: x' > \"$1\"; fi",

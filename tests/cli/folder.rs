@@ -119,7 +119,7 @@ async fn pull_and_edit_keep_what_yaml_would_change() {
         let shell = Shell::new().await;
         shell.run(&["set", "web", r#"{"port": 80}"#]).ok();
         shell.run(&["pull", "-f", "f", "--format", "yaml"]).ok();
-        // Another user writes the document while the editor has YAML.
+        // Another user writes the document while it is open in the editor as YAML.
         let other = format!("test -e done || {} set web '{document}' > done", guardian().display());
         let editor = shell.script("editor", &format!("{other}; sed -i s/80/81/ \"$1\""));
         let drafts = shell.path("").display().to_string();

@@ -22,12 +22,12 @@ const LANGUAGES: [(&str, &str, &[&str]); 4] = [
     ("go", "program.go", &["go", "run"]),
     ("java", "program.java", &["java"]),
 ];
-/// The variable that includes Go programs. They are optional, because Go first compiles its standard library for more
-/// than a minute.
+/// The environment variable that enables the Go programs. They are optional, because Go first compiles its standard
+/// library for more than a minute.
 const WITH_GO: &str = "GUARDIAN_TEST_GO";
 const SOON: Duration = Duration::from_mins(3);
 
-/// The programs of the page with this label.
+/// The code block with this language label in `docs/languages.md`.
 fn program(label: &str) -> String {
     let page = fs::read_to_string(workspace().join("docs/languages.md")).expect("the page can be read");
     let found = page.split_once(&format!("```{label}\n")).and_then(|(_, rest)| rest.split_once("```\n"));

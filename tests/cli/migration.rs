@@ -153,7 +153,7 @@ async fn spring_profiles_inherit_from_the_environment_of_the_command() {
     assert_eq!(get("hosts", "qa"), r#"["a"]"#);
     assert_eq!(import("shared").ok(), "No changes.");
 
-    // The state after an interruption.
+    // Simulates the state after an interrupted import.
     shell.write("spring/web-test.yml", "db: {pool: 1}\n");
     shell.run(&["env", "create", "test", "--base", "shared", "--abstract"]).ok();
     assert_eq!(import("shared").ok(), "Imported: 1 created, 1 updated.");

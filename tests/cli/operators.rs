@@ -29,7 +29,7 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
     });
     let added = added.await;
     assert_eq!(added.out, "node5 is a member without a vote.\n");
-    // An interrupted replacement leaves such a member, perhaps with the name of the old one.
+    // An interrupted replacement leaves a learner like this one, which may have the name of the old member.
     for (old, status) in [("node9", 3), ("node5", 4)] {
         let refused = shell.run(&["cluster", "replace", old, &body]).fails(status);
         assert!(refused.contains("to finish an interrupted replacement"), "{refused}");

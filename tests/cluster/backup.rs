@@ -51,7 +51,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     let from = folder.to_str().expect("paths are UTF-8");
     let restore = ["--from", from, "--to-time", &time].map(str::to_owned).to_vec();
     let new = TestCluster::with(Options { alone: false, restore, ..Options::default() }).await;
-    // Through a node that copied the state, with the administrator key of the old cluster.
+    // Use a node that copied the state from the restored node, and the administrator key of the old cluster.
     let project = project.through(new.client(1).with_key(old.admin_key()));
     let client = &project.client;
     let kept = project.read("kept").await;

@@ -44,7 +44,7 @@ impl Load {
         Self { stop, tasks, ledgers, project }
     }
 
-    /// The minimum of acknowledged writes over the writers.
+    /// The number of acknowledged writes of the writer that has the fewest.
     pub fn acked(&self) -> usize {
         self.ledgers.iter().map(|ledger| ledger.acked_count()).min().unwrap_or_default()
     }

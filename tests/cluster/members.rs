@@ -228,7 +228,7 @@ async fn removals_that_would_lose_the_quorum_are_refused() {
     project.create_config("b", &json!(1)).await;
 }
 
-/// A member restarts at another address, which the others store.
+/// A member restarts at another address, and the other members store the new address.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_is_moved_to_another_address() {
     let cluster = TestCluster::start().await;

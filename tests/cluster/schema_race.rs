@@ -21,10 +21,10 @@ const WRITERS_PER_NODE: usize = 2;
 /// Pause between two schema changes of a client, so that document writes can succeed.
 const PACE: Duration = Duration::from_millis(10);
 const KEYS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
-/// The maxima that a schema permits, alternating.
+/// The two maximum values between which a schema alternates.
 const LIMITS: [u64; 2] = [50, 100];
-/// `strict` keeps its mode, `mixed` changes it; `pins` has both limits, and documents are pinned to its
-/// versions.
+/// The schemas whose newest version documents follow: `strict` keeps its mode, and `mixed` changes it. A third schema,
+/// `pins`, has a version for each limit, and documents are pinned to those versions.
 const FOLLOWED: [&str; 2] = ["strict", "mixed"];
 
 fn schema(limit: u64) -> Value {
@@ -61,7 +61,7 @@ struct Writer {
 }
 
 impl Writer {
-    /// A mostly small value, so that the narrow limit can succeed.
+    /// A document whose value is usually small, so that a change to the lower limit can succeed.
     fn document(&mut self) -> Value {
         let wide = self.random.random_bool(0.15);
         json!({ "n": if wide { self.random.random_range(51..=100) } else { self.random.random_range(0..=50) } })

@@ -1,6 +1,6 @@
 """Compares Guardian's verdicts with those of Python's jsonschema on real schemas and documents.
 
-Run by scripts/corpus, which says what it needs. The folders to look for documents in come on standard input.
+Run by scripts/corpus, which lists the requirements. Reads the folders to search for documents from standard input.
 """
 
 import argparse
@@ -52,9 +52,9 @@ NPM = {
     "openapi-3.1": ("*+openapi-schemas*/schemas/v3.1/schema.json", ["*+oas-examples*/3.1/json/*.json"]),
 }
 META = "http://json-schema.org/draft-07/schema#"
-# Real documents, examples and mutations of each document, for each schema.
+# The numbers of real documents, of examples and of mutations per document, for each schema.
 SIZES = {"small": (15, 15, 3), "full": (100_000, 300, 8)}
-# Only the file name assigns a document to a schema, so the document must at least have a plausible size.
+# Documents are matched to schemas only by file name, so implausibly large files are skipped.
 DOCUMENT_BYTES_MAX = 1024 * 1024
 
 
@@ -320,7 +320,7 @@ def main():
     for name, schema in schemas.items():
         rng = random.Random(f"{arguments.seed} {name}")
         compare(name, schema, documents_of(name, schema, found, arguments.size, rng))
-    # The schemas are documents too, namely of their meta-schemas.
+    # The schemas are also validated as documents, against their meta-schemas.
     rng = random.Random(f"{arguments.seed} meta")
     mutations = SIZES[arguments.size][2]
     small = [schema for schema in real_schemas if len(json.dumps(schema)) < DOCUMENT_BYTES_MAX]

@@ -17,7 +17,7 @@ PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
 SET = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/guardian"
 # Where a pod finds the token of its service account.
 ACCOUNT = Path("/run/secrets/kubernetes.io/serviceaccount")
-# Pods that break the strictest of the Pod Security Standards are refused, and objects that would create such pods warn.
+# Refuses pods that break the strictest Pod Security Standard, and warns about objects that would create such pods.
 STRICT = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn")}
 
 
@@ -50,7 +50,7 @@ class Check:
         step("everything holds")
 
     def prepare(self):
-        """Creates the namespace, the volumes, and the types of other projects."""
+        """Creates the namespace, the volumes, and the third-party CustomResourceDefinitions."""
         call = self.cluster.call
         call("POST", "/api/v1/namespaces", {"metadata": {"name": NAMESPACE, "labels": STRICT}})
         within(20, "the namespace has its service account", lambda: call(
@@ -114,7 +114,8 @@ class Check:
         self.settled(3)
 
     def update(self):
-        """An update begins with a broken pod, and stops at a pod that does not get ready, where the next one begins."""
+        """An update replaces a broken pod first, and stops at a pod that does not become ready. The next update begins
+        with that pod."""
         self.available(3)
         self.hosts.unready = {"guardian-0"}
         self.healthy(2)

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-# Of the machine, on its loopback interface. Pods reach the API server and the DNS server here.
+# The address of the machine, on its loopback interface. Pods reach the API server and the DNS server here.
 ADDRESS = "10.0.0.1"
 SERVICES = "10.96.0.0/16"
 PODS = "10.244.0.0/24"
@@ -23,7 +23,7 @@ proxy,system:kube-proxy,5
 
 
 class Failure(Exception):
-    """A promise does not hold, or a part does not start. The text says which."""
+    """A check failed, or a component did not start. The message says which."""
 
 
 def step(text):
@@ -35,7 +35,7 @@ step.began = time.monotonic()
 
 
 def within(seconds, what, condition):
-    """Repeats `condition` until it returns something true, and returns this. Its failures count as false."""
+    """Repeats `condition` until it returns a true value, and returns that value. A failure counts as false."""
     until, last = time.monotonic() + seconds, None
     while time.monotonic() < until:
         try:
@@ -57,9 +57,9 @@ class Cluster:
         self.processes = {}
         os.environ["PATH"] = f"{tools}/bin:{os.environ['PATH']}:/usr/sbin"
         os.environ["KUBECONFIG"] = self.access("admin")
-        # Programs also write to fixed folders, which the machine must not see.
+        # The programs also write to fixed paths in /run. A private mount keeps these files off the real machine.
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
-        # The machine has one address for everything, and a route to addresses that only the proxy knows.
+        # One address serves everything. The default route covers the Service addresses, which only kube-proxy knows.
         for command in ("link set lo up", f"address add {ADDRESS}/32 dev lo",
                         f"route add default dev lo src {ADDRESS}"):
             subprocess.run(["ip", *command.split()], check=True)
@@ -107,8 +107,8 @@ class Cluster:
         self.run("scheduler", "kube-scheduler", f"--kubeconfig={self.access('scheduler')}", "--leader-elect=false")
 
     def call(self, method, path, body=None, kind="application/json"):
-        """Sends a request to the API server as the administrator. Returns the response, without JSON the text."""
-        # The certificate is the server's own, and the network is private to this process.
+        """Sends a request to the API server as the administrator. Returns the parsed JSON body, or else its text."""
+        # The certificate is self-signed and is not verified, because the network is private to this process.
         connection = http.client.HTTPSConnection(
             ADDRESS, PORT, timeout=30, context=ssl._create_unverified_context())
         try:

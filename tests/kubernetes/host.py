@@ -12,7 +12,7 @@ from cluster import ADDRESS, PODS, Cluster, output, within
 
 NAME = "host"
 DOMAIN = "cluster.local"
-# Below it are the cgroups of all pods. scripts/kubernetes creates and deletes it.
+# The parent cgroup of all pods. scripts/kubernetes creates and deletes it.
 CGROUP = "guardian-kubernetes"
 PAUSE = "localhost/pause:1"
 # The command for the images and containers of pods.
@@ -50,7 +50,7 @@ PROXY = {
     "apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration", "mode": "nftables",
     "hostnameOverride": NAME, "clusterCIDR": PODS, "conntrack": {"maxPerCore": 0},
 }
-# As kubeadm does, without a cache for the names of pods.
+# The CoreDNS settings are like those of kubeadm, without a cache for the names of pods.
 DNS = """. {{
     bind {address}
     errors
@@ -67,7 +67,7 @@ class Host(Cluster):
 
     def start(self):
         work, socket = self.work, f"{self.work}/containerd.sock"
-        # As above, for larger files.
+        # An overlay keeps writes to /var off the real machine. Unlike the tmpfs for /run, it has room for large files.
         for folder in ("upper", "temporary", "cni"):
             os.mkdir(f"{work}/{folder}")
         layers = f"lowerdir=/var,upperdir={work}/upper,workdir={work}/temporary"

@@ -12,7 +12,7 @@ PATCH = "application/strategic-merge-patch+json"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
 
-# Age of every condition in seconds, more than the `minReadySeconds` of the chart. So no update waits for them.
+# Age of every condition, in seconds. It exceeds the chart's `minReadySeconds`, so that updates do not wait.
 AGE = 10
 
 
@@ -31,7 +31,7 @@ class SimulatedHosts(threading.Thread):
         super().__init__(daemon=True)
         self.cluster = cluster
         self.unready = set()
-        # The fewest pods of the StatefulSet that were ready at the same time, since it was last set.
+        # The lowest number of ready pods in the StatefulSet since a test last reset this value.
         self.fewest = 0
         self.error = None
 

@@ -74,7 +74,7 @@ class Trial:
         output("helm", "install", name, CHART, *VALUES, *values, "--wait", "--timeout=3m")
         output("helm", "test", name)
         os.environ["GUARDIAN_SERVER"] = f"http://{self.address(name)}:8080"
-        # It would be `degraded` without the database.
+        # The status would be `degraded` without the database.
         within(10, "every part is ready", lambda: '"status":"ok"' in output("guardian", "api", "GET", "/readyz"))
 
     @staticmethod
@@ -94,7 +94,8 @@ class Trial:
         self.complete()
 
     def delete(self):
-        """Deletes the pod of the leader. When it ends, its name may not resolve, because there is no other pod yet."""
+        """Deletes the leader's pod. While it stops, its DNS name may not resolve, because the new pod does not exist
+        yet."""
         leader = self.leader()
         old = self.host.running(leader)
         output("kubectl", "delete", "pod", leader, "--force", "--grace-period=0")
@@ -115,7 +116,7 @@ class Trial:
         output("guardian", "cluster", "backup", "--to", f"{folder}/last.backup")
         shutil.chown(folder / "last.backup", 65532, 65532)
         output("helm", "uninstall", "guardian", "--wait")
-        # The backup has the API keys of the old cluster, and this Secret the digest of its administrator key.
+        # The backup contains the API keys of the old cluster. The old Secret has the digest of the administrator key.
         self.install("restored", "--set", "backup.restoreFrom=last.backup,secrets.existingSecret=guardian-secrets")
         for number, writer in enumerate(self.writers):
             found = output("guardian", "get", "--project", "try", f"config-{number}").strip()
@@ -143,7 +144,7 @@ class Trial:
                           max(one[2] for one in taken), sum((one[3] for one in taken), []), retries))
 
     def table(self):
-        """Prints what the clients saw. Returns whether this is permitted."""
+        """Prints what the clients saw. Returns whether the results are acceptable."""
         good = True
         print(f"\n{'step':<26}{'seconds':>8}{'writes':>8}{'retries':>9}{'longest gap':>13}{'errors':>8}")
         for name, seconds, *rest in self.rows:

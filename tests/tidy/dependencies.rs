@@ -208,7 +208,7 @@ fn transitive_dependencies_point_inward_too() {
     }
 }
 
-/// Most of these belong to `reqwest`, `rustls` and `tokio`.
+/// Maximum number of crates that the client depends on. Most of them come from `reqwest`, `rustls` and `tokio`.
 const CLIENT_TREE_MAX: usize = 110;
 
 #[test]

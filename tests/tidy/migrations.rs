@@ -47,7 +47,7 @@ fn no_migration_drops_what_the_previous_release_uses() {
     assert!(found.is_empty(), "needs a line `{MARK}…` before it, see migrations/README.md: {found:#?}");
 }
 
-/// A migration, and whether it is refused.
+/// Asserts whether a migration with this text is refused.
 fn check(text: &str, refused: bool) {
     assert_eq!(
         !breaking(&[(PathBuf::from("0009_example.sql"), text.to_owned())]).is_empty(),

@@ -5,7 +5,7 @@
 pub struct Selector {
     /// The name of the metric or of the recorded series.
     pub metric: String,
-    /// The selected labels, with the values that they may have; none for a pattern other than a list of words.
+    /// The selected labels and their possible values. The values are empty if the pattern is not a list of words.
     pub labels: Vec<(String, Vec<String>)>,
 }
 

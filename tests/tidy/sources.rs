@@ -63,7 +63,7 @@ fn domain_on_the_wire(files: &[(PathBuf, String)]) -> Vec<String> {
     found
 }
 
-/// Files with unit tests in libraries that are not built for unit tests.
+/// Files whose unit tests would never run, because their library has `test = false`.
 fn without_test_run(files: &[(PathBuf, String)]) -> Vec<&PathBuf> {
     let is_left_out = |path: &Path| {
         let mut folders = path.ancestors().map(|folder| workspace().join(folder).join("Cargo.toml"));

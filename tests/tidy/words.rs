@@ -42,7 +42,7 @@ const WORDS: &[&str] = &[
 const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/", "tokio"),
     ("crates/application/src/testing/", "tokio"),
-    // The scheme of a URL that a fake shows.
+    // These fakes contain URLs with this scheme.
     ("crates/application/src/testing/node.rs", "http"),
     ("crates/application/src/testing/identity/provider.rs", "https"),
     ("crates/application/tests/identity/external.rs", "https"),
@@ -80,7 +80,7 @@ fn the_inner_crates_name_no_technology() {
     assert!(found.is_empty(), "{found:#?}");
 }
 
-/// A line with a technology in it, and whether it is reported.
+/// Asserts whether a line that names a technology is reported.
 fn check(line: &str, reported: bool) {
     let found = technologies(&[(PathBuf::from("crates/domain/src/example.rs"), line.to_owned())]);
     assert_eq!(!found.is_empty(), reported, "{line}: {found:?}");

@@ -66,12 +66,12 @@ backup:
   incrementSeconds: 5
   # Number of backups to keep.
   keep: 7
-  # The file name of a backup there, or the id of a cluster for its newest state. A new release restores it. See
-  # docs/kubernetes.md.
+  # The backup that a new release restores: the name of a file in the volume or bucket, or the id of a cluster to
+  # restore its newest state. See docs/kubernetes.md.
   restoreFrom: ""
 
 persistence:
-  # An upgrade cannot change it. Resize the claims instead.
+  # An upgrade cannot change the size. Resize the PersistentVolumeClaims instead.
   size: 10Gi
   storageClass: ""
   # The policy for the volumes of deleted pods: Retain or Delete.
@@ -89,7 +89,7 @@ resources:
 # RollingUpdate from 1.37, and OnDelete before.
 updateStrategy: ""
 terminationGracePeriodSeconds: 60
-# The policy for pods without a free host: DoNotSchedule or ScheduleAnyway.
+# What happens if pods cannot be spread evenly over the hosts: DoNotSchedule or ScheduleAnyway.
 hostSpread: DoNotSchedule
 nodeSelector: {}
 tolerations: []

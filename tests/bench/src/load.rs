@@ -16,7 +16,7 @@ use crate::document::KEYS;
 /// Maximum latency of the histogram, in microseconds. A client that waits longer counts as stuck.
 const LONGEST_US: u64 = 60_000_000;
 
-/// Makes all documents of a run differ. Guardian does not commit a write that changes nothing.
+/// Numbers the clients, so that all documents of a run differ. Guardian does not commit a write that changes nothing.
 static NEXT_CLIENT: AtomicU64 = AtomicU64::new(1);
 
 /// The results of one client, or of all clients of a cell, in the measured window.
@@ -75,7 +75,7 @@ impl Outcome {
         })
     }
 
-    /// Adds another client or another round.
+    /// Adds the results of another client or another round.
     pub fn add(&mut self, other: Self) -> Result<()> {
         self.latency_us.add(&other.latency_us)?;
         self.errors += other.errors;

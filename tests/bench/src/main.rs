@@ -2,8 +2,8 @@
 //! is behind `scripts/bench-agents`, `overload` behind `scripts/bench-overload`, and `snapshots` behind
 //! `scripts/bench-snapshot`.
 //!
-//! All commands except these three and `scale` use two running clusters. Each loads them in turns with the same kind of
-//! client, checks every response, and prints one table. A run with a wrong response fails.
+//! All commands except these three and `scale` use two running clusters. Each command puts load on the clusters in turn
+//! with the same kind of client, checks every response, and prints one table. A wrong response fails the run.
 #![expect(clippy::print_stdout, reason = "a command-line report")]
 
 mod agents;

@@ -96,7 +96,7 @@ impl Numbers {
 #[derive(Debug, Serialize)]
 struct Ratio {
     ops_per_second: f64,
-    /// The lowest and the highest ratio of one round.
+    /// The lowest and the highest of the per-round ratios.
     ops_per_second_range: (f64, f64),
     p50: f64,
     p99: f64,
@@ -263,7 +263,7 @@ impl Report {
     }
 }
 
-/// The lowest and the highest ratio of the rounds with the same number.
+/// Divides each round of `of` by the same round of `to`. Returns the lowest and the highest ratio.
 fn ratio_range(of: &[f64], to: &[f64]) -> (f64, f64) {
     let ratios = of.iter().zip(to).map(|(of, to)| of / to);
     ratios.fold((f64::INFINITY, 0.0), |(lowest, highest), ratio| (lowest.min(ratio), highest.max(ratio)))

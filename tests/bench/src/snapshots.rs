@@ -23,7 +23,7 @@ use crate::settings::Endpoints;
 
 /// Connections that create the keys.
 const CREATORS: usize = 16;
-/// Duration of one part of the writes that only add revisions.
+/// Duration of one batch of the unmeasured writes, which only add revisions.
 const FILL: Duration = Duration::from_secs(2);
 /// Interval between two snapshots of a node. A request during a snapshot has no effect.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(1);
@@ -130,7 +130,7 @@ async fn write(clients: Vec<GuardianClient>, measured: Duration) -> Result<Outco
     Ok(outcome)
 }
 
-/// Requests snapshots on all nodes until that fails.
+/// Requests snapshots on all nodes repeatedly, until a request fails.
 async fn make_snapshots(cluster: &Guardian) -> Error {
     loop {
         for node in 0..cluster.nodes() {

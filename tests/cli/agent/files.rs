@@ -48,11 +48,11 @@ async fn files_folders_and_templates_follow_their_configs() {
     machine.has("out/web.yaml", "port: 81\n").await;
     machine.has("nginx/a.conf", "").await;
     machine.has("reloads", "port 80 of 1\nport 81 of 1\n").await;
-    // The agent has both environment variables for a small heap; its commands have neither.
+    // The agent has two `MIMALLOC_` variables that keep its heap small. Its reload command inherits neither.
     machine.has("heap", "2\n2\n").await;
     assert_eq!(machine.text("nginx/b/c.conf"), "c;");
 
-    // The last config of a target stays, because it may have been deleted by mistake.
+    // A target keeps its content when its last config is deleted, because the deletion may be a mistake.
     machine.shell.run(&["delete", "web"]).ok();
     machine.is_in("out/web.yaml", "pending", "deleted by").await;
     assert_eq!(machine.text("out/web.yaml"), "port: 81\n");

@@ -17,7 +17,7 @@ use testkit::{until, within};
 use tokio::time::sleep;
 
 const KILLS: u64 = 8;
-/// Large enough for several writes.
+/// Large enough that writing a file takes several write calls.
 const PADDING: usize = 300_000;
 
 fn put(key: &str, content: &Value) -> TransactionOperationBody {

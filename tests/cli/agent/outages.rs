@@ -104,7 +104,7 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
     machine.is_in("web.json", "applied", "").await;
     machine.shell.run(&["set", "web", "2"]).ok();
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
-    // The agent needs over a minute to give up a silent connection, so only `scripts/prove` leaves it open.
+    // The agent needs over a minute to give up a silent connection, so only `scripts/prove` leaves the connection open.
     if std::env::var_os("GUARDIAN_SILENT_NETWORK").is_some() {
         machine.link.lead_only_new_to(cluster().await.url(0));
     } else {

@@ -225,7 +225,7 @@ impl Cluster {
         self.views().await.iter().flatten().map(term).max().unwrap_or_default()
     }
 
-    /// Waits until all nodes are at one revision without concurrent writes; returns their audit heads.
+    /// Waits until all nodes have the same revision; returns their audit heads. No client may write meanwhile.
     pub async fn heads(&self, within: Duration) -> anyhow::Result<Vec<String>> {
         try_until("all nodes are at one revision", within, async || {
             let views: Vec<Value> = self.views().await.into_iter().collect::<Option<_>>()?;
@@ -236,7 +236,7 @@ impl Cluster {
     }
 }
 
-/// The last log line of a node, without the access log, which may continue until the end of the process.
+/// The last log line of a node. Ignores the access log, which may continue until the process exits.
 pub fn last_line(node: &Node) -> String {
     let log = node.log_text();
     let last = log.lines().rfind(|line| !line.contains(r#""target":"access""#));

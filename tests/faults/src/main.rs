@@ -116,7 +116,7 @@ impl Cli {
     }
 }
 
-/// Prevents a concurrent run by the same user, which would use the same names.
+/// Takes a lock against a concurrent run by the same user, because both runs would use the same resource names.
 fn claim() -> anyhow::Result<File> {
     let user = rustix::process::geteuid().as_raw();
     let path = std::env::temp_dir().join(format!("{}-{user}.lock", network::PREFIX));

@@ -98,7 +98,7 @@ impl Target {
     fn input(&self, seed: u64, round: u64, kept: &[(PathBuf, Vec<u8>)]) -> Vec<u8> {
         let mut rng = StdRng::seed_from_u64(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ round);
         if kept.is_empty() || rng.random_bool(NEW_SHARE) {
-            // Short inputs are as likely as long ones.
+            // The length is distributed logarithmically, so that short inputs are as likely as long ones.
             let length = rng.random_range(0..=self.bytes_max.ilog2());
             let mut bytes = vec![0; rng.random_range(0..=1_usize << length)];
             rng.fill_bytes(&mut bytes);

@@ -69,7 +69,7 @@ pub(crate) fn keep(target: &str, input: &[u8]) -> PathBuf {
     write(target, &digest, input)
 }
 
-/// Writes the next input over the previous one.
+/// Writes the next input to the trace file, replacing the previous input.
 pub(crate) fn trace(target: &str, input: &[u8]) {
     write(target, "last", input);
 }

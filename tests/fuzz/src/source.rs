@@ -41,7 +41,7 @@ impl<'a> Source<'a> {
         self.byte() % times == times - 1
     }
 
-    /// One of these; must not be empty.
+    /// Chooses one item of `all`, which must not be empty.
     pub fn one_of<T: Copy>(&mut self, all: &[T]) -> T {
         all[self.below(all.len())]
     }

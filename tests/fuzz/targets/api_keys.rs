@@ -21,7 +21,7 @@ fn check(bytes: &[u8]) {
             assert_eq!(ApiKeyMint.digest(&other), None, "{other:?} is accepted like {text:?}");
         }
     }
-    // The input as a change to a valid secret.
+    // Uses the input to modify a valid secret.
     let mut changed = SECRET.as_bytes().to_vec();
     for (at, byte) in bytes.iter().take(SECRET.len()).enumerate() {
         changed[at] ^= byte;

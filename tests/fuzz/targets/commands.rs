@@ -18,7 +18,7 @@ fn fixture(name: &str) -> Stamped<Command> {
     decode_command(&bytes).expect("a fixture is a command")
 }
 
-/// A state in which the fixtures have an effect.
+/// The commands that create a state in which the fixtures have an effect.
 pub fn settled_commands() -> Vec<Stamped<Command>> {
     let names = ["bootstrap", "create_project", "create_environment", "create_schema", "create_api_key"];
     let by_the_cluster = |name: &str| Stamped { actor: Actor::System, ..fixture(name) };

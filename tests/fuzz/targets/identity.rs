@@ -22,8 +22,8 @@ impl application::ports::Clock for ZeroClock {
     }
 }
 
-/// Differs so much from the ids in the corpus that no mutation creates it. Otherwise the folder would belong to
-/// this node.
+/// The cluster id of the node. No mutation of the ids in the corpus can produce it, so the folder never belongs to this
+/// node.
 const CLUSTER: &str = "unguessable-7f3a9c51d0";
 
 fn config(dir: &Path) -> NodeConfig {

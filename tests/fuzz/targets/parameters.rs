@@ -143,7 +143,7 @@ fn check(world: &World, bytes: &[u8]) {
         0..4 => headers(world, kind, value),
         4..9 => query(world, kind - 4, value),
         9 => {
-            // The input as a token, and a token that encodes the input.
+            // Tries the input as a page token, both as it is and encoded in base64.
             use base64::Engine as _;
             let inside = base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(value);
             for token in [encoded(value), inside] {

@@ -58,7 +58,7 @@ impl Tidy for proto::Entry {
     }
 }
 
-/// The disk space is used by the requesting node, not by Raft.
+/// Ignores `space`: the requesting node reads this field, but Raft does not.
 impl Tidy for proto::AppendReply {
     fn tidy(self) -> Self {
         Self { space: 0, ..self }

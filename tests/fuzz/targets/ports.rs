@@ -1,5 +1,5 @@
-//! Ports whose implementation can be replaced: each input gets a new world, and the router, which takes long to
-//! build, is reused.
+//! Ports whose implementation can be replaced. Each input gets a new state, but the router is reused, because it takes
+//! long to build.
 
 use application::Ports;
 use application::ports::{

@@ -175,7 +175,7 @@ async fn check(schema: &str, document: &str) {
 fn schemas() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
     Target::new("schemas").check(|bytes| {
-        // Two texts with an empty line between them, or choices.
+        // The input is either a schema and a document with an empty line between them, or a sequence of choices.
         if bytes.starts_with(b"{") {
             let text = String::from_utf8_lossy(bytes);
             let (schema, document) = text.split_once("\n\n").unwrap_or((&text, "null"));

@@ -31,7 +31,8 @@ fn settings() {
     }
     let file = dir.path().join("guardian.toml");
     Target::new("settings").check(|bytes| {
-        // The file, then environment variables and arguments, each after a zero byte.
+        // The input is the settings file, followed by environment variables and arguments. Zero bytes separate the
+        // parts.
         let mut parts = bytes.split(|byte| *byte == 0);
         scratch::write(&file, parts.next().unwrap_or_default());
         let texts: Vec<String> = parts.map(|part| String::from_utf8_lossy(part).into_owned()).collect();

@@ -49,7 +49,7 @@ pub struct Request {
     pub body: Vec<u8>,
 }
 
-/// Health, and the route of the last request.
+/// Reports the node as healthy, and records the route of the last request.
 #[derive(Default)]
 struct LastRoute(Mutex<String>);
 

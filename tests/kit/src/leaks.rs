@@ -43,7 +43,7 @@ static DIR: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
 });
 static SECRETS: LazyLock<Mutex<HashSet<String>>> = LazyLock::new(Mutex::default);
 
-/// The path of a node's log: in the folder that is searched if there is one, else in its own folder.
+/// The path of a node's log: in `GUARDIAN_LEAKS_DIR` if that is set, otherwise in the node's own folder.
 pub(crate) fn log_file(folder: &Path) -> PathBuf {
     let own = folder.join("node.log");
     let Some(dir) = &*DIR else { return own };
@@ -63,7 +63,7 @@ pub(crate) fn secret(text: &str) {
     }
 }
 
-/// Records every secret in the files of a new cluster: keys, line by line.
+/// Records each line of the private key files of a new cluster as a secret.
 pub(crate) fn secrets_below(folder: &Path) {
     if DIR.is_none() {
         return;

@@ -129,8 +129,8 @@ impl Contract {
         Ok(())
     }
 
-    /// Panics unless the response documents every header that Guardian defines. Not usable for the committed
-    /// document, which lists the headers of all operations only once.
+    /// Panics if the response has one of Guardian's own headers that its operation does not document. Not usable with
+    /// the committed document, which lists the headers common to all operations only once.
     #[track_caller]
     pub fn check_own_headers(&self, method: &str, template: &str, answer: &Answer) {
         let responses = &self.document["paths"][template][method.to_lowercase()]["responses"];

@@ -1,4 +1,4 @@
-// Command coredns is CoreDNS with only the plugins that the test cluster needs, because the others take minutes to build.
+// Command coredns is CoreDNS with only the plugins that the test cluster needs. The others take minutes to build.
 package main
 
 import (

@@ -29,8 +29,8 @@ const START_TRIES: u32 = 5;
 /// Number of attempts to create a database while its template is in use.
 const CREATE_TRIES: u32 = 100;
 
-/// Runs the server `$1` on the folder `$2` and the port `$3` until the input ends. Then removes the folder
-/// `$4`, unless the input is `keep`.
+/// A shell script that runs the server `$1` on the folder `$2` and the port `$3` until standard input is closed. It
+/// then removes the folder `$4`, unless the input was `keep`.
 const SUPERVISOR: &str = r#"
 "$1" -D "$2" -p "$3" -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off \
     -c max_connections=300 -c shared_buffers=32MB </dev/null >>"$4/log" 2>&1 &

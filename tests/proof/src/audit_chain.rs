@@ -89,7 +89,7 @@ fn sealed(
     Version { version, revision, kind: kind.to_owned(), from, schema, message, claimed, content }
 }
 
-/// Whether both agree in everything that an audit entry contains.
+/// Whether two versions agree in every field that an audit entry contains.
 fn is_same(sealed: &Version, read: &Version) -> bool {
     Version { content: None, ..sealed.clone() } == Version { content: None, ..read.clone() }
 }

@@ -73,7 +73,7 @@ pub enum Operation {
         bind: Bind,
         document: Document,
     },
-    /// Deletes a config. It has no serial number, because the API has no body for it.
+    /// Deletes a config. A deletion has no serial number, because the request has no body.
     Delete {
         /// The config key.
         key: String,

@@ -12,8 +12,8 @@ use std::sync::atomic::Ordering;
 pub struct Invariants {
     /// The applied entry at each index, which must be the same on all nodes.
     applied: BTreeMap<u64, (AppliedPosition, usize)>,
-    /// The process that had each leadership, by term and node. openraft orders leaderships by term and then by node, so
-    /// a term may have several.
+    /// The process that held each leadership, keyed by term and node. openraft orders leaderships by term and then by
+    /// node, so a term may have several leaders.
     leaders: BTreeMap<(u64, usize), u64>,
     /// The process, term and index of each node at the last check.
     last: BTreeMap<usize, (u64, u64, u64)>,

@@ -244,7 +244,7 @@ impl Machine {
         }
     }
 
-    /// A joining machine declares itself and the initial members.
+    /// The members that this machine declares in its settings: the initial members and itself.
     fn declared(&self) -> Vec<NodeMember> {
         let known = |number: usize| number < self.plan.first || number == self.number;
         let members = self.plan.members.iter().enumerate().filter(|(number, _)| known(*number));

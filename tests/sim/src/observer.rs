@@ -10,7 +10,7 @@ pub struct NodeCounters {
     pub snapshots_built: AtomicU64,
     pub snapshots_installed: AtomicU64,
     pub leaders: AtomicU64,
-    /// The latest vote, as term and candidate, that was sent to a candidate.
+    /// The latest vote that the node granted in a response, as term and candidate.
     answered: Mutex<(u64, u64)>,
 }
 

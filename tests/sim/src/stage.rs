@@ -97,7 +97,7 @@ pub async fn stage_hand(
     Ok(())
 }
 
-/// Runs one client from the scene to the end of the run.
+/// Runs one client, from when the scene is prepared until the end of the run.
 pub async fn play(
     number: usize,
     stage: Rc<Stage>,

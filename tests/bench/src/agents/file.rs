@@ -29,7 +29,7 @@ pub fn document(number: u64, bytes: usize) -> String {
 /// Waits until each file has the document with this number, which was written after `since_us`. Returns the
 /// times of the files, in microseconds since 1970.
 ///
-/// Agents move each file to its final path, which sets its change time. The files need not be watched.
+/// Agents rename each file to its final path, which sets its change time (ctime). So no file watcher is needed.
 pub async fn wait(files: &[PathBuf], number: u64, since_us: u64) -> Result<Vec<u64>> {
     let (deadline, mut times) = (Instant::now() + DEADLINE, Vec::with_capacity(files.len()));
     let mut waiting: Vec<&PathBuf> = files.iter().collect();

@@ -23,7 +23,7 @@ pub struct Fleet {
 }
 
 impl Fleet {
-    /// Starts the agents. The key of each config names the number of its followers.
+    /// Starts the agents. The key of each config contains the number of agents that follow it.
     pub fn start(settings: &Settings, guardian: &Guardian) -> Result<Self> {
         let (folder, agents) = (settings.agents_dir.clone(), settings.agents);
         let mut fleet = Self { folder, agents, processes: Vec::new() };
@@ -48,7 +48,7 @@ impl Fleet {
         Ok(fleet)
     }
 
-    /// The files of the config with this number of followers.
+    /// The files of the config that this number of agents follow.
     pub fn files(&self, receivers: usize) -> Vec<PathBuf> {
         let agents = (0..self.agents).filter(|agent| receives(*agent, receivers, self.agents));
         agents.map(|agent| self.home(agent).join(file(&key(receivers)))).collect()
@@ -67,7 +67,7 @@ impl Fleet {
     }
 }
 
-/// The key of the config with this number of followers.
+/// The key of the config that this number of agents follow.
 pub fn key(receivers: usize) -> String {
     format!("agents.{receivers}")
 }

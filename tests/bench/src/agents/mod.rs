@@ -104,7 +104,7 @@ async fn idle_share(guardian: &Guardian, seconds: f64) -> Result<f64> {
     Ok((cpu::total_seconds(guardian.pids())? - before) / began.elapsed().as_secs_f64())
 }
 
-/// Changes the config with this number of followers repeatedly, and prints a line of results.
+/// Repeatedly changes the config that this number of agents follow, and prints a line of results.
 async fn row(
     settings: &Settings,
     guardian: &Guardian,

@@ -14,7 +14,7 @@ use crate::cpu;
 
 /// Time limit of a stop.
 const STOP_WITHIN: Duration = Duration::from_mins(3);
-/// `5` resets the kernel's peak of the resident memory (`proc_pid_clear_refs(5)`).
+/// Writing `5` to `clear_refs` resets the peak resident memory of a process (`proc_pid_clear_refs(5)`).
 const RESET_PEAK: &str = "5";
 
 /// A server: its command and its process.

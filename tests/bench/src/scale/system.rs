@@ -40,7 +40,7 @@ pub trait Node {
     /// Reads the config of `key`, linearizably.
     fn read(&self, key: usize) -> impl Future<Output = Result<()>>;
 
-    /// Ends the process, starts it again, and measures from its start until it is ready and has served a read
+    /// Ends the process and starts it again. Measures the time from its start until it is ready and has served a read
     /// of `key`.
     async fn restart(&mut self, end: End, key: usize) -> Result<Restart> {
         self.server_mut().end(end).await?;

@@ -78,7 +78,7 @@ pub struct Events {
     /// Events of the last message, in reverse order.
     read: Vec<Event>,
     _client: EtcdClient,
-    /// Ends the requests when it is dropped.
+    /// Dropping this sender ends the request stream.
     _open: oneshot::Sender<()>,
 }
 

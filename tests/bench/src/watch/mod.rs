@@ -53,7 +53,7 @@ trait Watchable: Cluster + Sync {
 
 /// The state of one watcher.
 trait Watch: Send + 'static {
-    /// The number of the next write.
+    /// Waits for the next event, and returns the number of its write.
     fn next(&mut self) -> impl Future<Output = Result<u64>> + Send;
 }
 

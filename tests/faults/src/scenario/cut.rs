@@ -15,7 +15,7 @@ const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
 const CUT: Duration = Duration::from_secs(3);
 /// Maximum time until a node without a majority refuses requests.
 const REFUSED_WITHIN: Duration = Duration::from_secs(7);
-/// Maximum number of terms per fault.
+/// Maximum number of new Raft terms per fault.
 const TERMS_MAX: u64 = 3;
 /// Duration of each on and off phase.
 const FLAP: Duration = Duration::from_millis(200);

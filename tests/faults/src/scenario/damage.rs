@@ -116,7 +116,8 @@ pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Whether zeros from here on begin inside a record. The first bytes of a record are zeros as well.
+/// Whether zeroing the file from offset `at` leaves a partial record. Records begin with zero bytes, so the record must
+/// have a non-zero byte before `at`.
 fn splits(tail: &Tail, at: usize) -> bool {
     let inside = |record: &&WalRecord| record.bytes.contains(&at);
     let record = tail.records.iter().find(inside);

@@ -165,7 +165,8 @@ async fn serves_all_the_same(stage: &mut Stage, key: &str) -> anyhow::Result<()>
     stage.demand(status == 200, || format!("reading on a full disk: {status}"));
     let any = Some(("If-Match", "*"));
     let (status, answer) = stage.cluster.ask(SMALL, Method::DELETE, &path, any, None).await?;
-    // Without the reserve, deletions may be refused too. The ballast takes it if a checkpoint releases it meanwhile.
+    // Without the reserve, deletions may be refused too. If a checkpoint releases the reserve, the ballast file takes
+    // its space.
     let has_reserve = stage.cluster.node(SMALL).data_dir().join("reserve").exists();
     stage.demand(status == 200 || status == 204 || status == 507 && !has_reserve, || {
         format!("deleting on a full disk: {status} {answer}")

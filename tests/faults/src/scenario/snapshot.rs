@@ -101,8 +101,8 @@ fn installs(node: &Node) -> usize {
 }
 
 /// F14: one bit of a snapshot is flipped, either while a node receives it, or in the file that the sender keeps for
-/// other members. No node installs the damaged snapshot, and the node catches up with an intact snapshot. A node
-/// deletes its own file when it starts.
+/// other members. No node installs the damaged snapshot, and the receiver catches up with an intact snapshot. A node
+/// deletes its own snapshot file when it starts.
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut received) = (Instant::now(), 0);
     for round in 0.. {
@@ -132,7 +132,7 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Damages the file that a stopped node has written for another member, if there is one.
+/// Kills the leader, damages the snapshot file that it keeps for other members (if any), and restarts it.
 async fn own(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.cluster.leader().await?;
     stage.cluster.node(at).kill()?;

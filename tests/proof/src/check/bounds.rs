@@ -126,8 +126,8 @@ fn first_attempts(events: &[Event]) -> BTreeMap<(u64, Option<u64>), &Event> {
     firsts
 }
 
-/// The largest revision whose existence a response proves. A refusal that names a version proves its
-/// revision.
+/// The largest revision that must exist, given a response. If a refusal names a version, the revision of that version
+/// must exist.
 fn shown(event: &Event, world: &World<'_>) -> Option<u64> {
     let own = event.outcome.revision();
     let named = match (&event.operation, &event.outcome) {

@@ -33,7 +33,7 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
     }
 }
 
-/// Whether a precondition holds on this newest version, which may be a deletion.
+/// Whether a precondition holds, given the newest version of the config. That version may be a deletion.
 pub(super) fn holds(guard: Precondition, newest: Option<&Version>) -> bool {
     let live = newest.filter(|one| one.is_live());
     match guard {

@@ -1,8 +1,8 @@
 //! Matches each change in the [`Truth`](crate::Truth) with the client operation that made it.
 //!
 //! - Writes, rollbacks, transactions and schema versions carry a serial number.
-//! - A single deletion carries none: it is identified by the revision in its acknowledgement. An
-//!   unacknowledged one must be matched by a deletion with an unknown outcome.
+//! - A single deletion carries none: it is identified by the revision in its acknowledgement. A deletion without
+//!   an acknowledgement must match a delete request with an unknown outcome.
 //! - Several attempts with one idempotency key are one change, assigned to the first attempt that may have
 //!   made it.
 
@@ -155,8 +155,8 @@ impl<'a> Commits<'a> {
         let promised: BTreeSet<u64> = promised.filter_map(|event| event.token).collect();
         for (key, versions) in &world.truth.keys {
             let mut asked = BTreeSet::new();
-            // All attempts with one idempotency key are one deletion, which is assigned if any attempt was
-            // acknowledged.
+            // All attempts with one idempotency key count as one deletion. If any attempt was acknowledged, that
+            // deletion is already assigned.
             let unknown = events.iter().filter(|event| {
                 event.outcome.is_unknown()
                     && event.token.is_none_or(|token| !promised.contains(&token) && asked.insert(token))

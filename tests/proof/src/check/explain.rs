@@ -175,8 +175,8 @@ impl StateRange<'_> {
         version.is_some_and(|one| one.revision <= revision)
     }
 
-    /// Whether an input of the check changed in between: the key (any key, for a schema) or a schema. The
-    /// number of changes that lead to the refusal is not specified.
+    /// Whether the key or any schema changed within this range of revisions. `None` stands for any key. One change is
+    /// enough, because the API does not specify how many changes cause the refusal.
     fn changed(&self, key: Option<&str>) -> bool {
         let inside = |revision: u64| self.low < revision && revision <= self.high;
         let mut schemas = self.world.truth.schemas.values().flatten();
@@ -185,8 +185,8 @@ impl StateRange<'_> {
             || keys.any(|(_, versions)| versions.iter().any(|one| inside(one.revision)))
     }
 
-    /// Whether in some state all named documents had these versions, followed the schema, and violate its new
-    /// version. Other documents are not considered: after a conflict only changed ones are checked again.
+    /// Whether in some state all named documents had these versions, followed the schema, and violated its new version.
+    /// Other documents are ignored, because after a conflict the server checks only the changed documents again.
     fn breaks(&self, name: &str, maximum: u64, failures: &[(String, u64)]) -> bool {
         let (mut low, mut high) = (self.low, self.high);
         for (key, version) in failures {

@@ -87,11 +87,11 @@ fn list(world: &World<'_>, operation: &Operation, pages: &[Page], complete: bool
     Some(format!("at revision {revision} it does not contain {}", missing.0))
 }
 
-/// No response is older than requested, and the stated revisions of one client's reads with a floor never
-/// decrease.
+/// Checks two conditions. No response is older than its `min_revision`. A read with `min_revision` never returns a
+/// lower revision than its client has already received.
 ///
-/// Clients of this crate only use their own floor, so the second condition follows from the first. It is
-/// checked separately from the responses.
+/// Clients of this crate send the highest revision that they have received as `min_revision`, so the second condition
+/// follows from the first. It is still checked separately, from the responses alone.
 pub(super) fn check_floors(events: &[Event], findings: &mut Findings) {
     let mut own: BTreeMap<usize, (u64, &Event)> = BTreeMap::new();
     for event in events {

@@ -33,7 +33,7 @@ pub(super) fn check(events: &[Event], bounds: &Bounds<'_>, bindings: &Bindings<'
         // A stale read may return any state, even before the creation of the project.
         let low = if fresh.stale { asked } else { time.floor(event).max(asked) };
         let (low, mut high) = revision.map_or((low, time.ceiling(event)), |exact| (exact, exact));
-        // After another attempt made the change, its precondition is no longer checked.
+        // Once another attempt has made the change, a retry is replayed without a check of its precondition.
         if code.ends_with("version_conflict")
             && let Some(made) = replays.made(event)
         {

@@ -95,7 +95,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Whether a change between the two revisions was pruned at the later one.
+    /// Whether any change after the revision `after` was already pruned at the revision `up_to`.
     fn is_gone(&self, after: u64, up_to: u64) -> bool {
         let from = self.changes.partition_point(|(revision, _)| *revision <= after);
         let mut between = self.changes[from..].iter().take_while(|(revision, _)| *revision <= up_to);

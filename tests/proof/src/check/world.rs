@@ -69,8 +69,8 @@ impl<'a> World<'a> {
         place(versions, version, |one| one.version).map(|at| &versions[at])
     }
 
-    /// `low`, and the revisions up to `high` at which one of the keys or any schema changed. The state
-    /// relevant to a write of the keys is constant between them.
+    /// Returns `low`, and the revisions up to `high` at which one of the keys or any schema changed. Between these
+    /// revisions, nothing changes that affects a write of the keys.
     pub(super) fn moments<'k>(
         &self,
         keys: impl IntoIterator<Item = &'k str>,
@@ -96,7 +96,7 @@ impl<'a> World<'a> {
     }
 }
 
-/// The index of a version: its own number unless the truth has a gap.
+/// The index of a version in `versions`. It is the version number minus one, unless the truth has a gap.
 fn place<T>(versions: &[T], version: u64, number: impl Fn(&T) -> u64) -> Option<usize> {
     let usual = usize::try_from(version).ok()?.checked_sub(1)?;
     if versions.get(usual).is_some_and(|one| number(one) == version) {

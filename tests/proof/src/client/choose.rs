@@ -78,8 +78,8 @@ impl Choice<'_> {
         &keys[self.random.random_range(range)]
     }
 
-    /// Draws a freshness. Stale reads with a floor use the client's own, so that shown revisions never
-    /// decrease.
+    /// Draws a freshness. A read with `min_revision` uses the highest revision that the client has received, so that
+    /// the returned revisions never decrease.
     fn freshness(&mut self, drawn: usize) -> Freshness {
         let stale = self.random.random_range(0..100) < if drawn < 81 { 35 } else { 45 };
         let floor = self.random.random_bool(if stale { 0.6 } else { 0.15 });

@@ -21,27 +21,27 @@ use view::ClientView;
 
 /// Probability that a client switches to another node between two operations.
 const MOVES: f64 = 0.15;
-/// Probability that a client switches to another node after its node could not serve.
+/// Probability that a client switches to another node after its node could not serve a request.
 const FLEES: f64 = 0.5;
 /// Probability of reading the next page of a list through another node.
 const WANDERS: f64 = 0.3;
 /// Maximum number of pages of a list; far more than the scene can fill.
 const PAGES_MAX: usize = 1000;
 
-/// Probability of an idempotency key on a change that may have one.
+/// Probability that a change gets an idempotency key, if it can have one.
 const PROMISES: f64 = 0.4;
 /// Probability of an immediate retry of a change with a key and an unknown outcome.
 const INSISTS: f64 = 0.8;
 /// Probability of repeating an earlier request instead of a new one.
 const RECALLS: f64 = 0.05;
-/// Probability of then sending another request with the same key.
+/// Probability that a repeated idempotency key is sent with a different request.
 const ABUSES: f64 = 0.25;
 /// Probability of joining the focus that the driver sets.
 const JOINS: f64 = 0.9;
 /// Maximum number of remembered requests with keys.
 const REMEMBERED_MAX: usize = 6;
 
-/// Whether the node could serve.
+/// Whether the node could serve the request.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Step {
     /// The node responded, possibly with a refusal.

@@ -1,4 +1,4 @@
-//! Compares the documents that clients saw in environments with bases with the history of the layers.
+//! Compares the documents that clients read from environments with bases against the history of the layers.
 
 use super::client::LayerRead;
 use super::history::{LayerHistory, Members};

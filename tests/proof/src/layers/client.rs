@@ -10,17 +10,18 @@ use rand::Rng as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 
-/// Probability that a client switches to another node between two operations. After a node could not serve, it always
-/// does.
+/// Probability that a client switches to another node between two operations. The client always switches after its node
+/// could not serve a request.
 const SWITCHES: f64 = 0.2;
-/// Probability that a written layer has the required member, and that a merged one removes it.
+/// Probability that a written layer has the required member. `REMOVES_ON`: that a merge layer removes the member.
 const HAS_ON: f64 = 0.5;
 const REMOVES_ON: f64 = 0.1;
 /// Probability that a written layer has the member that some versions of the schema forbid.
 const HAS_EXTRA: f64 = 0.1;
 /// Probability that a new version of the schema forbids that member.
 const FORBIDS_EXTRA: f64 = 0.5;
-/// Probability that a rollback concerns a whole environment, and the highest version in a rollback of one config.
+/// Probability that a rollback covers a whole environment. `OLD_VERSIONS` is the highest version to which a single
+/// config is rolled back.
 const ROLLS_BACK_ALL: f64 = 0.3;
 const OLD_VERSIONS: u64 = 6;
 

@@ -1,6 +1,6 @@
 //! Reads the truth: the history that the cluster stores. It ends at the revision at which the configs are listed.
 //!
-//! Later changes are omitted, so a change with an unknown outcome may still be applied meanwhile.
+//! Later changes are omitted, so it does no harm if a change with an unknown outcome is applied during the read.
 
 use super::{Audit, Content, SchemaVersion, Truth, Version};
 use crate::answer::{name, number, shown};

@@ -16,7 +16,7 @@ pub struct ModelCaller {
     model: Arc<Mutex<Model>>,
 }
 
-/// The fate of a request.
+/// What happens to a request.
 #[derive(Clone, Copy, Eq, PartialEq)]
 enum Fate {
     Served,
@@ -100,7 +100,7 @@ impl Caller for ModelCaller {
 }
 
 impl Model {
-    /// Concurrent events: late requests arrive, nodes catch up.
+    /// Simulates concurrent events: late requests arrive, and nodes catch up.
     fn disturb(&mut self) {
         if !self.late.is_empty() && self.random.random_bool(0.1) {
             let at = self.random.random_range(0..self.late.len());

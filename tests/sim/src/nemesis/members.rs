@@ -22,7 +22,7 @@ impl Nemesis {
         self.operator_log.idle() && self.coming_back.is_empty() && self.doomed.is_empty()
     }
 
-    /// The unsettled parts, as text.
+    /// Describes what has not settled yet: the operator's last result, and the hosts with an empty disk.
     pub fn unsettled(&self) -> String {
         let hosts: Vec<String> = self.doomed.iter().map(|at| self.machines[*at].host()).collect();
         format!("{}; with an empty disk: {hosts:?}", self.operator_log.last.borrow())
@@ -34,7 +34,7 @@ impl Nemesis {
         (0..self.machines.len()).filter(is_active).collect()
     }
 
-    /// Processes the operator's results, and restarts wiped machines on an empty disk when their time has come.
+    /// Processes the operator's results, and restarts wiped machines on an empty disk when their restart is due.
     pub(super) fn follow_members(&mut self, sim: &mut Sim<'_>, trace: &mut Trace) {
         for (order, status) in self.operator_log.take_done() {
             match order {

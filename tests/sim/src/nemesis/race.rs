@@ -14,7 +14,7 @@ const RACE_MS: std::ops::Range<u64> = 1000..2200;
 const BETWEEN_MS: std::ops::Range<u64> = 2500..4500;
 /// The maximum latency to a distant follower, in milliseconds.
 const FAR_MS: std::ops::Range<u64> = 60..400;
-/// The maximum duration of a flush on slow disks, and how long they stay slow after the power cut.
+/// Maximum duration of a flush on slow disks. `SLOW_AFTER_MS` is how long they stay slow after the power cut.
 const SLOW_FLUSH: Duration = Duration::from_millis(200);
 const SLOW_AFTER_MS: u64 = 500;
 /// How long clients write before the leader is killed, in virtual milliseconds.

@@ -12,8 +12,8 @@ use crate::wire::Caller;
 const TURNS: u64 = 5;
 /// Number of clients in a race: one prepares the layers, two change them.
 const PARTS: u64 = 3;
-/// Number of rounds in a cycle, and of those that begin with a race. After the races comes one change to a base, and
-/// then nothing: a watcher that missed this change cannot learn about it from a later one.
+/// Number of rounds in a cycle. The first `RACES_PER_CYCLE` rounds begin with a race. One change to a base follows, and
+/// the rest of the cycle is idle. So a later change cannot hide that a watcher missed this change.
 const CYCLE: u64 = 10;
 const RACES_PER_CYCLE: u64 = 8;
 
@@ -41,12 +41,12 @@ const RACES: [Race; 4] = [
         complete: ["staging", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("staging")],
     },
-    // The same with the base of its base.
+    // `prod` has the member in its own layer and in that of `common`, two levels below.
     Race {
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("common")],
     },
-    // If `staging` hides the config, only the own layer of `prod` is left.
+    // If `staging` hides the config, `prod` has only its own layer left.
     Race {
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Hide("staging")],
