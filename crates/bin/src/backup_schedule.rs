@@ -1,6 +1,7 @@
-//! Scheduled and continuous backups. When the newest backup is too old, the leader writes a new backup and deletes the
+//! Scheduled and continuous backups. At each scheduled time, the leader writes a new backup and deletes the
 //! oldest files. Every few seconds, the leader writes the latest changes as an increment.
 
+use crate::backup_times::BackupTimes;
 use adapter_raft::RaftNode;
 use adapter_raft::store::backup::BackupOrigin;
 use adapter_raft::store::{IncrementOrigin, LogPosition};
@@ -34,8 +35,8 @@ pub struct BackupSchedule {
     pub node_id: u64,
     /// The folder.
     pub files: BackupFiles,
-    /// Time between two backups, in milliseconds.
-    pub every_ms: i64,
+    /// When backups are due.
+    pub times: BackupTimes,
     /// Number of backups to keep.
     pub keep: usize,
     /// Time between two increments; zero without increments.
@@ -70,10 +71,11 @@ impl BackupSchedule {
     /// Writes backups while the node leads. Never returns.
     pub async fn follow(self, node: Arc<RaftNode>, metrics: Arc<Metrics>) {
         let increment_seconds = i64::try_from(self.increment_every.as_secs()).unwrap_or(i64::MAX);
-        metrics.backups_scheduled(self.every_ms / 1000, increment_seconds);
         let (schedule, mut writing) = (Arc::new(self), JoinSet::<anyhow::Result<Timestamp>>::new());
         let mut progress = None;
         loop {
+            let interval_seconds = schedule.times.interval_seconds(SystemClock.now());
+            metrics.backups_scheduled(interval_seconds.unwrap_or_default(), increment_seconds);
             sleep(INTERVAL).await;
             let stats = node.stats();
             if !stats.leads() || stats.revision == 0 {
@@ -102,7 +104,7 @@ impl BackupSchedule {
                 }
             }
             let lacks_base = !schedule.increment_every.is_zero() && known.end.is_none();
-            let is_due = is_old(known.newest, now, schedule.every_ms) || lacks_base;
+            let is_due = schedule.times.is_due(known.newest, now) || lacks_base;
             let may_begin = known.failed.is_none_or(|failed| failed.elapsed() >= RETRY_AFTER);
             if is_due && may_begin && writing.is_empty() {
                 if known.end.is_none() {
@@ -244,23 +246,7 @@ impl BackupSchedule {
     }
 }
 
-/// Whether the newest backup is too old. A backup dated far in the future was written before the clock was set back.
-fn is_old(newest: Timestamp, now: Timestamp, every_ms: i64) -> bool {
-    now.0.abs_diff(newest.0) >= every_ms.unsigned_abs()
-}
-
 fn failed(metrics: &Metrics, error: &anyhow::Error) {
     tracing::warn!(error = format!("{error:#}"), "backup not written: retrying");
     metrics.backup_failed();
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_backup_with_a_wrong_time_does_not_stop_the_schedule() {
-        let found = [0, 901, 950, 1100, 1101].map(|newest| is_old(Timestamp(newest), Timestamp(1001), 100));
-        assert_eq!(found, [true, true, false, false, true]);
-    }
 }

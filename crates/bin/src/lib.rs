@@ -6,6 +6,7 @@ mod audit_anchor;
 pub mod backup;
 pub mod backup_schedule;
 mod backup_source;
+mod backup_times;
 mod certificate;
 pub mod cli;
 pub mod cluster_files;

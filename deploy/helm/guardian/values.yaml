@@ -61,7 +61,8 @@ backup:
   bucket: ""
   # A Secret with a key file backup.key, to encrypt the backups. Default: no encryption.
   keySecret: ""
-  everyMinutes: 1440
+  # When to write backups: a cron expression in UTC.
+  schedule: "@daily"
   # Seconds between two increments, which contain the changes since the last backup. 0 turns them off.
   incrementSeconds: 5
   # Number of backups to keep.

@@ -2,8 +2,9 @@
 //! [`super::sections`].
 
 use super::fault::Faults;
-use super::formats::{PATH, PLACE};
+use super::formats::{CRON, PATH, PLACE};
 use crate::backup_schedule::BackupSchedule;
+use crate::backup_times::BackupTimes;
 use backup_files::{BackupFiles, Keys};
 use domain::ClusterId;
 use schemars::JsonSchema;
@@ -12,9 +13,6 @@ use smart_default::SmartDefault;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// Milliseconds in a minute.
-const MINUTE_MS: i64 = 60_000;
 
 /// Scheduled backups of the replicated state, which the leader writes.
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
@@ -26,10 +24,11 @@ pub struct BackupSection {
     /// environment variables, such as `AWS_ACCESS_KEY_ID`.
     #[schemars(extend("format" = PLACE))]
     pub dir: String,
-    /// Time between two backups.
-    #[default = 1440]
-    #[schemars(range(min = 1, max = 525_600))]
-    pub every_minutes: u32,
+    /// When to write backups, in UTC. If the cluster was down at such a time, the leader writes the backup later. It
+    /// writes the first backup immediately.
+    #[default = "@daily"]
+    #[schemars(length(min = 1), extend("format" = CRON))]
+    pub schedule: String,
     /// Interval at which the leader also writes the changes since the last backup, so that a restore can include them.
     /// 0 turns this off.
     #[default = 5]
@@ -78,15 +77,15 @@ impl BackupSection {
         Some(files)
     }
 
-    /// The schedule for these files.
-    pub(super) fn schedule(&self, files: BackupFiles, cluster_id: ClusterId, node_id: u64) -> BackupSchedule {
-        BackupSchedule {
+    /// The schedule for these files; `None` if `schedule` is invalid, which the check of the formats reports.
+    pub(super) fn schedule(&self, files: BackupFiles, cluster_id: ClusterId, node_id: u64) -> Option<BackupSchedule> {
+        Some(BackupSchedule {
             cluster_id,
             node_id,
             files,
-            every_ms: i64::from(self.every_minutes) * MINUTE_MS,
+            times: BackupTimes::parse(&self.schedule)?,
             keep: self.keep,
             increment_every: Duration::from_secs(self.increment_seconds.into()),
-        }
+        })
     }
 }

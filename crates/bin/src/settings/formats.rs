@@ -1,11 +1,13 @@
 //! The formats of settings that are strings. An empty string is "not set" and is not checked.
 
+use crate::backup_times::BackupTimes;
 use domain::{ApiKeyId, ClusterId, Digest, GroupName, KeyRef, MemberId, ProjectName};
 use reqwest::Url;
 use std::net::SocketAddr;
 
 pub(super) const ADDRESS: &str = "address";
 pub(super) const CLIENT_KEY: &str = "client-key";
+pub(super) const CRON: &str = "cron";
 pub(super) const GROUP_MAPPING: &str = "group-mapping";
 pub(super) const HOST_AND_PORT: &str = "host-and-port";
 pub(super) const HTTP_URL: &str = "http-url";
@@ -40,6 +42,7 @@ pub(super) const FORMATS: &[Format] = &[
         |text| client_key(text).is_some(),
         "a name in a certificate and an API key, such as checkout.example.com=demo/ak-0198c0de",
     ),
+    format(CRON, |text| BackupTimes::parse(text).is_some(), "a cron expression with five fields, such as 30 2 * * *, or @hourly, @daily or @weekly"),
     format(GROUP_MAPPING, is_group_mapping, "a pair such as their-group=our-group"),
     format(HOST_AND_PORT, is_host_and_port, "host:port, with a port from 1 to 65535"),
     format(HTTP_URL, is_http_url, "an http or https URL without a user, query or fragment"),

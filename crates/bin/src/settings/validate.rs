@@ -101,7 +101,7 @@ impl Settings {
                 Ok(ServerSettings {
                     values: self.clone(),
                     backups: backups
-                        .map(|files| self.backup.schedule(files, cluster_id.clone(), members.node_id)),
+                        .and_then(|files| self.backup.schedule(files, cluster_id.clone(), members.node_id)),
                     backup_keys,
                     cluster_id,
                     node_id: members.node_id,

@@ -2,6 +2,6 @@ clusterId: prod-2
 backup:
   volume:
     persistentVolumeClaim: {claimName: backups}
-  everyMinutes: 60
+  schedule: "30 * * * *"
   keep: 48
   restoreFrom: prod-1042.backup

@@ -114,7 +114,7 @@ capabilities:
 {{- if $backupDir -}}
 {{- $schedule := dict
   "dir" $backupDir
-  "every_minutes" (int .Values.backup.everyMinutes)
+  "schedule" .Values.backup.schedule
   "increment_seconds" (int .Values.backup.incrementSeconds)
   "keep" (int .Values.backup.keep) -}}
 {{- if .Values.backup.keySecret -}}

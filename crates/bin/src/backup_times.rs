@@ -1,0 +1,90 @@
+//! The times of scheduled backups: a cron expression in UTC, as in a Kubernetes `CronJob`.
+
+use chrono::{DateTime, Utc};
+use croner::Cron;
+use croner::parser::{CronParser, Seconds, Year};
+use domain::Timestamp;
+
+/// The value of `backup.schedule`.
+#[derive(Clone, Debug)]
+pub struct BackupTimes(Cron);
+
+impl BackupTimes {
+    /// Parses five fields, or a name such as `@daily`. `None` if the text is invalid, or if no date matches it.
+    pub fn parse(text: &str) -> Option<Self> {
+        let parser = CronParser::builder().seconds(Seconds::Disallowed).year(Year::Disallowed).build();
+        let times = Self(parser.parse(text).ok()?);
+        times.after(Timestamp(0)).map(|_| times)
+    }
+
+    /// Whether a scheduled time has passed since the newest backup. A backup dated more than an interval in the future
+    /// was written before the clock was set back, and does not count.
+    pub fn is_due(&self, newest: Timestamp, now: Timestamp) -> bool {
+        self.after(newest).is_some_and(|next| next <= now)
+            || self.interval_seconds(now).is_some_and(|interval| newest.0 > now.0 + interval * 1000)
+    }
+
+    /// The longer of the current and the previous interval, in seconds. They differ in a schedule for weekdays.
+    pub fn interval_seconds(&self, now: Timestamp) -> Option<i64> {
+        let next = self.after(now)?;
+        let last = self.before(next)?;
+        Some((next.0 - last.0).max(last.0 - self.before(last)?.0) / 1000)
+    }
+
+    fn after(&self, time: Timestamp) -> Option<Timestamp> {
+        Some(Timestamp(self.0.find_next_occurrence(&utc(time)?, false).ok()?.timestamp_millis()))
+    }
+
+    fn before(&self, time: Timestamp) -> Option<Timestamp> {
+        Some(Timestamp(self.0.find_previous_occurrence(&utc(time)?, false).ok()?.timestamp_millis()))
+    }
+}
+
+/// The time, rounded down to a second.
+fn utc(time: Timestamp) -> Option<DateTime<Utc>> {
+    DateTime::from_timestamp(time.0.div_euclid(1000), 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOUR_MS: i64 = 3_600_000;
+
+    /// A time in the week from Monday, 2027-01-04.
+    fn at(day: i64, hour: i64) -> Timestamp {
+        Timestamp(1_799_020_800_000 + (day * 24 + hour) * HOUR_MS)
+    }
+
+    #[test]
+    fn a_backup_is_due_once_for_each_scheduled_time() {
+        let times = BackupTimes::parse("0 3 * * *").expect("valid");
+        assert!(times.is_due(Timestamp::default(), at(0, 1)), "there is no backup");
+        assert!(!times.is_due(at(0, 1), at(0, 2)));
+        assert!(times.is_due(at(0, 1), at(0, 3)));
+        assert!(!times.is_due(Timestamp(at(0, 3).0 + 500), at(1, 2)));
+        assert!(times.is_due(at(0, 3), at(5, 12)), "the cluster was down at the scheduled times");
+    }
+
+    #[test]
+    fn a_backup_with_a_wrong_time_does_not_stop_the_schedule() {
+        let times = BackupTimes::parse("@daily").expect("valid");
+        assert!(times.is_due(at(30, 0), at(0, 12)));
+        // The clock of the previous leader was a little ahead.
+        assert!(!times.is_due(Timestamp(at(1, 0).0 + 500), Timestamp(at(1, 0).0 - 2000)));
+    }
+
+    #[test]
+    fn the_interval_includes_a_weekend_without_backups() {
+        let times = BackupTimes::parse("0 3 * * MON-FRI").expect("valid");
+        let hours = |day| times.interval_seconds(at(day, 12)).map(|seconds| seconds / 3600);
+        assert_eq!([0, 1, 4, 6].map(hours), [72, 24, 72, 72].map(Some));
+    }
+
+    #[test]
+    fn a_schedule_without_times_is_refused() {
+        for text in ["", "daily", "61 * * * *", "* * * * * *", "0 0 30 2 *", "@reboot"] {
+            assert!(BackupTimes::parse(text).is_none(), "{text:?}");
+        }
+    }
+}
