@@ -29,16 +29,16 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
     });
     let added = added.await;
     assert_eq!(added.out, "node5 is a member without a vote.\n");
-    // An interrupted replacement leaves a learner like this one, which may have the name of the old member.
-    for (old, status) in [("node9", 3), ("node5", 4)] {
-        let refused = shell.run(&["cluster", "replace", old, &body]).fails(status);
-        assert!(refused.contains("to finish an interrupted replacement"), "{refused}");
-    }
     let promoted = until("node5 has a vote", Duration::from_secs(30), async || {
         let promoted = shell.run(&["cluster", "promote", "node5"]);
         (promoted.status == 0).then_some(promoted.out)
     });
     assert_eq!(promoted.await, "node5 has a vote.\n");
+    // As after a replacement that was repeated. The new member may have the name of the old one.
+    for old in ["node9", "node5"] {
+        let repeated = shell.run(&["cluster", "replace", old, &body]).ok();
+        assert_eq!(repeated, "node5 is already a member. No member was removed.");
+    }
     let (peers, api) = (format!("localhost:{}", ports[0]), format!("http://localhost:{}", ports[1]));
     let moved = shell.run(&["cluster", "update", "node5", "--peer-addr", &peers, "--api-url", &api]);
     assert_eq!(moved.ok(), "node5 has new addresses.");

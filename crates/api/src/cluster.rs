@@ -112,6 +112,10 @@ pub struct NewMemberBody {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub learner: bool,
+    /// The id of a member that is removed first. The new member may have its name and addresses.
+    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, max_length = 19, pattern = "member id"))]
+    pub replaces: Option<String>,
 }
 
 /// New addresses of a member; omitted addresses do not change.

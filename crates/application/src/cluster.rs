@@ -81,15 +81,17 @@ impl Cluster {
     }
 
     /// Adds a waiting node to the cluster. With `learner`, the node gets no vote. Otherwise the node becomes a voter
-    /// once it has caught up, even if it is already a learner. A retry is safe and continues an interrupted request.
+    /// once it has caught up, even if it is already a learner. The member `replaces` is removed first. The leader
+    /// finishes an interrupted request, and a retry is safe.
     pub async fn add_member(
         &self,
         ctx: &RequestContext,
         new: NewMember,
         learner: bool,
+        replaces: Option<MemberId>,
     ) -> Result<AddedMember, Error> {
         self.may_write(ctx).await?;
-        let command = Command::AdmitMember { member: new.clone(), learner };
+        let command = Command::AdmitMember { member: new.clone(), learner, replaces };
         self.core.require_version(command.format_version()).await?;
         let done = self.membership.change(self.core.env.stamp(ctx, command)).await?;
         let seen = self.members.status().await.members.into_iter().find(|one| one.id == new.id);

@@ -2,7 +2,7 @@
 
 use crate::ports::View;
 use crate::{Difference, Error, ResourceKind, Versions, difference};
-use domain::{
+use domain::{Admission, 
     ApiKey, Command, Commit, ConfigId, Content, Event, LayerMode, NewConfigVersion, NewEnvironmentVersion,
     NewSchemaVersion, Permission, Resource, Version,
 };
@@ -189,7 +189,7 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
             plain(EffectAction::Update, ResourceKind::ApiKey, key.id.to_string())
         }
         Event::ApiKeyRevoked { key } => plain(EffectAction::Delete, ResourceKind::ApiKey, key.id.to_string()),
-        Event::MemberAdmitted { member } => {
+        Event::MemberAdmitted(Admission { member, .. }) => {
             plain(EffectAction::Create, ResourceKind::Member, member.id.to_string())
         }
         Event::MemberUpdated { member } => {

@@ -6,6 +6,7 @@
 //! Equal heads at equal revisions mean equal histories.
 
 use crate::{
+    Admission,
     ChangeAction, ChangeKind, Commit, Digest, EnvironmentName, Event, FORMAT_VERSION_MIN, LayerMode,
     NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Permission, Quotas, Retention, Revision,
     TraceId,
@@ -302,7 +303,7 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
             ..plain(ChangeAction::ApiKeyNarrow, key_name(key))
         },
         Event::ApiKeyRevoked { key } => plain(ChangeAction::ApiKeyRevoke, key_name(key)),
-        Event::MemberAdmitted { member } => plain(
+        Event::MemberAdmitted(Admission { member, .. }) => plain(
             ChangeAction::MemberAdmit,
             format!("{} {} {} {}", member.id, member.name, member.peer_addr, member.api_url),
         ),

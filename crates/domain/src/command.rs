@@ -345,6 +345,9 @@ pub enum Command {
         member: NewMember,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         learner: bool,
+        /// A member to retire in the same revision.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        replaces: Option<MemberId>,
     },
     /// Permanently removes a member; its id is never accepted again.
     RetireMember { id: MemberId },

@@ -1,7 +1,7 @@
 //! The events of accepted commands. They carry everything that the state and the archive need.
 
 use crate::{
-    Actor, ApiKey, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content, Description, Dialect,
+    Actor, Admission, ApiKey, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content, Description, Dialect,
     Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, KeyRef, LayerMode, MemberId, Message,
     NewMember, ProjectName, Provenance, Quotas, RequestId, Retention, Revision, SchemaId, SchemaMode,
     SchemaName, SchemaRef, SchemaUse, SchemaVersion, Timestamp, UserId, Version,
@@ -89,7 +89,7 @@ pub enum Event {
     /// A stored receipt expired or was evicted.
     ReceiptExpired { key: Digest },
     /// A node was permitted to join the cluster.
-    MemberAdmitted { member: NewMember },
+    MemberAdmitted(Admission),
     /// A member was removed; its id is never accepted again.
     MemberRetired { id: MemberId },
     /// A member was permitted to change its addresses.

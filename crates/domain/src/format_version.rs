@@ -12,7 +12,8 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// The newest format version that this release supports.
 ///
 /// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents,
-/// members that remain learners, history segments, and delta snapshots.
+/// members that remain learners, the replacement of a member in one command, history segments, and delta
+/// snapshots.
 pub const FORMAT_VERSION_MAX: u32 = 2;
 
 /// The default format version for commands and rows that do not specify a version.
@@ -43,7 +44,7 @@ impl Command {
             Self::ChangeProject { quotas, .. } => {
                 quotas.is_some_and(|Quotas { effective_documents, .. }| effective_documents.is_some())
             }
-            Self::AdmitMember { learner, .. } => *learner,
+            Self::AdmitMember { learner, replaces, .. } => *learner || replaces.is_some(),
             // An activation is proposed only after all members support the version that it activates.
             Self::Bootstrap { .. }
             | Self::ActivateVersion { .. }

@@ -61,7 +61,7 @@ pub use format_version::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
 pub use layer::{LayerMode, LayerTag, LayersHold};
-pub use member::{MemberId, MemberIdError, NewMember};
+pub use member::{Admission, MemberChanges, MemberId, MemberIdError, NewMember};
 pub use name::{
     ApiKeyId, ClusterId, ConfigKey, Email, EnvironmentName, GroupName, MemberAddress, MemberName, NameError,
     OrganisationName, ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,

@@ -72,6 +72,40 @@ pub struct NewMember {
     pub api_url: MemberAddress,
 }
 
+/// A node that may join the cluster.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Admission {
+    /// The node.
+    pub member: NewMember,
+    /// Whether it gets no vote.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub learner: bool,
+}
+
+/// The newest accepted changes to the members. If the Raft membership lacks one of them, the change was interrupted,
+/// and the leader finishes it. Recorded from format version 2.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct MemberChanges {
+    /// The member that was retired last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retired: Option<MemberId>,
+    /// The node that was admitted last, unless it was retired since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub admitted: Option<Admission>,
+}
+
+impl MemberChanges {
+    /// Whether no change is recorded.
+    pub fn is_empty(&self) -> bool {
+        self.retired.is_none() && self.admitted.is_none()
+    }
+
+    pub(crate) fn retire(&mut self, id: MemberId) {
+        self.retired = Some(id);
+        self.admitted.take_if(|admission| admission.member.id == id);
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

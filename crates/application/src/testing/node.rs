@@ -291,7 +291,8 @@ impl Membership for SingleNode {
             Outcome::Accepted { revision, .. } | Outcome::Replayed { revision, .. } => {
                 let mut inner = self.inner();
                 match asked {
-                    Command::AdmitMember { member, learner } => {
+                    Command::AdmitMember { member, learner, replaces } => {
+                        inner.others.retain(|other| Some(other.id) != replaces);
                         inner.learners.retain(|id| *id != member.id);
                         inner.learners.extend(learner.then_some(member.id));
                         if changed {

@@ -139,7 +139,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         }
         ClusterCommand::Promote(MemberArg { member }) => {
             let MemberBody { id, name, peer_addr, api_url, .. } = find(invocation, &member).await?;
-            let body = NewMemberBody { id, name, peer_addr, api_url, learner: false };
+            let body = NewMemberBody { id, name, peer_addr, api_url, learner: false, replaces: None };
             let voter: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
             out.value(&voter, &voter.name, || format!("{} has a vote.", voter.name))
         }
@@ -154,16 +154,13 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.text(&format!("{member} is no longer a member. Its id cannot be used again."))
         }
         ClusterCommand::Replace { member, by } => {
-            let body = new_member(&by)?;
-            let old = find_dead(invocation, &member, &body).await?;
-            call(Method::DELETE, &["members", &old.id]).send().await?;
-            let added = call(Method::POST, &["members"]).body(&body).json::<MemberBody>().await;
-            let added = added.map_err(|error| {
-                let failed =
-                    Failure::from(error).during(format!("{member} is removed, but not replaced yet"));
-                failed.advise("continue with `guardian cluster add` and the same member")
-            })?;
-            out.value(&added, &added.name, || format!("{} replaces {member}.", added.name))
+            let mut body = new_member(&by)?;
+            body.replaces = dead_id(&members(invocation).await?, &member, &body)?;
+            let added: MemberBody = call(Method::POST, &["members"]).body(&body).json().await?;
+            out.value(&added, &added.name, || match body.replaces {
+                Some(_) => format!("{} replaces {member}.", added.name),
+                None => format!("{} is already a member. No member was removed.", added.name),
+            })
         }
         ClusterCommand::Transfer { to } => {
             let to = match &to {
@@ -231,34 +228,30 @@ async fn id(invocation: &Invocation, name: &str) -> Result<String> {
 }
 
 async fn find(invocation: &Invocation, name: &str) -> Result<MemberBody> {
-    let members = members(invocation).await?;
-    let found = members.iter().find(|member| member.name == name || member.id == name);
-    found.cloned().ok_or_else(|| {
+    find_in(&members(invocation).await?, name).cloned()
+}
+
+fn find_in<'a>(members: &'a [MemberBody], name: &str) -> Result<&'a MemberBody> {
+    members.iter().find(|member| member.name == name || member.id == name).ok_or_else(|| {
         let names: Vec<&str> = members.iter().map(|member| member.name.as_str()).collect();
         Failure::new(exit::NOT_FOUND, format!("there is no member {name}"))
             .advise(format!("there are {}", names.join(", ")))
     })
 }
 
-/// Finds the member that `new` replaces. Does not resume an interrupted replacement, because the name of a removed
-/// member cannot be distinguished from a misspelt name.
-async fn find_dead(invocation: &Invocation, name: &str, new: &NewMemberBody) -> Result<MemberBody> {
-    let resume = "to finish an interrupted replacement, use `guardian cluster add` with the new member";
-    let old = match find(invocation, name).await {
-        Err(failure) if failure.status == exit::NOT_FOUND => return Err(failure.detail(resume)),
-        found => found?,
-    };
-    // The new member may have the name of the old one. Removing the new member would make its id unusable.
-    if old.id == new.id {
-        return Err(
-            Failure::new(exit::CONFLICT, format!("{name} has the id of the new member")).advise(resume)
-        );
+/// The id of the member that `new` replaces; `None` if an earlier command has replaced it.
+fn dead_id(members: &[MemberBody], name: &str, new: &NewMemberBody) -> Result<Option<String>> {
+    match find_in(members, name) {
+        Err(_) if members.iter().any(|member| member.id == new.id) => Ok(None),
+        Err(failure) => Err(failure),
+        // The new member may have the name of the old one.
+        Ok(old) if old.id == new.id => Ok(None),
+        Ok(old) if old.reachable => {
+            let alive = Failure::new(exit::CONFLICT, format!("{name} is not dead: it responds"));
+            Err(alive.advise("add the new member first, then remove the old one"))
+        }
+        Ok(old) => Ok(Some(old.id.clone())),
     }
-    if old.reachable {
-        let alive = Failure::new(exit::CONFLICT, format!("{name} is not dead: it responds"));
-        return Err(alive.advise("add the new member first, then remove the old one"));
-    }
-    Ok(old)
 }
 
 fn table() -> ListTable<MemberBody> {

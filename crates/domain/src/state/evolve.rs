@@ -81,8 +81,16 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
             state.forget_past(id, &PruneCount { from: *from, oldest: *oldest, bytes: *bytes });
         }
         Event::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
+        Event::MemberAdmitted(admission) => {
+            if let Some(changes) = state.header.recorded_member_changes() {
+                changes.admitted = Some(admission.clone());
+            }
+        }
         Event::MemberRetired { id } => {
             state.retired_members.insert(*id, committed.revision);
+            if let Some(changes) = state.header.recorded_member_changes() {
+                changes.retire(*id);
+            }
         }
         Event::EpochRaised { user, epoch } => {
             state.epochs.insert(user.clone(), *epoch);
@@ -109,8 +117,8 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
             );
         }
         Event::ReceiptExpired { key } => state.forget_answer(key),
-        // The membership is not part of the state, and an unchanged put changes nothing.
-        Event::MemberAdmitted { .. } | Event::MemberUpdated { .. } | Event::ConfigUnchanged { .. } => {}
+        // The addresses of members are not part of the state, and an unchanged put changes nothing.
+        Event::MemberUpdated { .. } | Event::ConfigUnchanged { .. } => {}
     }
 }
 

@@ -27,6 +27,7 @@ pub use rows::{Row, RowKey};
 use crate::layer::LayerTotals;
 use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::{
+    MemberChanges,
     Actor, ApiKey, AuditAnchor, ClusterId, Config, ConfigId, DeletedConfig, Digest, Environment,
     EnvironmentId, EnvironmentName, Epoch, FORMAT_VERSION_MIN, KeyRef, MemberId, NumberGaps, Project,
     ProjectName, Revision, Schema, SchemaId, SchemaName, SchemaVersion, StoredReceipt, Timestamp, Usage,
@@ -60,6 +61,16 @@ pub struct Header {
     /// The revisions that restores from backups skipped.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
+    /// The newest changes to the members.
+    #[serde(default, skip_serializing_if = "MemberChanges::is_empty")]
+    pub member_changes: MemberChanges,
+}
+
+impl Header {
+    /// `None` in format version 1, whose state must equal that of the previous release.
+    fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
+        (self.active_version >= 2).then_some(&mut self.member_changes)
+    }
 }
 
 /// The state that all replicas agree on.
@@ -112,6 +123,7 @@ impl Default for State {
             time: Timestamp::default(),
             audit_anchor: None,
             read_only: false,
+            member_changes: MemberChanges::default(),
             gaps: NumberGaps::default(),
         };
         Self {

@@ -3,6 +3,7 @@
 use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
+    MemberChanges,
     Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, Content, Event, KeyRef,
     LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision, Timestamp, Version,
 };
@@ -81,8 +82,9 @@ impl State {
         self.header.gaps = self.header.gaps.continued(from.0, now.0);
         // The audit log in the database may be newer than the backup.
         self.header.audit_anchor = None;
-        // The maintenance mode of the old cluster does not carry over.
+        // The maintenance mode and the members of the old cluster do not carry over.
         self.header.read_only = false;
+        self.header.member_changes = MemberChanges::default();
     }
 
     /// The layers to remove so that no environment shows these configs. The map value is true if the layer must be

@@ -193,7 +193,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             Event::ClusterNamed { .. }
             | Event::ClusterRestored { .. }
             | Event::AuditAnchored { .. }
-            | Event::MemberAdmitted { .. }
+            | Event::MemberAdmitted(_)
             | Event::MemberUpdated { .. }
             | Event::ReadOnlySet { .. }
             | Event::VersionActivated { .. }

@@ -65,7 +65,7 @@ fn api_url(text: &str) -> Result<MemberAddress, Problem> {
 
 pub(crate) fn new_member(body: &NewMemberBody) -> Result<NewMember, Problem> {
     Ok(NewMember {
-        id: MemberId::parse(&body.id).map_err(|error| invalid("id", &rule(&error.to_string())))?,
+        id: member_id("id", &body.id)?,
         name: MemberName::parse(&body.name).map_err(|_| {
             invalid("name", &format!("must be 1 to 63 bytes and match {}", MemberName::PATTERN))
         })?,
@@ -74,9 +74,12 @@ pub(crate) fn new_member(body: &NewMemberBody) -> Result<NewMember, Problem> {
     })
 }
 
-/// Removes the subject ("a member id") from the start of a validation message.
-fn rule(message: &str) -> String {
-    message.strip_prefix("a member id ").unwrap_or(message).to_owned()
+/// The member id in a field of a body.
+pub(crate) fn member_id(field: &str, text: &str) -> Result<MemberId, Problem> {
+    MemberId::parse(text).map_err(|error| {
+        let message = error.to_string();
+        invalid(field, message.strip_prefix("a member id ").unwrap_or(&message))
+    })
 }
 
 fn is_host_and_port(text: &str) -> bool {
@@ -96,9 +99,7 @@ fn is_api_url(text: &str) -> bool {
 }
 
 pub(crate) fn transfer_to(body: &TransferBody) -> Result<Option<MemberId>, Problem> {
-    let parse =
-        |text: &String| MemberId::parse(text).map_err(|error| invalid("to", &rule(&error.to_string())));
-    body.to.as_ref().map(parse).transpose()
+    body.to.as_ref().map(|text| member_id("to", text)).transpose()
 }
 
 #[cfg(test)]

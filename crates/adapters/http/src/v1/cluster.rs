@@ -1,6 +1,6 @@
 //! The cluster and its members.
 
-use crate::convert::cluster::{cluster_body, member_body, new_member, transfer_to, update_member_request};
+use crate::convert::cluster::{cluster_body, member_body, member_id, new_member, transfer_to, update_member_request};
 use crate::extract::{Caller, JsonBody, MemberPath};
 use crate::openapi::{BODY, CHANGE, COMMON, refusals};
 use crate::ports::LogControl;
@@ -35,7 +35,8 @@ refusals! {
     ReadRefusals: COMMON, &[Code::Unavailable];
     LogRefusals: COMMON, BODY, &[Code::Unavailable];
     AddRefusals: COMMON, CHANGE, BODY, &[Code::QuotaExceeded, Code::Contended, Code::MemberExists,
-        Code::MemberNotJoining, Code::MemberRemoved, Code::MemberBehind, Code::MemberUnreachable];
+        Code::MemberNotJoining, Code::MemberRemoved, Code::MemberBehind, Code::MemberUnreachable,
+        Code::MemberNotFound, Code::LastVoter, Code::QuorumAtRisk];
     UpdateRefusals: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::MemberNotFound, Code::Contended,
         Code::MemberExists,
         Code::MemberNotJoining, Code::MemberRemoved, Code::MemberUnreachable];
@@ -72,9 +73,8 @@ async fn list_members(State(api): State<Api>, Caller(ctx): Caller) -> Result<Res
 /// Add a member to the cluster
 ///
 /// The new node must be running, with `cluster.join` and an empty data folder. It starts as a learner, catches up, and
-/// becomes a voter, unless `learner` is true. Only then is the response sent. A retry is safe and continues where the
-/// earlier request stopped, even after `member_behind` and `outcome_unknown`. The id of a removed member cannot be used
-/// again.
+/// becomes a voter, unless `learner` is true. Only then is the response sent. After `member_behind`, the leader
+/// continues without a request. A retry is always safe. The id of a removed member cannot be used again.
 #[utoipa::path(post, path = "/api/v1/cluster/members", tag = "cluster", request_body = NewMemberBody,
     responses(
         (status = 201, description = "The new member", body = MemberBody,
@@ -89,7 +89,8 @@ async fn add_member(
     let body: NewMemberBody = body.parse()?;
     let new = new_member(&body)?;
     let location = format!("/api/v1/cluster/members/{}", new.id);
-    let added = api.app.cluster.add_member(&ctx, new, body.learner).await?;
+    let replaces = body.replaces.map(|text| member_id("replaces", &text)).transpose()?;
+    let added = api.app.cluster.add_member(&ctx, new, body.learner, replaces).await?;
     let body = member_body(&added.member);
     let reply = if added.created {
         Reply::json(StatusCode::CREATED, &body)?.location(location)

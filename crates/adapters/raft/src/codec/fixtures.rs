@@ -269,8 +269,8 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("create_api_key", Command::CreateApiKey { project: Some(project()), key: new_key() }),
         ("revoke_api_key", Command::RevokeApiKey { key: key_ref() }),
         ("rotate_api_key", rotate_api_key()),
-        ("admit_member", Command::AdmitMember { member: new_member(), learner: false }),
-        ("admit_learner", Command::AdmitMember { member: new_member(), learner: true }),
+        ("admit_member", Command::AdmitMember { member: new_member(), learner: false, replaces: None }),
+        ("admit_learner", Command::AdmitMember { member: new_member(), learner: true, replaces: None }),
         ("raise_epochs", Command::RaiseEpochs { users: vec![user()] }),
         ("anchor_audit", anchor_audit()),
         ("by_a_person", create_project()),
@@ -280,6 +280,7 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("update_member", Command::UpdateMember { member: new_member() }),
         ("set_read_only", Command::SetReadOnly { on: true }),
         ("recover", Command::Recover),
+        ("replace_member", Command::AdmitMember { member: new_member(), learner: false, replaces: MemberId::new(3).ok() }),
     ]
 }
 
@@ -288,6 +289,7 @@ const OF_VERSION_2: &[&str] = &[
     "admit_learner",
     "set_read_only",
     "recover",
+    "replace_member",
     "define_environment",
     "hold_layers",
     "put_merge",

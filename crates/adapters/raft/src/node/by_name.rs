@@ -123,7 +123,7 @@ pub(super) async fn add(
         api_url: MemberAddress::parse(&info.api_url)?,
     };
     let command = Stamped {
-        command: Command::AdmitMember { member, learner },
+        command: Command::AdmitMember { member, learner, replaces: None },
         actor: Actor::System,
         request_id: RequestId::parse(request)?,
         at: shared.clock.now(),

@@ -1,5 +1,5 @@
-//! Follows the membership: updates the addresses of members, completes interrupted changes, and detects the removal of
-//! this node and members that do not respond.
+//! Follows the membership: updates the addresses of members, and detects the removal of this node and members
+//! that do not respond.
 
 use super::NodeState;
 use super::config::NodeMember;
@@ -7,21 +7,18 @@ use super::timing::LEADER_SILENCE_MS_MAX;
 use crate::network::NodeStatus;
 use crate::type_config::{NodeId, StoredMembership};
 use domain::MemberId;
-use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Time limit for the responses of the others.
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
-/// Time limit for completing an interrupted change.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Runs until the node stops or was removed. `members` are those in the settings.
 pub(super) async fn follow_members(
@@ -46,7 +43,6 @@ pub(super) async fn follow_members(
                 }
             }
         }
-        settle(&shared, &stored).await;
         if let Some(who) = removed_by(&shared, &stored).await {
             leave(&shared, who);
             return;
@@ -102,23 +98,6 @@ fn learn(shared: &NodeState, stored: &StoredMembership, declared: &BTreeSet<Node
         known.insert(*id);
     }
     shared.peers.retain(&known);
-}
-
-/// If a leader fails between the two entries of a change, both configurations stay in force until the change
-/// is completed.
-async fn settle(shared: &NodeState, stored: &StoredMembership) {
-    let applied = shared.store.published().marker.applied;
-    let committed = *stored.log_id() <= applied;
-    if !committed || stored.membership().get_joint_config().len() < 2 || !shared.raft.is_leader() {
-        return;
-    }
-    let Ok(_turn) = shared.changing.try_lock() else { return };
-    let change = ChangeMembers::AddVoterIds(BTreeSet::new());
-    match timeout(SETTLE_TIMEOUT, shared.raft.change_membership(change, false)).await {
-        Ok(Ok(_)) => tracing::info!("interrupted membership change completed"),
-        Ok(Err(error)) => tracing::info!(%error, "interrupted membership change not completed yet: retrying"),
-        Err(_) => tracing::info!("interrupted membership change not completed yet: retrying"),
-    }
 }
 
 /// The node that reports this node's removal: either this node, or a peer that was queried because there was no leader.

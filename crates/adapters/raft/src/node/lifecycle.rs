@@ -4,6 +4,7 @@ use super::by_name::{self, NamedMembers};
 use super::config::{NodeConfig, NodeMember, declared};
 use super::follow::follow_members;
 use super::identity::{DataFolder, Phase};
+use super::members::finish_interrupted_changes;
 use super::join::{JoinReply, wait_to_join};
 use super::leadership::{successor, transfer_to};
 use super::lost_disk::LostDisk;
@@ -53,6 +54,7 @@ pub(super) fn spawn(
 ) {
     let on_fatal = config.on_fatal.clone();
     tasks.spawn(follow_members(shared.clone(), stop.clone(), config.members.clone()));
+    tasks.spawn(stop.clone().run_until_cancelled_owned(finish_interrupted_changes(shared.clone())));
     let (node, named) = (shared.clone(), NamedMembers::of(&config));
     let (members, join, admin_key) = (config.members, config.join, config.admin_key);
     let forming = async move {

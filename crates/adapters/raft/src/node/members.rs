@@ -1,20 +1,23 @@
 //! Membership changes on the leader: one at a time, each in repeatable steps.
 //!
-//! First the replicated state decides who may join or must leave, then openraft changes the membership. An
-//! interrupted change is completed by a retry.
+//! First the replicated state decides who may join or must leave, then openraft changes the membership. The leader
+//! finishes a change that was interrupted in between. A retry does the same.
+
+mod admit;
+mod finish;
+
+pub(super) use finish::finish_interrupted_changes;
 
 use super::leadership::{successor, transfer_to};
 use super::propose::{LocalError, propose_here};
 use super::timing::READ_TIMEOUT;
-use super::upgrade::check_release;
 use super::{NodeState, READY_LAG_ENTRIES_MAX};
 use crate::codec::command::{decode_command, decode_outcome};
-use crate::network::{ChangeError, MembershipReceipt};
+use crate::network::{ChangeError, MembershipReceipt, NodeStatus};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, StoredMembership};
 use application::ports::{MemberFault, MemberRefusal};
 use bytes::Bytes;
-use domain::limits::MEMBERS_MAX;
-use domain::{Command, MemberId, NewMember, Outcome};
+use domain::{Admission, Command, MemberId, NewMember, Outcome};
 use futures::future::join_all;
 use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
@@ -33,6 +36,22 @@ const MEET_TIMEOUT: Duration = Duration::from_secs(1);
 
 fn refused(fault: MemberFault, detail: impl Into<String>) -> ChangeError {
     MemberRefusal { fault, detail: detail.into() }.into()
+}
+
+fn not_found(id: NodeId) -> ChangeError {
+    refused(MemberFault::NotFound, format!("no member has the id {id}"))
+}
+
+fn is_voter(membership: &RaftMembership, id: NodeId) -> bool {
+    membership.voter_ids().any(|voter| voter == id)
+}
+
+fn peer_info(member: &NewMember) -> PeerInfo {
+    PeerInfo {
+        name: member.name.to_string(),
+        peer_addr: member.peer_addr.to_string(),
+        api_url: member.api_url.to_string(),
+    }
 }
 
 /// Admits, updates or retires a member; this node must be the leader. Runs to completion even if the caller
@@ -96,7 +115,7 @@ impl MembershipChange<'_> {
         self.confirm().await?;
         self.settle().await?;
         match stamped.command {
-            Command::AdmitMember { member, learner } => self.admit(&member, learner).await,
+            Command::AdmitMember { member, learner, replaces } => self.admit(&Admission { member, learner }, replaces).await,
             Command::RetireMember { id } => self.retire(id).await,
             Command::UpdateMember { member } => self.update(&member).await,
             _ => Err(refused(MemberFault::NotFound, "the command changes no member")),
@@ -135,66 +154,11 @@ impl MembershipChange<'_> {
         asked.await.map_err(|error| ChangeError::NotDone(error.to_string()))
     }
 
-    async fn admit(&self, new: &NewMember, learner: bool) -> Result<MembershipReceipt, ChangeError> {
-        let (shared, id) = (self.shared, new.id.get());
-        let info = PeerInfo {
-            name: new.name.to_string(),
-            peer_addr: new.peer_addr.to_string(),
-            api_url: new.api_url.to_string(),
-        };
-        let stored = self.membership().await?;
-        let membership = stored.membership();
-        check_free(membership, id, &info)?;
-        let known = membership.get_node(&id).is_some();
-        let mut index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
-        if membership.voter_ids().any(|voter| voter == id) {
-            if learner {
-                return Err(refused(MemberFault::Exists, format!("member {id} already has a vote")));
-            }
-            let state = shared.store.published().state.clone();
-            if state.is_retired_member(new.id) {
-                // A removal was interrupted: the state records a removal before the membership changes.
-                self.decide().await?;
-            }
-            return Ok(MembershipReceipt {
-                revision: state.revision().0,
-                index,
-                ..MembershipReceipt::default()
-            });
-        }
-        if !known && membership.nodes().count() >= MEMBERS_MAX {
-            return Err(refused(MemberFault::TooMany, format!("the limit is {MEMBERS_MAX} members")));
-        }
-        let takes_part = self.meet(id, &info, known).await?;
-        let revision = self.decide().await?;
-        if !takes_part {
-            // The node must join before it becomes a member: a member that is unexpectedly new has lost its disk.
-            let joined = shared.peers.join(id, self.deadline).await;
-            joined.map_err(|error| refused(MemberFault::NotJoining, format!("member {id}: {error}")))?;
-        }
-        if !known {
-            index = self.alter(ChangeMembers::AddNodes(BTreeMap::from([(id, info)]))).await?;
-        }
-        if !learner {
-            self.caught_up(id, MemberFault::Behind).await?;
-            index = self.alter(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await?;
-        }
-        tracing::info!(member = %new.name, node_id = id, learner, "member added");
-        Ok(MembershipReceipt { revision, changed: !known, index, leader: 0 })
-    }
-
     /// Changes a member's addresses; the member must respond at the new address. Members read addresses from the log.
     async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
-        let (shared, id) = (self.shared, new.id.get());
-        let info = PeerInfo {
-            name: new.name.to_string(),
-            peer_addr: new.peer_addr.to_string(),
-            api_url: new.api_url.to_string(),
-        };
+        let (shared, id, info) = (self.shared, new.id.get(), peer_info(new));
         let stored = self.membership().await?;
-        let Some(known) = stored.membership().get_node(&id).cloned() else {
-            return Err(refused(MemberFault::NotFound, format!("no member has the id {id}")));
-        };
+        let known = stored.membership().get_node(&id).cloned().ok_or_else(|| not_found(id))?;
         let others = stored.membership().nodes().filter(|(other, _)| **other != id);
         for (other, taken) in others {
             let same = [
@@ -210,16 +174,10 @@ impl MembershipChange<'_> {
             let revision = shared.store.published().state.revision().0;
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
-        if id != shared.node_id && known.peer_addr != info.peer_addr {
-            let by = self.deadline.min(Instant::now() + MEET_TIMEOUT);
-            let status = shared.peers.status_at(id, &info, by).await.map_err(|error| {
-                let detail = format!("member {id} does not answer at peer_addr {}: {error}", info.peer_addr);
-                refused(MemberFault::Unreachable, detail)
-            })?;
-            if !status.takes_part {
-                let detail = format!("member {id} answers at {}, but its disk is new", info.peer_addr);
-                return Err(refused(MemberFault::NotJoining, detail));
-            }
+        let moves = id != shared.node_id && known.peer_addr != info.peer_addr;
+        if moves && !self.status_at(id, &info).await?.takes_part {
+            let detail = format!("member {id} answers at {}, but its disk is new", info.peer_addr);
+            return Err(refused(MemberFault::NotJoining, detail));
         }
         let revision = self.decide().await?;
         let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
@@ -228,54 +186,53 @@ impl MembershipChange<'_> {
         Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
-    /// Checks whether the node can become a member. Returns whether it already participates.
-    async fn meet(&self, id: NodeId, info: &PeerInfo, known: bool) -> Result<bool, ChangeError> {
-        self.shared.peers.learn(id, info);
+    /// The status of the node at these addresses.
+    async fn status_at(&self, id: NodeId, info: &PeerInfo) -> Result<NodeStatus, ChangeError> {
         let by = self.deadline.min(Instant::now() + MEET_TIMEOUT);
-        let status = self.shared.peers.status(id, by).await.map_err(|error| {
+        self.shared.peers.status_at(id, info, by).await.map_err(|error| {
             let detail = format!("member {id} does not answer at peer_addr {}: {error}", info.peer_addr);
             refused(MemberFault::Unreachable, detail)
-        })?;
-        check_release(&status, self.shared.store.published().state.header().active_version)?;
-        let unfit = |why: &str| Err(refused(MemberFault::NotJoining, format!("member {id} {why}")));
-        match (status.takes_part, known, status.joining) {
-            (true, ..) => Ok(true),
-            (false, true, _) => {
-                unfit("is in the cluster, but its disk is new: remove it, and add the machine under a new id")
-            }
-            (false, false, true) => Ok(false),
-            (false, false, false) => unfit("runs, but does not wait to join: set cluster.join on it"),
-        }
+        })
     }
 
     async fn retire(&self, id: MemberId) -> Result<MembershipReceipt, ChangeError> {
-        let (shared, id) = (self.shared, id.get());
-        let stored = self.membership().await?;
-        let membership = stored.membership();
-        let Some(name) = membership.get_node(&id).map(|info| info.name.clone()) else {
-            return Err(refused(MemberFault::NotFound, format!("no member has the id {id}")));
-        };
-        let mut rest: Vec<NodeId> = membership.voter_ids().collect();
-        let votes = rest.contains(&id);
-        rest.retain(|voter| *voter != id);
-        if votes {
-            let answering = self.check_quorum(id, &rest).await?;
-            if id == shared.node_id {
-                let target = successor(shared, &answering);
-                let target =
-                    target.ok_or_else(|| refused(MemberFault::LastVoter, "no other member has a vote"))?;
-                transfer_to(shared, target).await;
-                return Err(ChangeError::NotDone(
-                    "the leadership was transferred first; the new leader removes the member".to_owned(),
-                ));
-            }
-        }
+        self.check_removal(id.get()).await?;
         let revision = self.decide().await?;
-        let gone = BTreeSet::from([id]);
+        let index = self.remove(id.get()).await?;
+        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
+    }
+
+    /// Checks that this node can remove the member. If it is this node, transfers the leadership and fails.
+    async fn check_removal(&self, id: NodeId) -> Result<(), ChangeError> {
+        let (shared, stored) = (self.shared, self.membership().await?);
+        let membership = stored.membership();
+        membership.get_node(&id).ok_or_else(|| not_found(id))?;
+        if !is_voter(membership, id) {
+            return Ok(());
+        }
+        let rest: Vec<NodeId> = membership.voter_ids().filter(|voter| *voter != id).collect();
+        let answering = self.check_quorum(id, &rest).await?;
+        if id != shared.node_id {
+            return Ok(());
+        }
+        let target = successor(shared, &answering);
+        let target = target.ok_or_else(|| refused(MemberFault::LastVoter, "no other member has a vote"))?;
+        transfer_to(shared, target).await;
+        Err(ChangeError::NotDone(
+            "the leadership was transferred first; the new leader removes the member".to_owned(),
+        ))
+    }
+
+    /// Removes a retired member from the membership. Returns the index of the last entry.
+    async fn remove(&self, id: NodeId) -> Result<u64, ChangeError> {
+        let (stored, gone) = (self.membership().await?, BTreeSet::from([id]));
+        let membership = stored.membership();
+        let name = &membership.get_node(&id).ok_or_else(|| not_found(id))?.name;
+        let votes = is_voter(membership, id);
         let change = if votes { ChangeMembers::RemoveVoters(gone) } else { ChangeMembers::RemoveNodes(gone) };
         let index = self.alter(change).await?;
         tracing::info!(member = name, node_id = id, "member removed");
-        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
+        Ok(index)
     }
 
     /// Checks that the remaining voters keep a quorum. Returns the voters that respond.
@@ -370,24 +327,4 @@ impl MembershipChange<'_> {
         );
         Err(refused(otherwise, detail))
     }
-}
-
-/// Fails if another member has the id, the name or an address, or if the member has other values.
-fn check_free(membership: &RaftMembership, id: NodeId, info: &PeerInfo) -> Result<(), ChangeError> {
-    for (other, known) in membership.nodes() {
-        let fields = [
-            ("name", known.name == info.name),
-            ("peer_addr", known.peer_addr == info.peer_addr),
-            ("api_url", known.api_url == info.api_url),
-        ];
-        if let Some((field, _)) = fields.into_iter().find(|(_, same)| *same != (*other == id)) {
-            let detail = if *other == id {
-                format!("member {id} already exists with another {field}")
-            } else {
-                format!("member {other} has the same {field}")
-            };
-            return Err(refused(MemberFault::Exists, detail));
-        }
-    }
-    Ok(())
 }

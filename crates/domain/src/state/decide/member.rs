@@ -4,15 +4,18 @@
 use super::{Decision, within};
 use crate::access::{Permission, Resource};
 use crate::limits::RETIRED_MEMBERS_MAX;
-use crate::{Event, MemberId, NewMember, Rejection};
+use crate::{Admission, Event, MemberId, NewMember, Rejection};
 
 impl Decision<'_> {
-    pub(super) fn admit_member(&self, member: &NewMember) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn admit_member(&self, admission: Admission, replaces: Option<MemberId>) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
-        if self.state.is_retired_member(member.id) {
-            return Err(Rejection::MemberRetired(member.id));
+        let id = admission.member.id;
+        if self.state.is_retired_member(id) || replaces == Some(id) {
+            return Err(Rejection::MemberRetired(id));
         }
-        Ok(vec![Event::MemberAdmitted { member: member.clone() }])
+        let mut events = replaces.map(|old| self.retire_member(old)).transpose()?.unwrap_or_default();
+        events.push(Event::MemberAdmitted(admission));
+        Ok(events)
     }
 
     pub(super) fn update_member(&self, member: &NewMember) -> Result<Vec<Event>, Rejection> {

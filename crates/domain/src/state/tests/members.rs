@@ -15,7 +15,7 @@ fn admit(number: u64) -> Command {
     let address = |text: &str| MemberAddress::parse(text).expect("an address");
     let name = MemberName::parse("m").expect("a name");
     let member = NewMember { id: id(number), name, peer_addr: address("m:1"), api_url: address("m:2") };
-    Command::AdmitMember { member, learner: false }
+    Command::AdmitMember { member, learner: false, replaces: None }
 }
 
 #[test]
@@ -32,6 +32,33 @@ fn a_retired_id_is_never_admitted_again() {
     let mut again = State::default();
     state.rows().for_each(|row| again.insert(row));
     assert_eq!(reject(&mut again, admit(4)), Rejection::MemberRetired(id(4)), "kept");
+}
+
+#[test]
+fn a_replacement_is_one_revision_and_is_recorded_for_the_next_leader() {
+    let replace = |new, old| match admit(new) {
+        Command::AdmitMember { member, learner, .. } => {
+            Command::AdmitMember { member, learner, replaces: Some(id(old)) }
+        }
+        other => other,
+    };
+    let recorded = |state: &State| {
+        let changes = &state.header().member_changes;
+        (changes.retired, changes.admitted.as_ref().map(|admission| admission.member.id))
+    };
+    let mut state = State::default();
+    accept(&mut state, admit(2));
+    accept(&mut state, Command::RetireMember { id: id(1) });
+    assert_eq!(recorded(&state), (None, None), "the previous release has no such field");
+    accept(&mut state, Command::ActivateVersion { version: 2 });
+    assert_eq!(reject(&mut state, replace(3, 3)), Rejection::MemberRetired(id(3)));
+    assert_eq!(reject(&mut state, replace(1, 3)), Rejection::MemberRetired(id(1)));
+    assert!(!state.is_retired_member(id(3)), "a refused replacement retires no member");
+    accept(&mut state, replace(4, 3));
+    assert!(state.is_retired_member(id(3)));
+    assert_eq!(recorded(&state), (Some(id(3)), Some(id(4))));
+    accept(&mut state, Command::RetireMember { id: id(4) });
+    assert_eq!(recorded(&state), (Some(id(4)), None), "a removed member is not added again");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::node::auto_replace::SilentMembers;
-use application::ports::Membership as _;
+use application::ports::{MemberFault, Membership as _, MembershipError};
 use domain::{MemberAddress, MemberId, MemberName, NewMember};
 use std::sync::atomic::Ordering;
 
@@ -12,8 +12,8 @@ async fn change(node: &RaftNode, command: Command, expected: &[(u64, bool)]) {
     loop {
         // An attempt without a response may have succeeded.
         let _ = node.change(stamped(command.clone())).await;
-        let members = node.status().await.members;
-        if members.iter().map(|member| (member.id.get(), member.voter)).eq(expected.iter().copied()) {
+        let members = members(node).await;
+        if members == expected {
             return;
         }
         assert!(Instant::now() < deadline, "the members are {members:?}");
@@ -35,6 +35,77 @@ async fn with_a_lost_disk() -> Trio {
     trio.tls[0] = trio.tls[0].clone().claiming(44);
     trio.start(0).await;
     trio
+}
+
+/// Node 44, once it waits to join.
+async fn waiting_member(trio: &Trio) -> NewMember {
+    until("a node that waits to join", || trio.node(0).shared.joining.load(Ordering::Acquire)).await;
+    let own = &trio.members[0];
+    NewMember {
+        id: MemberId::new(own.id).expect("an id"),
+        name: MemberName::parse(&own.name).expect("a name"),
+        peer_addr: MemberAddress::parse(&own.peer_addr).expect("an address"),
+        api_url: MemberAddress::parse(&own.api_url).expect("an address"),
+    }
+}
+
+/// The members of a node, by id, and whether they vote.
+async fn members(node: &RaftNode) -> Vec<(u64, bool)> {
+    node.status().await.members.iter().map(|member| (member.id.get(), member.voter)).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_request_replaces_a_member_and_a_refused_one_removes_none() {
+    let mut trio = with_a_lost_disk().await;
+    let member = waiting_member(&trio).await;
+    let replace = |member, old| Command::AdmitMember { member, learner: false, replaces: MemberId::new(old).ok() };
+    let absent = NewMember { peer_addr: MemberAddress::parse("127.0.0.1:1").expect("an address"), ..member.clone() };
+    let leader = trio.leader().await;
+    for (command, expected) in [
+        (replace(absent, 11), MemberFault::Unreachable),
+        (replace(member.clone(), 99), MemberFault::NotFound),
+        (replace(member.clone(), 44), MemberFault::Exists),
+    ] {
+        let refused = trio.node(leader).change(stamped(command)).await;
+        assert!(matches!(&refused, Err(MembershipError::Refused(why)) if why.fault == expected), "{refused:?}");
+    }
+    assert_eq!(members(trio.node(leader)).await, [(11, true), (22, true), (33, true)]);
+    change(trio.node(1), replace(member.clone(), 11), &[(22, true), (33, true), (44, true)]).await;
+    let repeated = trio.node(2).change(stamped(replace(member, 11))).await;
+    assert!(!repeated.expect("a retry is safe").changed);
+    for n in 0..3 {
+        trio.stop(n).await;
+    }
+}
+
+/// All nodes stop after the state has accepted the replacement, and before the membership changes.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_next_leader_finishes_an_interrupted_replacement() {
+    let mut trio = with_a_lost_disk().await;
+    let member = waiting_member(&trio).await;
+    let replace = Command::AdmitMember { member, learner: false, replaces: MemberId::new(11).ok() };
+    let interrupted = [1, 2].map(|n| trio.node(n).shared.clone());
+    let turns = (interrupted[0].changing.lock().await, interrupted[1].changing.lock().await);
+    let outcome = trio.node(1).propose(stamped(replace)).await;
+    assert!(matches!(outcome, Ok(Outcome::Accepted { .. })), "{outcome:?}");
+    assert_eq!(members(trio.node(1)).await, [(11, true), (22, true), (33, true)]);
+    for n in 1..3 {
+        trio.stop(n).await;
+    }
+    drop(turns);
+    drop(interrupted);
+    for n in 1..3 {
+        trio.start(n).await;
+    }
+    let deadline = Instant::now() + DEADLINE;
+    while members(trio.node(1)).await != [(22, true), (33, true), (44, true)] {
+        assert!(Instant::now() < deadline, "the members are {:?}", members(trio.node(1)).await);
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    assert!(has(trio.node(0), "before").await);
+    for n in 0..3 {
+        trio.stop(n).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -83,16 +154,9 @@ async fn the_next_leader_completes_an_automatic_replacement() {
 async fn a_member_with_a_new_disk_joins_under_a_new_id() {
     // The member that formed the cluster must not form another one.
     let mut trio = with_a_lost_disk().await;
-    until("a node that waits to join", || trio.node(0).shared.joining.load(Ordering::Acquire)).await;
-    let own = &trio.members[0];
-    let member = NewMember {
-        id: MemberId::new(own.id).expect("an id"),
-        name: MemberName::parse(&own.name).expect("a name"),
-        peer_addr: MemberAddress::parse(&own.peer_addr).expect("an address"),
-        api_url: MemberAddress::parse(&own.api_url).expect("an address"),
-    };
+    let member = waiting_member(&trio).await;
     let lost = MemberId::new(11).expect("an id");
-    let admit = |learner| Command::AdmitMember { member: member.clone(), learner };
+    let admit = |learner| Command::AdmitMember { member: member.clone(), learner, replaces: None };
     change(trio.node(1), Command::RetireMember { id: lost }, &[(22, true), (33, true)]).await;
     change(trio.node(1), admit(true), &[(22, true), (33, true), (44, false)]).await;
     until("a learner with the data", || trio.node(0).health().bootstrapped).await;

@@ -1,0 +1,125 @@
+//! Adds a node to the cluster, possibly in place of a member.
+
+use super::{MembershipChange, is_voter, not_found, peer_info, refused};
+use crate::network::{ChangeError, MembershipReceipt};
+use crate::node::upgrade::check_release;
+use crate::type_config::{NodeId, PeerInfo, RaftMembership};
+use application::ports::MemberFault;
+use domain::limits::MEMBERS_MAX;
+use domain::{Admission, MemberId};
+use openraft::ChangeMembers;
+use std::collections::{BTreeMap, BTreeSet};
+
+impl MembershipChange<'_> {
+    /// Changes nothing unless the node can join and the replaced member can leave.
+    pub(super) async fn admit(
+        &self,
+        admission: &Admission,
+        replaces: Option<MemberId>,
+    ) -> Result<MembershipReceipt, ChangeError> {
+        let (id, info) = (admission.member.id.get(), peer_info(&admission.member));
+        let (stored, state) = (self.membership().await?, self.shared.store.published().state.clone());
+        let membership = stored.membership();
+        let leaving = match replaces {
+            Some(old) if old.get() == id => {
+                return Err(refused(MemberFault::Exists, format!("member {id} cannot replace itself")));
+            }
+            Some(old) if membership.get_node(&old.get()).is_some() => Some(old.get()),
+            Some(old) if !state.is_retired_member(old) => return Err(not_found(old.get())),
+            _ => None,
+        };
+        check_free(membership, id, &info, leaving)?;
+        let (known, votes) = (membership.get_node(&id).is_some(), is_voter(membership, id));
+        if votes && admission.learner {
+            return Err(refused(MemberFault::Exists, format!("member {id} already has a vote")));
+        }
+        // `decide` refuses a voter that is retired, but not removed yet.
+        if votes && leaving.is_none() && !state.is_retired_member(admission.member.id) {
+            let (revision, index) = (state.revision().0, stored.log_id().as_ref().map_or(0, |log| log.index));
+            return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
+        }
+        let takes_part = votes || self.meet(id, &info, known).await?;
+        if let Some(old) = leaving {
+            self.check_removal(old).await?;
+        }
+        let revision = self.decide().await?;
+        if let Some(old) = leaving {
+            self.remove(old).await?;
+        }
+        let index = self.add(id, info, admission.learner, takes_part).await?;
+        Ok(MembershipReceipt { revision, changed: !known, index, leader: 0 })
+    }
+
+    /// Checks whether the node can become a member. Returns whether it already participates.
+    pub(super) async fn meet(&self, id: NodeId, info: &PeerInfo, known: bool) -> Result<bool, ChangeError> {
+        let status = self.status_at(id, info).await?;
+        check_release(&status, self.shared.store.published().state.header().active_version)?;
+        let unfit = |why: &str| Err(refused(MemberFault::NotJoining, format!("member {id} {why}")));
+        match (status.takes_part, known, status.joining) {
+            (true, ..) => Ok(true),
+            (false, true, _) => {
+                unfit("is in the cluster, but its disk is new: remove it, and add the machine under a new id")
+            }
+            (false, false, true) => Ok(false),
+            (false, false, false) => unfit("runs, but does not wait to join: set cluster.join on it"),
+        }
+    }
+
+    /// Takes the steps that an admitted node still needs: it joins, becomes a learner, and gets a vote. Returns the
+    /// index of the last membership entry.
+    pub(super) async fn add(
+        &self,
+        id: NodeId,
+        info: PeerInfo,
+        learner: bool,
+        takes_part: bool,
+    ) -> Result<u64, ChangeError> {
+        let (stored, name) = (self.membership().await?, info.name.clone());
+        let mut index = stored.log_id().as_ref().map_or(0, |log| log.index);
+        if stored.membership().get_node(&id).is_none() {
+            self.shared.peers.learn(id, &info);
+            if !takes_part {
+                // The node must join before it becomes a member: a member that is unexpectedly new has lost its disk.
+                let joined = self.shared.peers.join(id, self.deadline).await;
+                joined.map_err(|error| refused(MemberFault::NotJoining, format!("member {id}: {error}")))?;
+            }
+            index = self.alter(ChangeMembers::AddNodes(BTreeMap::from([(id, info)]))).await?;
+        }
+        if !learner && !is_voter(stored.membership(), id) {
+            self.caught_up(id, MemberFault::Behind).await?;
+            index = self.alter(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await?;
+        }
+        tracing::info!(member = name, node_id = id, learner, "member added");
+        Ok(index)
+    }
+}
+
+/// Fails if another member has the id, the name or an address, if the member has other values, or if the cluster is
+/// full. The member `leaving` does not count.
+pub(super) fn check_free(
+    membership: &RaftMembership,
+    id: NodeId,
+    info: &PeerInfo,
+    leaving: Option<NodeId>,
+) -> Result<(), ChangeError> {
+    let staying = || membership.nodes().filter(|(other, _)| Some(**other) != leaving);
+    for (other, known) in staying() {
+        let fields = [
+            ("name", known.name == info.name),
+            ("peer_addr", known.peer_addr == info.peer_addr),
+            ("api_url", known.api_url == info.api_url),
+        ];
+        if let Some((field, _)) = fields.into_iter().find(|(_, same)| *same != (*other == id)) {
+            let detail = if *other == id {
+                format!("member {id} already exists with another {field}")
+            } else {
+                format!("member {other} has the same {field}")
+            };
+            return Err(refused(MemberFault::Exists, detail));
+        }
+    }
+    if staying().filter(|(other, _)| **other != id).count() >= MEMBERS_MAX {
+        return Err(refused(MemberFault::TooMany, format!("the limit is {MEMBERS_MAX} members")));
+    }
+    Ok(())
+}

@@ -1,0 +1,88 @@
+//! Finishes changes that the replicated state has accepted, but that the membership still lacks. The request may have
+//! timed out, or its leader may have failed.
+
+use super::admit::check_free;
+use super::{MembershipChange, is_voter, peer_info};
+use crate::network::ChangeError;
+use crate::node::NodeState;
+use crate::type_config::{NodeId, RaftMembership};
+use bytes::Bytes;
+use domain::{Admission, MemberChanges, MemberId};
+use openraft::async_runtime::WatchReceiver as _;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// The interval between checks.
+const INTERVAL: Duration = Duration::from_millis(500);
+/// Time limit of one attempt. A request waits longer than this for its turn.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1500);
+/// Minimum time between two log lines about failed attempts.
+const LOG_INTERVAL: Duration = Duration::from_mins(1);
+
+/// Finishes interrupted changes while this node leads. Never returns.
+pub(in crate::node) async fn finish_interrupted_changes(shared: Arc<NodeState>) {
+    let mut next_log = Instant::now();
+    loop {
+        sleep(INTERVAL).await;
+        if !shared.raft.is_leader() || !is_unfinished(&shared) {
+            continue;
+        }
+        let Ok(_turn) = shared.changing.try_lock() else { continue };
+        let deadline = Instant::now() + ATTEMPT_TIMEOUT;
+        match (MembershipChange { shared: &shared, payload: Bytes::new(), deadline }).finish().await {
+            Ok(()) => tracing::info!("interrupted membership change completed"),
+            Err(error) if Instant::now() >= next_log => {
+                next_log = Instant::now() + LOG_INTERVAL;
+                tracing::warn!(%error, "interrupted membership change not completed yet: retrying");
+            }
+            Err(_) => {}
+        }
+    }
+}
+
+fn is_unfinished(shared: &NodeState) -> bool {
+    let stored = shared.raft.server_metrics().borrow_watched().membership_config.clone();
+    let (membership, published) = (stored.membership(), shared.store.published());
+    let changes = &published.state.header().member_changes;
+    membership.get_joint_config().len() > 1
+        || to_remove(changes, membership).is_some()
+        || to_add(changes, membership).is_some()
+}
+
+/// The retired member, if it is still in the membership.
+fn to_remove(changes: &MemberChanges, membership: &RaftMembership) -> Option<NodeId> {
+    changes.retired.map(MemberId::get).filter(|id| membership.get_node(id).is_some())
+}
+
+/// The admitted node, if it is not in the membership or lacks its vote.
+fn to_add<'a>(changes: &'a MemberChanges, membership: &RaftMembership) -> Option<&'a Admission> {
+    changes.admitted.as_ref().filter(|Admission { member, learner }| {
+        let id = member.id.get();
+        if *learner { membership.get_node(&id).is_none() } else { !is_voter(membership, id) }
+    })
+}
+
+impl MembershipChange<'_> {
+    async fn finish(&self) -> Result<(), ChangeError> {
+        self.confirm().await?;
+        self.settle().await?;
+        let changes = self.shared.store.published().state.header().member_changes.clone();
+        if let Some(id) = to_remove(&changes, self.membership().await?.membership()) {
+            self.check_removal(id).await?;
+            self.remove(id).await?;
+        }
+        let stored = self.membership().await?;
+        let membership = stored.membership();
+        if let Some(Admission { member, learner }) = to_add(&changes, membership) {
+            let id = member.id.get();
+            // A learner may have new addresses by now.
+            let known = membership.get_node(&id);
+            let info = known.cloned().unwrap_or_else(|| peer_info(member));
+            check_free(membership, id, &info, None)?;
+            let takes_part = self.meet(id, &info, known.is_some()).await?;
+            self.add(id, info, *learner, takes_part).await?;
+        }
+        Ok(())
+    }
+}
