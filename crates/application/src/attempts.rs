@@ -8,12 +8,12 @@
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
 
 use crate::ports::{Consistency, Freshness};
-use crate::{Core, Error, RequestContext};
-use domain::{ConfigId, EnvironmentId, ProjectName, Rejection};
+use crate::{ChangeResult, Core, Error, RequestContext};
+use domain::{Command, ConfigId, EnvironmentId, ProjectName, Receipt, Rejection};
 
 /// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
 const ATTEMPTS_MAX: usize = 16;
-/// Number of outdated layer checks after which a change takes a hold, which blocks concurrent changes. The hold is
+/// Number of outdated checks after which a change takes a hold, which blocks concurrent changes. The hold is
 /// taken again each time this many further checks are outdated.
 const HOLD_AFTER_ATTEMPTS: usize = 4;
 
@@ -41,6 +41,41 @@ impl Attempts {
         Self { freshness: Freshness::LINEARIZABLE, ..Self::stale_first(core, ctx) }
     }
 
+    /// Prepares a command and commits it, until an attempt is not outdated. `command` returns the command of a
+    /// preparation; for `is_outdated`, see [`Self::committed`]. Returns the last preparation and the result.
+    pub(crate) async fn commit<T, F: Future<Output = Result<T, Error>>>(
+        mut self,
+        prepare: impl Fn(Freshness) -> F,
+        command: fn(&T) -> &Command,
+        is_outdated: fn(&Rejection) -> bool,
+    ) -> Result<(T, ChangeResult<Receipt>), Error> {
+        loop {
+            let prepared = prepare(self.start()?).await;
+            let Some(prepared) = self.prepared(prepared).await? else { continue };
+            let changed = self.core.commit(&self.ctx, command(&prepared).clone()).await;
+            if let Some(changed) = self.committed(changed, is_outdated).await? {
+                return Ok((prepared, changed));
+            }
+        }
+    }
+
+    /// Repeats a whole change on a linearizable view, until it is not outdated.
+    pub(crate) async fn repeat<T, F: Future<Output = Result<T, Error>>>(
+        core: &Core,
+        ctx: &RequestContext,
+        change: impl Fn() -> F,
+        is_outdated: fn(&Rejection) -> bool,
+    ) -> Result<T, Error> {
+        let mut attempts = Self::linearizable(core, ctx);
+        loop {
+            attempts.start()?;
+            let done = change().await;
+            if let Some(done) = attempts.committed(done, is_outdated).await? {
+                return Ok(done);
+            }
+        }
+    }
+
     /// Starts the next attempt. Returns the freshness of its view; fails after the last attempt.
     pub(crate) fn start(&mut self) -> Result<Freshness, Error> {
         if self.count == ATTEMPTS_MAX {
@@ -53,9 +88,9 @@ impl Attempts {
         Ok(self.freshness)
     }
 
-    /// The number of attempts so far, including the current one.
-    pub(crate) fn count(&self) -> usize {
-        self.count
+    /// Whether so many checks were outdated that the change should take a hold, or take it again.
+    pub(crate) fn needs_hold(&self) -> bool {
+        !self.ctx.dry_run && self.count.is_multiple_of(HOLD_AFTER_ATTEMPTS)
     }
 
     /// Handles the result of the preparation. Returns `None` if the error may come from a stale view, so the caller
@@ -118,9 +153,7 @@ impl Attempts {
     /// Blocks other changes to layers if they repeatedly invalidate the check of this change. If the caller lacks the
     /// permission to block them, the change is only retried.
     async fn hold_layers(&mut self, project: &ProjectName) {
-        if !self.ctx.dry_run
-            && self.count.is_multiple_of(HOLD_AFTER_ATTEMPTS)
-            && self.core.hold_layers(&self.ctx, project, true).await.is_ok()
+        if self.needs_hold() && self.core.hold_layers(&self.ctx, project, true).await.is_ok()
         {
             self.held = Some(project.clone());
         }

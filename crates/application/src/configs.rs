@@ -134,19 +134,17 @@ impl Configs {
         request: DeleteConfig,
     ) -> Result<ChangeResult<Version>, Error> {
         let DeleteConfig { id, expected, message } = request;
-        let command = Command::DeleteConfig { id, expected, message };
-        let mut attempts = Attempts::stale_first(&self.core, ctx);
-        loop {
-            let view = self.core.state.view(attempts.start()?).await?;
-            let checked = self.layers.check(ctx, &view, command.clone(), None).await;
-            let Some(checked) = attempts.prepared(checked).await? else { continue };
-            let deleted = self.core.commit(ctx, checked.command).await;
-            let Some(deleted) = attempts.committed(deleted, |_| false).await? else { continue };
-            return deleted.with_layers(checked.effects).map(|receipt| match receipt {
-                Receipt::ConfigDeleted(version) => Ok(version),
-                _ => Err(Error::unexpected_receipt()),
-            });
-        }
+        let command = &Command::DeleteConfig { id, expected, message };
+        let check = |freshness| async move {
+            let view = self.core.state.view(freshness).await?;
+            self.layers.check(ctx, &view, command.clone(), None).await
+        };
+        let attempts = Attempts::stale_first(&self.core, ctx);
+        let (checked, deleted) = attempts.commit(check, |checked| &checked.command, |_| false).await?;
+        deleted.with_layers(checked.effects).map(|receipt| match receipt {
+            Receipt::ConfigDeleted(version) => Ok(version),
+            _ => Err(Error::unexpected_receipt()),
+        })
     }
 
     /// Rebuilds the result of a replayed write from the version that the write created. Fails if that version was

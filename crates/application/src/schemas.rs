@@ -20,9 +20,6 @@ use std::sync::Arc;
 /// possibly empty, with a continuation key.
 pub const FAILURES_SCANNED_MAX: usize = 10_000;
 
-/// Number of outdated checks after which a schema change takes a hold, which briefly blocks writes of the documents.
-/// The hold is taken again each time this many further checks are outdated.
-const HOLD_AFTER_ATTEMPTS: usize = 4;
 
 /// Use cases for schemas.
 #[derive(Clone)]
@@ -200,7 +197,7 @@ impl Schemas {
                 let changed = self.detailed(changed, body).await?;
                 return changed.map(|detail| Ok(UpdatedSchema { detail, breaks }));
             }
-            if attempts.count().is_multiple_of(HOLD_AFTER_ATTEMPTS) && !ctx.dry_run {
+            if attempts.needs_hold() {
                 self.hold(ctx, &id, true).await?;
                 *held = true;
             }

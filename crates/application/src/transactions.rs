@@ -155,20 +155,13 @@ impl Transactions {
         // A transaction that has only checks changes nothing, so it is not committed.
         let asked = ctx;
         let ctx = RequestContext { dry_run: asked.dry_run || !writes, ..asked.clone() };
-        let mut attempts = Attempts::stale_first(&self.core, &ctx);
-        loop {
-            let freshness = attempts.start()?;
-            let prepared = self.prepare(&ctx, &request, freshness).await;
-            let Some(CheckedChange { command, effects, .. }) = attempts.prepared(prepared).await? else {
-                continue;
-            };
-            let changed = self.core.commit(&ctx, command).await;
-            let Some(mut changed) = attempts.committed(changed, |_| false).await? else { continue };
-            if !writes && !asked.dry_run {
-                changed.mode = CommitMode::Committed;
-            }
-            return results(&request.steps, changed.with_layers(effects));
+        let prepare = |freshness| self.prepare(&ctx, &request, freshness);
+        let attempts = Attempts::stale_first(&self.core, &ctx);
+        let (checked, mut changed) = attempts.commit(prepare, |checked| &checked.command, |_| false).await?;
+        if !writes && !asked.dry_run {
+            changed.mode = CommitMode::Committed;
         }
+        results(&request.steps, changed.with_layers(checked.effects))
     }
 
     /// Rolls an environment back to an earlier revision, in one transaction: deletes the configs that were created
@@ -185,21 +178,15 @@ impl Transactions {
             self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
             return self.restored_before(&id, earlier).await;
         }
-        let mut attempts = Attempts::linearizable(&self.core, ctx);
-        loop {
-            attempts.start()?;
+        let restore = || async {
             let diverged = self.configs.diverged(ctx, &id, to_revision, TRANSACTION_OPERATIONS_MAX).await?;
             let steps: Vec<Step> = diverged.item.into_iter().map(put_back).collect();
             if steps.is_empty() {
-                let item = TransactionResult { results: Vec::new() };
-                let (revision, mode) = (diverged.revision, nothing(ctx));
-                return Ok(ChangeResult { item, revision, mode, unbound: Vec::new() });
+                return Ok(unchanged(ctx, diverged.revision));
             }
-            let done = self.transact(ctx, Transact { steps, message: message.clone() }).await;
-            if let Some(done) = attempts.committed(done, is_conflict).await? {
-                return Ok(done);
-            }
-        }
+            self.transact(ctx, Transact { steps, message: message.clone() }).await
+        };
+        Attempts::repeat(&self.core, ctx, restore, is_conflict).await
     }
 
     /// Rebuilds the result of a rollback that an earlier request made.
@@ -321,9 +308,10 @@ pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
     )
 }
 
-/// The commit mode of a change that has no effect.
-fn nothing(ctx: &RequestContext) -> CommitMode {
-    if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed }
+/// The result of a change that needs no steps at this revision.
+fn unchanged(ctx: &RequestContext, revision: Revision) -> ChangeResult<TransactionResult> {
+    let mode = if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed };
+    ChangeResult { item: TransactionResult { results: Vec::new() }, revision, mode, unbound: Vec::new() }
 }
 
 /// The operation that restores a config.

@@ -37,7 +37,7 @@ pub struct JsonSchemaEngine {
 
 impl fmt::Debug for JsonSchemaEngine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("JsonSchemaEngine").field("kept", &self.cache.entry_count()).finish_non_exhaustive()
+        f.debug_struct("JsonSchemaEngine").field("cached", &self.cache.entry_count()).finish_non_exhaustive()
     }
 }
 

@@ -117,15 +117,10 @@ impl Configs {
             },
             _ => |_: &Rejection| false,
         };
-        let mut attempts = Attempts::stale_first(&self.core, ctx);
-        loop {
-            let freshness = attempts.start()?;
-            let prepared = self.prepare_patch(ctx, &request, freshness).await;
-            let Some((put, prepared)) = attempts.prepared(prepared).await? else { continue };
-            let changed = self.core.commit(ctx, prepared.command.clone()).await;
-            let Some(changed) = attempts.committed(changed, is_outdated).await? else { continue };
-            return self.finish(ctx, &put, prepared, changed).await;
-        }
+        let prepare = |freshness| self.prepare_patch(ctx, &request, freshness);
+        let attempts = Attempts::stale_first(&self.core, ctx);
+        let ((put, prepared), changed) = attempts.commit(prepare, |(_, put)| &put.command, is_outdated).await?;
+        self.finish(ctx, &put, prepared, changed).await
     }
 
     /// Patches the document in a view, and checks the result.

@@ -37,14 +37,10 @@ impl Configs {
             self.may_see(ctx, &request.id).await?;
             return self.read_back(ctx, request.expected, earlier).await;
         }
-        let mut attempts = Attempts::linearizable(&self.core, ctx);
-        loop {
-            let prepared = self.prepare_rollback(ctx, &request, attempts.start()?).await;
-            let Some((put, prepared)) = attempts.prepared(prepared).await? else { continue };
-            let changed = self.core.commit(ctx, prepared.command.clone()).await;
-            let Some(changed) = attempts.committed(changed, |_| false).await? else { continue };
-            return self.finish(ctx, &put, prepared, changed).await;
-        }
+        let prepare = |freshness| self.prepare_rollback(ctx, &request, freshness);
+        let attempts = Attempts::linearizable(&self.core, ctx);
+        let ((put, prepared), changed) = attempts.commit(prepare, |(_, put)| &put.command, |_| false).await?;
+        self.finish(ctx, &put, prepared, changed).await
     }
 
     /// Builds and checks the write in one view. The binding depends on the current layer, so every attempt must

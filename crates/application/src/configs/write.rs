@@ -40,15 +40,10 @@ impl Configs {
         ctx: &RequestContext,
         request: PutConfig,
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
-        let mut attempts = Attempts::stale_first(&self.core, ctx);
-        loop {
-            let freshness = attempts.start()?;
-            let prepared = self.prepare(ctx, &request, freshness).await;
-            let Some(put) = attempts.prepared(prepared).await? else { continue };
-            let changed = self.core.commit(ctx, put.command.clone()).await;
-            let Some(changed) = attempts.committed(changed, |_| false).await? else { continue };
-            return self.finish(ctx, &request, put, changed).await;
-        }
+        let prepare = |freshness| self.prepare(ctx, &request, freshness);
+        let attempts = Attempts::stale_first(&self.core, ctx);
+        let (put, changed) = attempts.commit(prepare, |put| &put.command, |_| false).await?;
+        self.finish(ctx, &request, put, changed).await
     }
 
     /// Checks the document in a view, and builds the command.

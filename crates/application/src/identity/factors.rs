@@ -148,7 +148,7 @@ impl Factors {
             let message = "the sign-in is too long ago for this; sign in again";
             return Err(Error::Unauthenticated(message.to_owned()));
         }
-        let message = || "must be shown to set up a second factor".to_owned();
+        let message = || "is required to set up a second factor".to_owned();
         let password = password.ok_or_else(|| Error::Invalid { field: "password", message: message() })?;
         self.reauthentication
             .verify_password(ctx, user, AuditAction::FactorBegin, "password", password)

@@ -1,6 +1,6 @@
 //! Binding many configs to a schema at once, without sending their documents.
 
-use super::{Step, Transact, TransactionResult, Transactions, is_conflict, nothing};
+use super::{Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
 use crate::attempts::Attempts;
 use crate::core::require_environment;
 use crate::document::DocumentFault;
@@ -43,19 +43,15 @@ impl Transactions {
             ctx.require_keys(&request.filter, &view, permission, &request.environment, now)?;
             return self.restored_before(&request.environment, earlier).await;
         }
-        let mut attempts = Attempts::linearizable(&self.core, ctx);
-        loop {
-            let view = self.core.state.view(attempts.start()?).await?;
+        let bind = || async {
+            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
             let steps = self.binding_steps(ctx, &view, &request).await?;
             if steps.is_empty() {
-                let (item, revision) = (TransactionResult { results: Vec::new() }, view.state.revision());
-                return Ok(ChangeResult { item, revision, mode: nothing(ctx), unbound: Vec::new() });
+                return Ok(unchanged(ctx, view.state.revision()));
             }
-            let done = self.transact(ctx, Transact { steps, message: request.message.clone() }).await;
-            if let Some(done) = attempts.committed(done, is_conflict).await? {
-                return Ok(done);
-            }
-        }
+            self.transact(ctx, Transact { steps, message: request.message.clone() }).await
+        };
+        Attempts::repeat(&self.core, ctx, bind, is_conflict).await
     }
 
     async fn binding_steps(

@@ -6,7 +6,7 @@
 mod conflicts;
 mod layer;
 
-use super::{Transact, TransactionResult, Transactions, is_conflict, nothing};
+use super::{Transact, TransactionResult, Transactions, is_conflict, unchanged};
 use crate::attempts::Attempts;
 use crate::core::require_environment;
 use crate::layers::is_based;
@@ -77,21 +77,17 @@ impl Transactions {
             self.may_promote(ctx, &view, &request)?;
             return self.restored_before(&request.to, earlier).await;
         }
-        let mut attempts = Attempts::linearizable(&self.core, ctx);
-        loop {
-            let view = self.core.state.view(attempts.start()?).await?;
+        let promote = || async {
+            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
             self.may_promote(ctx, &view, &request)?;
             let steps = promoted_steps(&view, &request).await?;
             if steps.is_empty() {
-                let (item, revision) = (TransactionResult { results: Vec::new() }, view.state.revision());
-                return Ok(ChangeResult { item, revision, mode: nothing(ctx), unbound: Vec::new() });
+                return Ok(unchanged(ctx, view.state.revision()));
             }
             let transaction = Transact { steps: steps.clone(), message: request.message.clone() };
-            let done = self.transact(ctx, transaction).await.map_err(|error| named(error, &steps));
-            if let Some(done) = attempts.committed(done, is_conflict).await? {
-                return Ok(done);
-            }
-        }
+            self.transact(ctx, transaction).await.map_err(|error| named(error, &steps))
+        };
+        Attempts::repeat(&self.core, ctx, promote, is_conflict).await
     }
 
     /// Checks the permissions for both environments. The transaction checks the permission to change each config.

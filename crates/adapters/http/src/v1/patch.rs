@@ -28,7 +28,7 @@ refusals! {
 /// result must satisfy the limits and the schema, as for a write. `If-Match: *` patches any version.
 #[utoipa::path(patch, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
     tag = "configs", params(ConfigPath,
-        ("If-Match" = String, Header, pattern = "entity tag", example = "*",
+        ("If-Match" = String, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version")),
     request_body(content(
         (serde_json::Value = "application/merge-patch+json",

@@ -29,7 +29,7 @@ refusals! {
 /// schema.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback",
     tag = "configs", params(ConfigPath,
-        ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
+        ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version"),
         ("If-None-Match" = Option<String>, Header, pattern = "^[*]$",
             description = "`*`: the config must be deleted")),
