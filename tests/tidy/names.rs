@@ -1,4 +1,4 @@
-//! No two crates have a public struct, enum or trait of the same name, so a search for a name finds one type.
+//! No two crates have a public type or trait of the same name, so a search for a name finds one type.
 
 use crate::sources::rust_files;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ fn public_names<'a>(path: &Path, line: &'a str) -> Vec<&'a str> {
     let code = line.split_once("//").map_or(line, |(code, _)| code).trim_start();
     let words: Vec<&str> = code.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').collect();
     let mut names = match words.as_slice() {
-        ["pub", "struct" | "enum" | "trait", name, ..] => vec![*name],
+        ["pub", "struct" | "enum" | "trait" | "type", name, ..] => vec![*name],
         all if path == Path::new(DOMAIN_EXPORTS) => all.to_vec(),
         _ => Vec::new(),
     };

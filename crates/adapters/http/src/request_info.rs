@@ -102,7 +102,7 @@ impl RequestInfo {
     }
 
     /// The context of an anonymous request.
-    pub(crate) fn visitor(&self) -> AnonymousCaller {
+    pub(crate) fn anonymous_caller(&self) -> AnonymousCaller {
         AnonymousCaller { request_id: self.id.clone(), origin: self.origin() }
     }
 }

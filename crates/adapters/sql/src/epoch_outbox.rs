@@ -116,11 +116,11 @@ const ADMINISTRATORS: &str = "
 /// Checks that a change leaves an active platform administrator, if there was one. The directory lock must be
 /// held from before the change to the end of the transaction, or two concurrent changes would not see each
 /// other.
-pub(crate) struct Guard {
+pub(crate) struct AdministratorCheck {
     had_one: bool,
 }
 
-impl Guard {
+impl AdministratorCheck {
     /// Must be called before the change.
     pub(crate) async fn before(transaction: &mut Connection) -> Result<Self, SqlError> {
         Ok(Self { had_one: transaction.any(ADMINISTRATORS, &[]).await? })

@@ -1,7 +1,7 @@
 //! Groups of users, which may be nested.
 
 use crate::connection::Connection;
-use crate::epoch_outbox::{Guard, raise_subject, raise_user};
+use crate::epoch_outbox::{AdministratorCheck, raise_subject, raise_user};
 use crate::error::{Meaning, SqlError};
 use crate::row::Row;
 use crate::statement::values;
@@ -87,7 +87,7 @@ impl GroupStore for Database {
         if let Some(parent) = &new.parent {
             fits(&mut transaction, &new.name, parent).await?;
         }
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         let find = "SELECT name, label, parent, created_at FROM user_groups WHERE name = $1";
         let before = transaction.row(find, &values![new.name.as_str()]).await?;
         let before = before.as_ref().map(group).transpose()?;
@@ -115,7 +115,7 @@ impl GroupStore for Database {
 
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError> {
         let mut transaction = self.begin_directory().await?;
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         // Add the members of the group and its subgroups to the epoch outbox before the group is deleted.
         raise_subject(&mut transaction, &Subject::Group(name.clone())).await?;
         let name = &values![name.as_str()];
@@ -151,7 +151,7 @@ impl GroupStore for Database {
 
     async fn remove(&self, name: &GroupName, user: &UserId) -> Result<bool, IdentityError> {
         let mut transaction = self.begin_directory().await?;
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         if !take(&mut transaction, name, user).await? {
             return Ok(false);
         }
@@ -189,7 +189,7 @@ impl GroupStore for Database {
         if users::hold(&mut transaction, user).await?.is_none() {
             return Err(IdentityError::Missing(ResourceKind::User));
         }
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         let mut mirrored = GroupChanges::default();
         for name in mapped {
             if !present.contains(name) {

@@ -1,7 +1,7 @@
 //! Custom roles and role bindings.
 
 use crate::connection::Connection;
-use crate::epoch_outbox::{Guard, raise_role, raise_subject};
+use crate::epoch_outbox::{AdministratorCheck, raise_role, raise_subject};
 use crate::error::SqlError;
 use crate::role_columns::{
     actor_column, check_role_fits, read_actor, read_scope, scope_columns, subject, subject_columns,
@@ -144,7 +144,7 @@ impl RoleStore for Database {
     async fn bind(&self, binding: &RoleBinding) -> Result<(), IdentityError> {
         let mut transaction = self.begin_directory().await?;
         must_exist(&mut transaction, &binding.subject).await?;
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         insert(&mut transaction, binding).await?;
         guard.after(&mut transaction).await?;
         raise_subject(&mut transaction, &binding.subject).await?;
@@ -154,7 +154,7 @@ impl RoleStore for Database {
 
     async fn unbind(&self, subject: &Subject, scope: &RoleScope) -> Result<bool, IdentityError> {
         let mut transaction = self.begin_directory().await?;
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         let remove = "DELETE FROM bindings
                       WHERE subject_kind = $1 AND subject = $2 AND scope_kind = $3 AND scope = $4";
         let ((subject_kind, name), (scope_kind, at)) = (subject_columns(subject), scope_columns(scope));

@@ -1,7 +1,7 @@
 //! User accounts.
 
 use crate::connection::Connection;
-use crate::epoch_outbox::{Guard, raise_user};
+use crate::epoch_outbox::{AdministratorCheck, raise_user};
 use crate::error::{Meaning, SqlError};
 use crate::role_columns::actor_column;
 use crate::row::Row;
@@ -122,7 +122,7 @@ impl UserStore for Database {
             ..before.clone()
         };
         let deactivated = before.status == UserStatus::Active && after.status == UserStatus::Deactivated;
-        let guard = Guard::before(&mut transaction).await?;
+        let guard = AdministratorCheck::before(&mut transaction).await?;
         let update = "UPDATE users SET email = $2, name = $3, active = $4, second_factor_required = $5,
                              updated_at = $6 WHERE id = $1";
         let values = values![

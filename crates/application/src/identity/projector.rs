@@ -158,7 +158,7 @@ fn gone(record: &NewAuditRecord) -> Option<DeletedResource> {
 
 /// The record of an entry, in the form of [`domain::audit`].
 #[derive(Deserialize)]
-struct Record {
+struct ChainRecord {
     actor: String,
     #[serde(default)]
     address: String,
@@ -173,7 +173,7 @@ struct Record {
 
 /// One audit record for each change in an entry.
 fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
-    let record: Record = serde_json::from_str(&entry.record)
+    let record: ChainRecord = serde_json::from_str(&entry.record)
         .map_err(|source| Error::Internal(Box::new(BadEntry::Form(entry.revision, source))))?;
     let rows = record.changes.into_iter().zip(0..).map(|(mut change, index)| {
         let mut text = |name| match change.remove(name) {

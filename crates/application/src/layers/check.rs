@@ -3,7 +3,7 @@
 //! The change is applied to a copy of the state. It must be possible to merge every changed document, and the change
 //! must not make a valid document invalid. Equal documents of several environments are checked once.
 
-use super::compare::{Change, Comparison};
+use super::compare::{ChangeViews, Comparison};
 use crate::effects::LayerEffects;
 use crate::ports::{Archive, SchemaEngine, View};
 use crate::trial_archive::TrialArchive;
@@ -75,7 +75,7 @@ impl LayerChecks {
             &self.core,
             &*self.engine,
             ctx,
-            Change { before: view, after: after.clone(), since },
+            ChangeViews { before: view, after: after.clone(), since },
         );
         comparison.run(&committed).await?;
         if comparison.breaks.total > 0 {

@@ -43,7 +43,7 @@ struct DocumentSource {
 }
 
 /// The views before and after a change.
-pub(super) struct Change<'a> {
+pub(super) struct ChangeViews<'a> {
     /// The view before the change.
     pub(super) before: &'a View,
     /// The view after the change.
@@ -82,9 +82,9 @@ impl<'a> Comparison<'a> {
         core: &'a Core,
         engine: &'a dyn SchemaEngine,
         ctx: &'a RequestContext,
-        change: Change<'a>,
+        change: ChangeViews<'a>,
     ) -> Self {
-        let Change { before, after, since } = change;
+        let ChangeViews { before, after, since } = change;
         let cache = Arc::new(MergeCache::default());
         Self {
             core,

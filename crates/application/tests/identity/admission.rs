@@ -19,26 +19,26 @@ fn register(name: &str, invitation: Option<&str>) -> Register {
 async fn the_bootstrap_token_creates_only_the_first_administrator() {
     let world = World::empty(rules()).await;
     let sign_in = &world.identity().sign_in;
-    assert_eq!(refused(sign_in.bootstrap(&visitor(), bootstrap("guess")).await), "RegistrationClosed");
-    sign_in.bootstrap(&visitor(), bootstrap(BOOTSTRAP)).await.expect("no user exists");
+    assert_eq!(refused(sign_in.bootstrap(&caller(), bootstrap("guess")).await), "RegistrationClosed");
+    sign_in.bootstrap(&caller(), bootstrap(BOOTSTRAP)).await.expect("no user exists");
     let root = world.ctx("x").await;
     world.identity().users.list(&root, None, 10).await.expect("an administrator");
-    assert_eq!(refused(sign_in.bootstrap(&visitor(), bootstrap(BOOTSTRAP)).await), "RegistrationClosed");
+    assert_eq!(refused(sign_in.bootstrap(&caller(), bootstrap(BOOTSTRAP)).await), "RegistrationClosed");
     assert_eq!(world.audited("auth.bootstrap").await.len(), 3);
 
     let without = World::empty(IdentityRules::default()).await;
     let sign_in = &without.identity().sign_in;
-    assert_eq!(refused(sign_in.bootstrap(&visitor(), bootstrap(BOOTSTRAP)).await), "RegistrationClosed");
+    assert_eq!(refused(sign_in.bootstrap(&caller(), bootstrap(BOOTSTRAP)).await), "RegistrationClosed");
 }
 
 #[tokio::test]
 async fn guesses_of_the_bootstrap_token_are_throttled() {
     let world = World::empty(rules()).await;
     for _ in 0..5 {
-        let guessed = world.identity().sign_in.bootstrap(&visitor(), bootstrap("guess")).await;
+        let guessed = world.identity().sign_in.bootstrap(&caller(), bootstrap("guess")).await;
         assert_eq!(refused(guessed), "RegistrationClosed");
     }
-    let right = world.identity().sign_in.bootstrap(&visitor(), bootstrap(BOOTSTRAP)).await;
+    let right = world.identity().sign_in.bootstrap(&caller(), bootstrap(BOOTSTRAP)).await;
     assert_eq!(refused(right), "TooManyAttempts");
     assert_eq!(world.id.observed.count(Observation::Throttled), 1);
 }
@@ -47,7 +47,7 @@ async fn guesses_of_the_bootstrap_token_are_throttled() {
 async fn the_registration_mode_decides_who_may_register() {
     let mode = |registration| IdentityRules { registration, ..rules() };
     let closed = World::with(mode(RegistrationMode::Closed)).await;
-    let refused_all = closed.identity().sign_in.register(&visitor(), register("ann", None)).await;
+    let refused_all = closed.identity().sign_in.register(&caller(), register("ann", None)).await;
     assert_eq!(refused(refused_all), "RegistrationClosed");
     let invite = CreateInvitation { email: email("ann"), role: None };
     assert_eq!(
@@ -57,12 +57,12 @@ async fn the_registration_mode_decides_who_may_register() {
     closed.new_user("ann").await;
 
     let open = World::with(mode(RegistrationMode::Open)).await;
-    open.identity().sign_in.register(&visitor(), register("ann", None)).await.expect("permitted");
-    let again = open.identity().sign_in.register(&visitor(), register("ann", None)).await;
+    open.identity().sign_in.register(&caller(), register("ann", None)).await.expect("permitted");
+    let again = open.identity().sign_in.register(&caller(), register("ann", None)).await;
     assert_eq!(refused(again), "Taken");
 
     let invited = World::with(mode(RegistrationMode::Invitation)).await;
-    let without = invited.identity().sign_in.register(&visitor(), register("ann", None)).await;
+    let without = invited.identity().sign_in.register(&caller(), register("ann", None)).await;
     assert_eq!(refused(without), "RegistrationClosed");
 }
 
@@ -74,10 +74,10 @@ async fn an_invitation_is_valid_once_and_for_its_address() {
     let invited = world.identity().invitations.create(&root, invite).await.expect("permitted");
     let token = invited.token.expose_secret();
     let sign_in = &world.identity().sign_in;
-    let other = sign_in.register(&visitor(), register("eve", Some(token))).await;
+    let other = sign_in.register(&caller(), register("eve", Some(token))).await;
     assert_eq!(refused(other), "RegistrationClosed");
-    let ann = sign_in.register(&visitor(), register("ann", Some(token))).await.expect("invited");
-    let again = sign_in.register(&visitor(), register("ann", Some(token))).await;
+    let ann = sign_in.register(&caller(), register("ann", Some(token))).await.expect("invited");
+    let again = sign_in.register(&caller(), register("ann", Some(token))).await;
     assert_eq!(refused(again), "RegistrationClosed");
     let ctx = world.ctx("ann").await;
     let grants = &ctx.user_rights.as_ref().expect("a user").grants;
@@ -120,7 +120,7 @@ async fn invitations_expire_and_can_be_revoked() {
             );
         }
         let request = register("ann", Some(invited.token.expose_secret()));
-        let late = world.identity().sign_in.register(&visitor(), request).await;
+        let late = world.identity().sign_in.register(&caller(), request).await;
         assert_eq!(refused(late), "RegistrationClosed");
     }
 }
@@ -130,14 +130,14 @@ async fn a_weak_password_creates_no_user() {
     let world = World::with(IdentityRules { registration: RegistrationMode::Open, ..rules() }).await;
     for password in ["short", CommonPassword::TEXT, &"long".repeat(65)] {
         let request = Register { password: password.into(), ..register("ann", None) };
-        let refusal = world.identity().sign_in.register(&visitor(), request).await;
+        let refusal = world.identity().sign_in.register(&caller(), request).await;
         assert_eq!(refused(refusal), "Invalid", "{password}");
         world.test.clock.advance(60 * 60 * 1000);
     }
     world
         .identity()
         .sign_in
-        .register(&visitor(), register("ann", None))
+        .register(&caller(), register("ann", None))
         .await
         .expect("the address is still free");
 }

@@ -23,8 +23,8 @@ async fn refusals_are_queued_and_written_by_the_next_flush() {
     let world = World::new().await;
     let (ann, ctx) = world.member("ann", "viewer", in_project("a")).await;
     let audit = &world.identity().audit;
-    audit.record_refusal(&visitor(), Some(&ctx.actor), refusal(1));
-    audit.record_refusal(&visitor(), None, refusal(2));
+    audit.record_refusal(&caller(), Some(&ctx.actor), refusal(1));
+    audit.record_refusal(&caller(), None, refusal(2));
     assert!(world.audited("request.refused").await.is_empty());
     world.id.store.set_unavailable(true);
     assert_eq!(refused(audit.flush().await), "IdentityUnavailable");
@@ -46,9 +46,9 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
     let (_, ctx) = world.member("ann", "viewer", in_project("a")).await;
     let audit = &world.identity().audit;
     for n in 0..50_000 {
-        audit.record_refusal(&visitor(), None, refusal(n));
+        audit.record_refusal(&caller(), None, refusal(n));
     }
-    audit.record_refusal(&visitor(), Some(&ctx.actor), refusal(1));
+    audit.record_refusal(&caller(), Some(&ctx.actor), refusal(1));
     assert_eq!(audit.flush().await.expect("written"), 2);
     world.test.clock.advance(60_000);
     assert_eq!(audit.flush().await.expect("written"), 0, "anonymous callers are counted for an hour");
@@ -59,8 +59,8 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
     assert!(records[0].record.detail.contains("\"count\":\"49999\""), "{}", records[0].record.detail);
     assert_eq!(world.id.observed.count(Observation::AuditDropped(1)), 0);
     // Counted refusals are written when the node stops.
-    audit.record_refusal(&visitor(), None, refusal(1));
-    audit.record_refusal(&visitor(), None, refusal(2));
+    audit.record_refusal(&caller(), None, refusal(1));
+    audit.record_refusal(&caller(), None, refusal(2));
     assert_eq!(audit.finish().await.expect("written"), 2);
 }
 
@@ -74,9 +74,9 @@ async fn a_record_that_cannot_be_written_is_written_later() {
     assert_eq!(record.request_id, "req-admin");
     world.id.store.set_audit_away(true);
     world.new_user("bob").await;
-    let wrong = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
+    let wrong = world.identity().sign_in.login(&caller(), login("ann", "wrong")).await;
     assert_eq!(refused(wrong), "SignInFailed");
-    let right = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+    let right = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(right), "IdentityUnavailable", "no sign-in without an audit record");
     world.id.store.set_audit_away(false);
     assert_eq!(world.identity().audit.flush().await.expect("written"), 2);
@@ -182,7 +182,7 @@ async fn the_chain_still_verifies_after_old_records_are_pruned() {
     let world = World::new().await;
     world.new_user("ann").await;
     world.signed("ann").await;
-    let _ = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
+    let _ = world.identity().sign_in.login(&caller(), login("ann", "wrong")).await;
     world.test.clock.advance(89 * 24 * 60 * 60 * 1000);
     world.new_user("bob").await;
     let before = world.id.store.audited().len() as u64;
@@ -213,7 +213,7 @@ async fn failed_proofs_of_the_password_are_audited() {
     let signed = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&signed.refresh))
+        .refresh(&caller(), refresh(&signed.refresh))
         .await
         .expect("the session continues");
     let ctx = world.with_token(&signed).await.expect("valid");

@@ -20,7 +20,7 @@ fn profile(subject: &str, email: Option<Email>, groups: &[&str]) -> ExternalProf
 }
 
 async fn come(world: &World, code: &str) -> Result<SignInResult, Error> {
-    let went = world.identity().external.begin(&visitor(), &named("corp")).await?;
+    let went = world.identity().external.begin(&caller(), &named("corp")).await?;
     finish(world, &went.state, code).await
 }
 
@@ -40,7 +40,7 @@ async fn finish_at(
         code: code.into(),
         device: String::new(),
     };
-    world.identity().external.finish(&visitor(), request).await
+    world.identity().external.finish(&caller(), request).await
 }
 
 fn signed(came: SignInResult) -> SessionTokens {
@@ -123,8 +123,8 @@ async fn the_state_of_a_sign_in_is_valid_once_and_expires() {
     world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
     let external = &world.identity().external;
     assert_eq!(external.providers(), [named("corp")]);
-    assert_eq!(refused(external.begin(&visitor(), &named("other")).await), "NotFound");
-    let went = external.begin(&visitor(), &named("corp")).await.expect("exists");
+    assert_eq!(refused(external.begin(&caller(), &named("other")).await), "NotFound");
+    let went = external.begin(&caller(), &named("corp")).await.expect("exists");
     assert!(went.location.starts_with("https://corp.example/"));
     finish(&world, &went.state, "ann").await.expect("the first use");
     assert_eq!(
@@ -144,7 +144,7 @@ async fn the_state_of_a_sign_in_is_valid_once_and_expires() {
     }
     assert_eq!(world.audited("auth.external").await.len(), 4);
     world.test.clock.advance(60 * 60 * 1000);
-    let late = external.begin(&visitor(), &named("corp")).await.expect("exists");
+    let late = external.begin(&caller(), &named("corp")).await.expect("exists");
     world.test.clock.advance(600_000);
     assert_eq!(refused(finish(&world, &late.state, "ann").await), "ProviderRefused", "too late");
 }
@@ -153,7 +153,7 @@ async fn the_state_of_a_sign_in_is_valid_once_and_expires() {
 async fn a_response_of_another_provider_is_refused() {
     let world = World::with(open()).await;
     world.id.provider.say("ann", profile("7", Some(email("ann")), &[]));
-    let went = world.identity().external.begin(&visitor(), &named("corp")).await.expect("exists");
+    let went = world.identity().external.begin(&caller(), &named("corp")).await.expect("exists");
     assert_eq!(refused(finish_at(&world, "other", &went.state, "ann").await), "ProviderRefused");
     assert_eq!(refused(finish(&world, &went.state, "ann").await), "ProviderRefused", "the state was used");
     let audited = world.audited("auth.external").await;
@@ -164,12 +164,12 @@ async fn a_response_of_another_provider_is_refused() {
 async fn one_network_cannot_evict_the_pending_sign_ins_of_others() {
     let world = World::new().await;
     for _ in 0..301 {
-        world.identity().external.begin(&visitor(), &named("corp")).await.expect("begun");
+        world.identity().external.begin(&caller(), &named("corp")).await.expect("begun");
     }
-    assert_eq!(refused(world.identity().external.begin(&visitor(), &named("corp")).await), "TooManyAttempts");
+    assert_eq!(refused(world.identity().external.begin(&caller(), &named("corp")).await), "TooManyAttempts");
     world.identity().external.begin(&from("203.0.113.9"), &named("corp")).await.expect("another network");
     world.test.clock.advance(1000);
-    world.identity().external.begin(&visitor(), &named("corp")).await.expect("one a second");
+    world.identity().external.begin(&caller(), &named("corp")).await.expect("one a second");
 }
 
 #[tokio::test]
@@ -218,7 +218,7 @@ async fn external_sign_ins_check_the_status_and_the_second_factor() {
     world.test.clock.advance(60_000);
     let answer = FactorAnswer::Code(world.code());
     let request = AnswerChallenge { challenge: challenge.challenge, answer };
-    let in_now = world.identity().sign_in.second_factor(&visitor(), request).await.expect("a valid code");
+    let in_now = world.identity().sign_in.second_factor(&caller(), request).await.expect("a valid code");
     assert_eq!(in_now.session.method, "oidc:corp+totp");
     world.identity().users.deactivate(&world.test.admin, &came.user.id, false).await.expect("permitted");
     assert_eq!(refused(come(&world, "ann").await), "ProviderRefused");

@@ -8,7 +8,7 @@ use domain::ProviderName;
 use secrecy::SecretString;
 
 async fn challenged(world: &World, name: &str) -> SecretString {
-    match world.identity().sign_in.login(&visitor(), login(name, PASSWORD)).await.expect("the password") {
+    match world.identity().sign_in.login(&caller(), login(name, PASSWORD)).await.expect("the password") {
         SignInResult::Challenge(challenge) => challenge.challenge,
         SignInResult::Session(_) => panic!("{name} has a second factor"),
     }
@@ -20,7 +20,7 @@ async fn answer(
     answer: FactorAnswer,
 ) -> Result<SessionTokens, Error> {
     let request = AnswerChallenge { challenge: challenge.clone(), answer };
-    world.identity().sign_in.second_factor(&visitor(), request).await
+    world.identity().sign_in.second_factor(&caller(), request).await
 }
 
 fn code(text: &str) -> FactorAnswer {
@@ -35,7 +35,7 @@ async fn enrolled(world: &World, name: &str) -> (RecoveryCodes, RequestContext) 
     let again = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&signed.refresh))
+        .refresh(&caller(), refresh(&signed.refresh))
         .await
         .expect("the session continues");
     world.test.clock.advance(60_000);
@@ -166,7 +166,7 @@ async fn removing_a_second_factor_needs_a_long_password() {
     let signed = match world
         .identity()
         .sign_in
-        .login(&visitor(), login("ann", short))
+        .login(&caller(), login("ann", short))
         .await
         .expect("the right password")
     {
@@ -183,7 +183,7 @@ async fn removing_a_second_factor_needs_a_long_password() {
     let refreshed = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&signed.refresh))
+        .refresh(&caller(), refresh(&signed.refresh))
         .await
         .expect("the session continues");
     let ctx = world.with_token(&refreshed).await.expect("valid");
@@ -221,7 +221,7 @@ async fn confirming_a_second_factor_ends_other_sessions() {
     );
     let ids: Vec<_> = world.sessions(&ann.id).await.into_iter().map(|session| session.id).collect();
     assert_eq!(ids, [mine.session.id]);
-    let ended = world.identity().sign_in.refresh(&visitor(), refresh(&other.refresh)).await;
+    let ended = world.identity().sign_in.refresh(&caller(), refresh(&other.refresh)).await;
     assert_eq!(refused(ended), "SessionOver");
 }
 
@@ -272,7 +272,7 @@ async fn must_enrol(world: &World, name: &str) {
     let refreshed = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&signed.refresh))
+        .refresh(&caller(), refresh(&signed.refresh))
         .await
         .expect("the session continues");
     assert!(refreshed.must_enrol);
@@ -281,7 +281,7 @@ async fn must_enrol(world: &World, name: &str) {
     let signed = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&refreshed.refresh))
+        .refresh(&caller(), refresh(&refreshed.refresh))
         .await
         .expect("the session continues");
     assert!(!signed.must_enrol);

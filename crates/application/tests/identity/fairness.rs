@@ -28,7 +28,7 @@ async fn guesses_at_many_accounts_do_not_delay_known_users_of_the_network() {
         .login(&neighbour(0), login("ann", PASSWORD))
         .await
         .expect("another address in the user's network");
-    let never_here = sign_in.login(&visitor(), login("new", PASSWORD)).await;
+    let never_here = sign_in.login(&caller(), login("new", PASSWORD)).await;
     assert_eq!(
         refused(never_here),
         "TooManyAttempts",
@@ -50,9 +50,9 @@ async fn guesses_from_the_network_do_not_delay_a_known_address() {
     assert_eq!(refused(guess), "TooManyAttempts", "other addresses of the network are throttled");
     world.signed("ann").await;
     for _ in 0..5 {
-        assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
+        assert_eq!(refused(sign_in.login(&caller(), login("ann", "wrong")).await), "SignInFailed");
     }
-    let guess = sign_in.login(&visitor(), login("ann", "wrong")).await;
+    let guess = sign_in.login(&caller(), login("ann", "wrong")).await;
     assert_eq!(refused(guess), "TooManyAttempts", "guesses from the known address are throttled too");
 }
 
@@ -63,9 +63,9 @@ async fn a_network_is_recent_for_thirty_days() {
     world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
-    let known = async || sign_in.signed_in_from(&email("ann"), &visitor()).await.expect("a result");
+    let known = async || sign_in.signed_in_from(&email("ann"), &caller()).await.expect("a result");
     assert!(known().await);
-    assert!(!sign_in.signed_in_from(&email("nobody"), &visitor()).await.expect("a result"));
+    assert!(!sign_in.signed_in_from(&email("nobody"), &caller()).await.expect("a result"));
     assert!(!sign_in.signed_in_from(&email("ann"), &from("198.51.100.1")).await.expect("a result"));
     world.test.clock.advance(30 * DAY_MS);
     assert!(known().await);
@@ -78,9 +78,9 @@ async fn twelve_concurrent_sign_ins_with_the_right_password_succeed() {
     let world = World::with(IdentityRules { sessions_max: 100, ..rules() }).await;
     let ann = world.new_user("ann").await;
     for here in ["192.0.2.7", "192.0.2.7", "198.51.100.1"] {
-        let visitor = from(here);
+        let caller = from(here);
         let gate = world.id.passwords.hold().await;
-        let sign_ins = (0..12).map(|_| world.identity().sign_in.login(&visitor, login("ann", PASSWORD)));
+        let sign_ins = (0..12).map(|_| world.identity().sign_in.login(&caller, login("ann", PASSWORD)));
         let (all, ()) = futures::join!(futures::future::join_all(sign_ins), async { drop(gate) });
         for one in all {
             one.expect("the password is right");
@@ -96,8 +96,8 @@ async fn sixty_concurrent_first_sign_ins_of_one_network_succeed() {
     for name in &names {
         world.new_user(name).await;
     }
-    let visitor = visitor();
-    let sign_ins = names.iter().map(|name| world.identity().sign_in.login(&visitor, login(name, PASSWORD)));
+    let caller = caller();
+    let sign_ins = names.iter().map(|name| world.identity().sign_in.login(&caller, login(name, PASSWORD)));
     for one in futures::future::join_all(sign_ins).await {
         one.expect("60 concurrent first sign-ins of one network");
     }
@@ -108,8 +108,8 @@ async fn concurrent_guesses_are_throttled_like_sequential_ones() {
     let world = World::new().await;
     world.new_user("ann").await;
     world.signed("ann").await;
-    let (visitor, before) = (visitor(), world.id.passwords.checks());
-    let guesses = (0..50).map(|_| world.identity().sign_in.login(&visitor, login("ann", "wrong")));
+    let (caller, before) = (caller(), world.id.passwords.checks());
+    let guesses = (0..50).map(|_| world.identity().sign_in.login(&caller, login("ann", "wrong")));
     let all = futures::future::join_all(guesses).await;
     let looked_at = all.into_iter().filter(|one| matches!(one, Err(Error::SignInFailed))).count();
     assert_eq!((looked_at, world.id.passwords.checks() - before), (5, 5));
@@ -124,15 +124,15 @@ async fn invalid_refresh_tokens_do_not_delay_valid_ones() {
     let mut throttled = 0;
     for n in 0..400 {
         let made_up = if n % 2 == 0 { format!("refresh-{n}") } else { format!("junk {n}") };
-        let answer = sign_in.refresh(&visitor(), refresh(&made_up.as_str().into())).await;
+        let answer = sign_in.refresh(&caller(), refresh(&made_up.as_str().into())).await;
         throttled += usize::from(refused(answer) == "TooManyAttempts");
     }
     assert!(throttled > 50, "invalid tokens are throttled: {throttled}");
     for _ in 0..5 {
-        signed = sign_in.refresh(&visitor(), refresh(&signed.refresh)).await.expect("a valid token");
+        signed = sign_in.refresh(&caller(), refresh(&signed.refresh)).await.expect("a valid token");
     }
     sign_in
-        .logout_by_refresh(&visitor(), &signed.refresh)
+        .logout_by_refresh(&caller(), &signed.refresh)
         .await
         .expect("a valid token also ends its session");
 }
@@ -157,15 +157,15 @@ async fn invalid_tokens_of_any_kind_do_not_delay_valid_ones() {
     let mut throttled = [0; 3];
     for n in 0..400 {
         let count_of = |error: &str| usize::from(error == "TooManyAttempts");
-        throttled[0] += count_of(&refused(account.reset_password(&visitor(), set("junk")).await));
+        throttled[0] += count_of(&refused(account.reset_password(&caller(), set("junk")).await));
         let junk = format!("invitation-x{n}");
-        throttled[1] += count_of(&refused(sign_in.register(&visitor(), register("eve", &junk)).await));
-        throttled[2] += count_of(&refused(sign_in.second_factor(&visitor(), challenge.clone()).await));
+        throttled[1] += count_of(&refused(sign_in.register(&caller(), register("eve", &junk)).await));
+        throttled[2] += count_of(&refused(sign_in.second_factor(&caller(), challenge.clone()).await));
     }
     assert!(throttled.iter().all(|count| *count > 50), "{throttled:?}");
-    account.reset_password(&visitor(), set(reset.token.expose_secret())).await.expect("a valid token");
+    account.reset_password(&caller(), set(reset.token.expose_secret())).await.expect("a valid token");
     let good = register("eve", invitation.token.expose_secret());
-    sign_in.register(&visitor(), good).await.expect("a valid invitation");
+    sign_in.register(&caller(), good).await.expect("a valid invitation");
 }
 
 #[tokio::test]
@@ -174,20 +174,20 @@ async fn guesses_of_codes_elsewhere_do_not_delay_a_known_network() {
     world.new_user("ann").await;
     let ctx = world.ctx("ann").await;
     world.enrol(&ctx).await;
-    let challenged = async |visitor: &AnonymousCaller| match world
+    let challenged = async |caller: &AnonymousCaller| match world
         .identity()
         .sign_in
-        .login(visitor, login("ann", PASSWORD))
+        .login(caller, login("ann", PASSWORD))
         .await
         .expect("the password")
     {
         SignInResult::Challenge(challenge) => challenge.challenge,
         SignInResult::Session(_) => panic!("a second factor is needed"),
     };
-    let answer = async |visitor: &AnonymousCaller, code: secrecy::SecretString| {
-        let challenge = challenged(visitor).await;
+    let answer = async |caller: &AnonymousCaller, code: secrecy::SecretString| {
+        let challenge = challenged(caller).await;
         let answer = AnswerChallenge { challenge, answer: FactorAnswer::Code(code) };
-        world.identity().sign_in.second_factor(visitor, answer).await
+        world.identity().sign_in.second_factor(caller, answer).await
     };
     let mut guesses = 0;
     for n in 0..20 {
@@ -196,7 +196,7 @@ async fn guesses_of_codes_elsewhere_do_not_delay_a_known_network() {
     }
     assert_eq!(guesses, 6, "attempts from all networks count together");
     world.test.clock.advance(30_000);
-    answer(&visitor(), world.code()).await.expect("the right code from a known network");
+    answer(&caller(), world.code()).await.expect("the right code from a known network");
 }
 
 #[tokio::test]

@@ -27,7 +27,7 @@ async fn failed_sign_ins_do_not_reveal_the_reason() {
         ("gone", "a wrong password, really"),
         ("external", PASSWORD),
     ] {
-        let answer = world.identity().sign_in.login(&visitor(), login(name, password)).await;
+        let answer = world.identity().sign_in.login(&caller(), login(name, password)).await;
         answers.push(format!("{:?}", answer.expect_err("refused")));
     }
     answers.dedup();
@@ -49,7 +49,7 @@ async fn a_sign_in_opens_a_session_and_is_audited() {
     let record = &world.audited("auth.login").await[0].record;
     assert_eq!((record.actor.clone(), record.outcome), (format!("user:{}", ann.id), AuditOutcome::Success));
     assert_eq!((record.address.as_str(), record.user_agent.as_str()), ("192.0.2.7", "curl/8"));
-    assert_eq!(record.trace_id, visitor().origin.trace_id);
+    assert_eq!(record.trace_id, caller().origin.trace_id);
     assert!(!format!("{:?}", world.id.store.audited()).contains(PASSWORD));
 }
 
@@ -57,10 +57,10 @@ async fn a_sign_in_opens_a_session_and_is_audited() {
 async fn long_client_texts_are_truncated() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
-    let mut visitor = visitor();
-    visitor.origin.user_agent = "ü".repeat(1000);
+    let mut caller = caller();
+    caller.origin.user_agent = "ü".repeat(1000);
     let request = Login { device: "ö".repeat(1000), ..login("ann", PASSWORD) };
-    world.identity().sign_in.login(&visitor, request).await.expect("signed in");
+    world.identity().sign_in.login(&caller, request).await.expect("signed in");
     let client = &world.sessions(&ann.id).await[0].client;
     assert_eq!((client.user_agent.len(), client.device.len()), (256, 256));
 }
@@ -71,20 +71,20 @@ async fn failures_delay_attempts_until_a_success_resets_them() {
     world.new_user("ann").await;
     let sign_in = &world.identity().sign_in;
     for _ in 0..4 {
-        assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
+        assert_eq!(refused(sign_in.login(&caller(), login("ann", "wrong")).await), "SignInFailed");
     }
     world.signed("ann").await;
     for _ in 0..5 {
-        assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
+        assert_eq!(refused(sign_in.login(&caller(), login("ann", "wrong")).await), "SignInFailed");
     }
     let before = world.id.passwords.checks();
     let mut waits = Vec::new();
     for _ in 0..3 {
-        let error = sign_in.login(&visitor(), login("ann", PASSWORD)).await.expect_err("must wait");
+        let error = sign_in.login(&caller(), login("ann", PASSWORD)).await.expect_err("must wait");
         let application::Error::TooManyAttempts { retry_after_ms } = error else { panic!("{error:?}") };
         waits.push(retry_after_ms);
         world.test.clock.advance(retry_after_ms);
-        assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
+        assert_eq!(refused(sign_in.login(&caller(), login("ann", "wrong")).await), "SignInFailed");
     }
     assert_eq!(waits, [1000, 2000, 4000], "each further failure doubles the wait");
     assert_eq!(world.id.passwords.checks() - before, 3, "a delayed attempt computes no hash");
@@ -118,9 +118,9 @@ async fn guesses_elsewhere_do_not_delay_users_in_their_recent_networks() {
     assert_eq!(refused(elsewhere), "TooManyAttempts", "from an unknown network");
     world.signed("ann").await;
     for _ in 0..5 {
-        assert_eq!(refused(sign_in.login(&visitor(), login("ann", "wrong")).await), "SignInFailed");
+        assert_eq!(refused(sign_in.login(&caller(), login("ann", "wrong")).await), "SignInFailed");
     }
-    let here = sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+    let here = sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(here), "TooManyAttempts", "guesses are counted for their network");
 }
 
@@ -172,7 +172,7 @@ async fn an_attempt_that_was_not_checked_does_not_count() {
     world.new_user("ann").await;
     world.id.passwords.set_busy(true);
     for _ in 0..20 {
-        let busy = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+        let busy = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
         assert_eq!(refused(busy), "Overloaded");
     }
     world.id.passwords.set_busy(false);
@@ -190,7 +190,7 @@ async fn a_sign_in_updates_an_outdated_password_hash() {
         .set_password(&ann.id, Some(&today), &old, SessionsOnPassword::Stay, world.now())
         .await
         .expect("stored");
-    let wrong = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
+    let wrong = world.identity().sign_in.login(&caller(), login("ann", "wrong")).await;
     assert_eq!(refused(wrong), "SignInFailed");
     assert_eq!(users.password(&ann.id).await.expect("exists"), Some(old));
     let first = world.signed("ann").await;
@@ -211,9 +211,9 @@ async fn changed_meanwhile(kept: &str) {
     };
     assert!(set(&format!("new:{PASSWORD}"), kept, SessionsOnPassword::Stay).await);
     let gate = world.id.passwords.hold().await;
-    let visitor = visitor();
+    let caller = caller();
     let (signed, ()) =
-        futures::join!(world.identity().sign_in.login(&visitor, login("ann", PASSWORD)), async {
+        futures::join!(world.identity().sign_in.login(&caller, login("ann", PASSWORD)), async {
             assert!(set(kept, "new:another password, just as long", SessionsOnPassword::End).await);
             drop(gate);
         });
@@ -242,8 +242,8 @@ async fn concurrent_sign_ins_that_update_the_hash_both_succeed() {
         .set_password(&ann.id, Some(&new), &old, SessionsOnPassword::Stay, world.now())
         .await
         .expect("stored");
-    let (gate, visitor) = (world.id.passwords.hold().await, visitor());
-    let sign_in = || world.identity().sign_in.login(&visitor, login("ann", PASSWORD));
+    let (gate, caller) = (world.id.passwords.hold().await, caller());
+    let sign_in = || world.identity().sign_in.login(&caller, login("ann", PASSWORD));
     let (one, two, ()) = futures::join!(sign_in(), sign_in(), async { drop(gate) });
     one.expect("signed in");
     two.expect("signed in");
@@ -254,8 +254,8 @@ async fn concurrent_sign_ins_that_update_the_hash_both_succeed() {
 async fn an_ipv6_network_counts_as_one_suspicious_address() {
     let world = World::new().await;
     for n in 0..10 {
-        let visitor = from(&format!("2001:db8:1:2::{n}"));
-        let answer = world.identity().sign_in.login(&visitor, login(&format!("nobody-{n}"), "wrong")).await;
+        let caller = from(&format!("2001:db8:1:2::{n}"));
+        let answer = world.identity().sign_in.login(&caller, login(&format!("nobody-{n}"), "wrong")).await;
         assert_eq!(refused(answer), "SignInFailed");
     }
     assert_eq!(world.id.observed.count(Observation::Suspicious), 1);
@@ -294,16 +294,16 @@ async fn without_the_database_sign_ins_fail_and_sessions_survive() {
     world.new_user("ann").await;
     let signed = world.signed("ann").await;
     world.id.store.set_unavailable(true);
-    let answer = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+    let answer = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(answer), "IdentityUnavailable");
-    let answer = world.identity().sign_in.refresh(&visitor(), refresh(&signed.refresh)).await;
+    let answer = world.identity().sign_in.refresh(&caller(), refresh(&signed.refresh)).await;
     assert_eq!(refused(answer), "IdentityUnavailable");
     world.with_token(&signed).await.expect("a valid token works without the database");
     world.id.store.set_unavailable(false);
     world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&signed.refresh))
+        .refresh(&caller(), refresh(&signed.refresh))
         .await
         .expect("the session continues");
 }
@@ -322,12 +322,12 @@ async fn pruning_keeps_failures_within_the_longest_window() {
     }
     world.test.clock.advance(10 * MINUTE_MS);
     for _ in 0..5 {
-        let wrong = world.identity().sign_in.login(&visitor(), login("ann", "wrong")).await;
+        let wrong = world.identity().sign_in.login(&caller(), login("ann", "wrong")).await;
         assert_eq!(refused(wrong), "SignInFailed");
     }
     world.test.clock.advance(1);
     assert_eq!(tidy().await, 0, "every failure is younger than the longest window");
-    let sixth = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+    let sixth = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(sixth), "TooManyAttempts");
     assert_eq!(confirm().await, "Invalid");
     assert_eq!(confirm().await, "TooManyAttempts", "the failures of ten minutes ago count for the factor");

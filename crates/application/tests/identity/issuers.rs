@@ -26,7 +26,7 @@ async fn register(world: &World, name: &str, token: &SecretString) -> Result<(),
         password: PASSWORD.into(),
         invitation: Some(token.clone()),
     };
-    world.identity().sign_in.register(&visitor(), request).await.map(drop)
+    world.identity().sign_in.register(&caller(), request).await.map(drop)
 }
 
 #[tokio::test]
@@ -98,7 +98,7 @@ async fn an_invitation_of_an_api_key_ends_with_the_key() {
 
 async fn reset(world: &World, token: &SecretString) -> Result<(), Error> {
     let request = ResetPassword { token: token.clone(), new: "another password, just as long".into() };
-    world.identity().account.reset_password(&visitor(), request).await
+    world.identity().account.reset_password(&caller(), request).await
 }
 
 #[tokio::test]

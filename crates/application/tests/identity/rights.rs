@@ -97,11 +97,11 @@ async fn a_token_never_outlives_its_session() {
     let signed = world.signed("ann").await;
     assert_eq!(signed.expires_in_s, 900);
     world.test.clock.advance(15 * 60 * 1000);
-    let visitor = visitor();
+    let caller = caller();
     let refreshed = world
         .identity()
         .sign_in
-        .refresh(&visitor, refresh(&signed.refresh))
+        .refresh(&caller, refresh(&signed.refresh))
         .await
         .expect("the session continues");
     assert_eq!(refreshed.expires_in_s, 300, "no longer than the session");

@@ -11,16 +11,16 @@ async fn a_refresh_token_is_valid_once_and_extends_the_session() {
     let ann = world.new_user("ann").await;
     let first = world.signed("ann").await;
     world.test.clock.advance(20 * 60 * 1000);
-    let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
+    let second = world.identity().sign_in.refresh(&caller(), refresh(&first.refresh)).await.expect("fresh");
     assert_ne!(first.refresh.expose_secret(), second.refresh.expose_secret());
     assert_eq!((&second.session.id, &second.user.id), (&first.session.id, &ann.id));
     world.test.clock.advance(29 * 60 * 1000);
     let third =
-        world.identity().sign_in.refresh(&visitor(), refresh(&second.refresh)).await.expect("in time");
+        world.identity().sign_in.refresh(&caller(), refresh(&second.refresh)).await.expect("in time");
     world.test.clock.advance(30 * 60 * 1000);
-    let late = world.identity().sign_in.refresh(&visitor(), refresh(&third.refresh)).await;
+    let late = world.identity().sign_in.refresh(&caller(), refresh(&third.refresh)).await;
     assert_eq!(refused(late), "SessionOver", "idle for too long");
-    let nonsense = world.identity().sign_in.refresh(&visitor(), refresh(&"nonsense".into())).await;
+    let nonsense = world.identity().sign_in.refresh(&caller(), refresh(&"nonsense".into())).await;
     assert_eq!(refused(nonsense), "SessionOver");
 }
 
@@ -34,13 +34,13 @@ async fn a_session_ends_after_its_maximum_lifetime() {
         token = world
             .identity()
             .sign_in
-            .refresh(&visitor(), refresh(&token))
+            .refresh(&caller(), refresh(&token))
             .await
             .expect("the session continues")
             .refresh;
     }
     world.test.clock.advance(20 * 60 * 1000);
-    let over = world.identity().sign_in.refresh(&visitor(), refresh(&token)).await;
+    let over = world.identity().sign_in.refresh(&caller(), refresh(&token)).await;
     assert_eq!(refused(over), "SessionOver");
 }
 
@@ -49,7 +49,7 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
     let first = world.signed("ann").await;
-    let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
+    let second = world.identity().sign_in.refresh(&caller(), refresh(&first.refresh)).await.expect("fresh");
     let ctx = world.with_token(&second).await.expect("valid");
     world.identity().account.sessions(&ctx).await.expect("valid");
     world.test.clock.advance(10_000);
@@ -57,11 +57,11 @@ async fn reuse_of_a_refresh_token_ends_the_session_and_is_audited() {
     assert_eq!(refused(stolen), "SessionOver");
     assert_eq!(world.epoch(&ann.id), 1);
     assert!(world.sessions(&ann.id).await.is_empty());
-    let newest = world.identity().sign_in.refresh(&visitor(), refresh(&second.refresh)).await;
+    let newest = world.identity().sign_in.refresh(&caller(), refresh(&second.refresh)).await;
     assert_eq!(refused(newest), "SessionOver", "the newest token ended with the session");
     assert_eq!(refused(world.identity().account.sessions(&ctx).await), "Unauthenticated");
     assert_eq!(world.id.observed.count(Observation::RefreshReused), 1);
-    let forged = world.identity().sign_in.refresh(&visitor(), refresh(&"nonsense".into())).await;
+    let forged = world.identity().sign_in.refresh(&caller(), refresh(&"nonsense".into())).await;
     assert_eq!(refused(forged), "SessionOver");
     let audited = world.audited("auth.refresh").await;
     let recorded: Vec<_> = audited.iter().map(|one| (&*one.record.address, &*one.record.resource)).collect();
@@ -77,9 +77,9 @@ async fn only_the_same_client_can_repeat_a_refresh_within_the_grace_period() {
     let world = World::new().await;
     world.new_user("ann").await;
     let first = world.signed("ann").await;
-    let second = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("fresh");
+    let second = world.identity().sign_in.refresh(&caller(), refresh(&first.refresh)).await.expect("fresh");
     world.test.clock.advance(9_999);
-    let again = world.identity().sign_in.refresh(&visitor(), refresh(&first.refresh)).await.expect("grace");
+    let again = world.identity().sign_in.refresh(&caller(), refresh(&first.refresh)).await.expect("grace");
     assert_eq!(again.refresh.expose_secret(), second.refresh.expose_secret());
     let other = world.identity().sign_in.refresh(&from("192.0.2.8"), refresh(&first.refresh)).await;
     assert_eq!(refused(other), "SessionOver");
@@ -93,7 +93,7 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..50 {
         let (world, token) = (world.clone(), first.refresh.clone());
-        tasks.spawn(async move { world.identity().sign_in.refresh(&visitor(), refresh(&token)).await });
+        tasks.spawn(async move { world.identity().sign_in.refresh(&caller(), refresh(&token)).await });
     }
     let mut given: Vec<String> = tasks
         .join_all()
@@ -104,7 +104,7 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
     given.sort();
     given.dedup();
     assert_eq!(given.len(), 1, "one survivor");
-    let next = world.identity().sign_in.refresh(&visitor(), refresh(&given[0].as_str().into())).await;
+    let next = world.identity().sign_in.refresh(&caller(), refresh(&given[0].as_str().into())).await;
     next.expect("the chain continues");
 
     let stolen = world.signed("ann").await;
@@ -131,7 +131,7 @@ async fn the_least_recently_used_session_ends_to_make_room() {
         signed.push(world.signed("ann").await);
         world.test.clock.advance(1000);
     }
-    world.identity().sign_in.refresh(&visitor(), refresh(&signed[0].refresh)).await.expect("fresh");
+    world.identity().sign_in.refresh(&caller(), refresh(&signed[0].refresh)).await.expect("fresh");
     world.test.clock.advance(1000);
     let fourth = world.signed("ann").await;
     let mut left: Vec<_> = world.sessions(&ann.id).await.into_iter().map(|session| session.id).collect();
@@ -153,12 +153,12 @@ async fn logout_ends_the_session_at_once() {
     let ctx = world.with_token(&signed).await.expect("valid");
     world.identity().sign_in.logout(&ctx).await.expect("signed out");
     assert_eq!(refused(world.identity().account.me(&ctx).await), "Unauthenticated");
-    let after = world.identity().sign_in.refresh(&visitor(), refresh(&signed.refresh)).await;
+    let after = world.identity().sign_in.refresh(&caller(), refresh(&signed.refresh)).await;
     assert_eq!(refused(after), "SessionOver");
     let signed = world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
-    sign_in.logout_by_refresh(&visitor(), &signed.refresh).await.expect("signed out");
-    sign_in.logout_by_refresh(&visitor(), &"nonsense".into()).await.expect("an unknown token is ignored");
+    sign_in.logout_by_refresh(&caller(), &signed.refresh).await.expect("signed out");
+    sign_in.logout_by_refresh(&caller(), &"nonsense".into()).await.expect("an unknown token is ignored");
     assert!(world.sessions(&signed.user.id).await.is_empty());
     assert_eq!(world.audited("auth.logout").await.len(), 2);
 }
@@ -178,7 +178,7 @@ async fn users_can_end_only_their_own_sessions() {
     let two = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&two.refresh))
+        .refresh(&caller(), refresh(&two.refresh))
         .await
         .expect("the session continues");
     world.signed("ann").await;
@@ -187,12 +187,12 @@ async fn users_can_end_only_their_own_sessions() {
     let two = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&two.refresh))
+        .refresh(&caller(), refresh(&two.refresh))
         .await
         .expect("the session continues");
     let ctx = world.with_token(&two).await.expect("valid");
     assert_eq!(account.end_all(&ctx, false).await.expect("ended"), 1);
-    let over = world.identity().sign_in.refresh(&visitor(), refresh(&two.refresh)).await;
+    let over = world.identity().sign_in.refresh(&caller(), refresh(&two.refresh)).await;
     assert_eq!(refused(over), "SessionOver");
     assert_eq!(world.sessions(&bobs.user.id).await.len(), 1);
 }
@@ -212,20 +212,20 @@ async fn a_password_change_needs_the_current_one_and_ends_other_sessions() {
     account.change_password(&ctx, request(PASSWORD, new)).await.expect("changed");
     let ids: Vec<_> = world.sessions(&ann.id).await.into_iter().map(|session| session.id).collect();
     assert_eq!(ids, [mine.session.id]);
-    let ended = world.identity().sign_in.refresh(&visitor(), refresh(&other.refresh)).await;
+    let ended = world.identity().sign_in.refresh(&caller(), refresh(&other.refresh)).await;
     assert_eq!(refused(ended), "SessionOver");
-    let old = world.identity().sign_in.login(&visitor(), login("ann", PASSWORD)).await;
+    let old = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(old), "SignInFailed");
-    world.identity().sign_in.login(&visitor(), login("ann", new)).await.expect("the new password");
+    world.identity().sign_in.login(&caller(), login("ann", new)).await.expect("the new password");
     for _ in 0..5 {
-        let again = world.identity().sign_in.refresh(&visitor(), refresh(&mine.refresh)).await;
+        let again = world.identity().sign_in.refresh(&caller(), refresh(&mine.refresh)).await;
         let ctx = world.with_token(&again.expect("the session continues")).await.expect("valid");
         assert_eq!(refused(account.change_password(&ctx, request("guess", PASSWORD)).await), "Invalid");
     }
     let again = world
         .identity()
         .sign_in
-        .refresh(&visitor(), refresh(&mine.refresh))
+        .refresh(&caller(), refresh(&mine.refresh))
         .await
         .expect("the session continues");
     let ctx = world.with_token(&again).await.expect("valid");
@@ -243,15 +243,15 @@ async fn a_reset_token_sets_a_password_once() {
     let request = || ResetPassword { token: reset.token.clone(), new: new.into() };
     let account = &world.identity().account;
     let weak = ResetPassword { new: "short".into(), ..request() };
-    assert_eq!(refused(account.reset_password(&visitor(), weak).await), "Invalid");
-    account.reset_password(&visitor(), request()).await.expect("the first use");
-    assert_eq!(refused(account.reset_password(&visitor(), request()).await), "Invalid", "only once");
-    let ended = world.identity().sign_in.refresh(&visitor(), refresh(&before.refresh)).await;
+    assert_eq!(refused(account.reset_password(&caller(), weak).await), "Invalid");
+    account.reset_password(&caller(), request()).await.expect("the first use");
+    assert_eq!(refused(account.reset_password(&caller(), request()).await), "Invalid", "only once");
+    let ended = world.identity().sign_in.refresh(&caller(), refresh(&before.refresh)).await;
     assert_eq!(refused(ended), "SessionOver");
-    world.identity().sign_in.login(&visitor(), login("ann", new)).await.expect("the new password");
+    world.identity().sign_in.login(&caller(), login("ann", new)).await.expect("the new password");
 
     let late = world.identity().users.reset_password(&world.test.admin, &ann.id).await.expect("permitted");
     world.test.clock.advance(24 * 60 * 60 * 1000);
     let request = ResetPassword { token: late.token, new: PASSWORD.into() };
-    assert_eq!(refused(account.reset_password(&visitor(), request).await), "Invalid", "too late");
+    assert_eq!(refused(account.reset_password(&caller(), request).await), "Invalid", "too late");
 }

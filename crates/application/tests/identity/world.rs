@@ -60,7 +60,7 @@ pub fn from(address: &str) -> AnonymousCaller {
     AnonymousCaller { request_id: request_id(), origin }
 }
 
-pub fn visitor() -> AnonymousCaller {
+pub fn caller() -> AnonymousCaller {
     from("192.0.2.7")
 }
 
@@ -105,7 +105,7 @@ impl World {
             name: label("root"),
             password: PASSWORD.into(),
         };
-        world.id.services.sign_in.bootstrap(&visitor(), request).await.expect("no user exists yet");
+        world.id.services.sign_in.bootstrap(&caller(), request).await.expect("no user exists yet");
         world
     }
 
@@ -162,7 +162,7 @@ impl World {
     }
 
     pub async fn signed(&self, name: &str) -> SessionTokens {
-        match self.identity().sign_in.login(&visitor(), login(name, PASSWORD)).await.expect("the password") {
+        match self.identity().sign_in.login(&caller(), login(name, PASSWORD)).await.expect("the password") {
             SignInResult::Session(signed) => *signed,
             SignInResult::Challenge(_) => panic!("{name} has a second factor"),
         }
@@ -177,7 +177,7 @@ impl World {
     pub async fn with_token(&self, signed: &SessionTokens) -> Result<RequestContext, Error> {
         use secrecy::ExposeSecret;
         let authenticated = self.identity().sign_in.authenticate(signed.access.expose_secret()).await?;
-        Ok(authenticated.context(request_id(), visitor().origin))
+        Ok(authenticated.context(request_id(), caller().origin))
     }
 
     /// Enrols a second factor for the caller.

@@ -1,6 +1,6 @@
 //! The state of each target, for the status, the metrics and waiting tasks.
 
-use crate::follow::Configs;
+use crate::follow::ConfigsByKey;
 use crate::output::note;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -60,7 +60,7 @@ pub struct Entry {
     /// The status. [`TargetState::Unauthorized`] is not stored here.
     pub status: TargetStatus,
     /// The configs from which the content was made.
-    pub applied: Option<Arc<Configs>>,
+    pub applied: Option<Arc<ConfigsByKey>>,
     /// The generation of the replica that was last handled.
     pub handled: u64,
     /// The reason why the application could not be reloaded.
@@ -74,7 +74,7 @@ pub struct UpdateOutcome {
     /// The reason; `None` for [`TargetState::Applied`].
     pub reason: Option<String>,
     /// The revision, the version and the configs of the new content; `None` if the content did not change.
-    pub applied: Option<(u64, Option<u64>, Arc<Configs>)>,
+    pub applied: Option<(u64, Option<u64>, Arc<ConfigsByKey>)>,
     /// The generation of the replica that was handled.
     pub handled: u64,
 }
@@ -85,7 +85,7 @@ pub struct Board(watch::Sender<Vec<Entry>>);
 
 impl Board {
     /// Creates the board. Each item is a target's path and the configs that the previous run wrote to the target.
-    pub fn new(targets: impl Iterator<Item = (String, Option<Arc<Configs>>)>) -> Self {
+    pub fn new(targets: impl Iterator<Item = (String, Option<Arc<ConfigsByKey>>)>) -> Self {
         let entry = |(path, applied)| {
             let state = TargetState::Pending;
             let status = TargetStatus { path, state, revision: 0, version: None, reason: None, at: now() };

@@ -5,7 +5,7 @@ use super::disk::StagedContent;
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
 use super::target::Target;
-use crate::follow::{Configs, Replica};
+use crate::follow::{ConfigsByKey, Replica};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -30,7 +30,7 @@ pub struct Keeper {
     /// Reloads the application.
     pub reloader: Option<Arc<Reloader>>,
     /// The configs of the last accepted content.
-    pub applied: Option<Arc<Configs>>,
+    pub applied: Option<Arc<ConfigsByKey>>,
     /// Whether this process has checked that the content on disk matches the configs.
     pub verified: bool,
 }
@@ -107,14 +107,14 @@ impl Keeper {
         UpdateOutcome { state, reason, applied, handled }
     }
 
-    async fn is_written(&self, configs: &Arc<Configs>) -> bool {
+    async fn is_written(&self, configs: &Arc<ConfigsByKey>) -> bool {
         let (target, configs) = (self.target.clone(), configs.clone());
         let same = blocking(move || Ok(target.content(&configs)?.is_at(&target.path, target.attributes)));
         same.await.unwrap_or_default()
     }
 
     /// Writes the content for these configs to the target, unless the check fails.
-    async fn write(&self, configs: &Arc<Configs>, check: bool) -> Result<(), String> {
+    async fn write(&self, configs: &Arc<ConfigsByKey>, check: bool) -> Result<(), String> {
         let check = self.target.check.as_ref().filter(|_| check);
         let (target, configs, checked) = (self.target.clone(), configs.clone(), check.is_some());
         let reloader = self.reloader.clone();

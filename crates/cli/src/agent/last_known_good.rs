@@ -2,7 +2,7 @@
 
 use super::board::{Board, Entry};
 use super::target::Target;
-use crate::follow::{Configs, Replica, ReplicaState, StateFolder};
+use crate::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
 use crate::output::note;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,12 +26,12 @@ pub struct LastKnownGood {
     /// The paths of the targets that were made from the newest state.
     newest: BTreeSet<String>,
     /// The configs of the other targets, whose newest content was rejected.
-    older: BTreeMap<String, Configs>,
+    older: BTreeMap<String, ConfigsByKey>,
 }
 
 impl LastKnownGood {
     /// The configs from which a target was made; `None` if it was never written.
-    pub fn applied(&self, target: &Target) -> Option<Arc<Configs>> {
+    pub fn applied(&self, target: &Target) -> Option<Arc<ConfigsByKey>> {
         let path = target.path.display().to_string();
         if self.newest.contains(&path) {
             // If the target's settings have changed, its patterns may match none of the stored configs.

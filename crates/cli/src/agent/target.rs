@@ -8,7 +8,7 @@ use super::settings::TargetSettings;
 use super::template::Template;
 use super::tree;
 use crate::failure::{Failure, Result};
-use crate::follow::{Configs, Pattern};
+use crate::follow::{ConfigsByKey, Pattern};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -110,7 +110,7 @@ impl Target {
     }
 
     /// Renders the content for these configs. The error explains why rendering failed.
-    pub fn content(&self, configs: &Configs) -> std::result::Result<PathContent, String> {
+    pub fn content(&self, configs: &ConfigsByKey) -> std::result::Result<PathContent, String> {
         match &self.source {
             _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(PathContent::Nothing),
             Source::File(format) => {
@@ -123,7 +123,7 @@ impl Target {
     }
 
     /// The version of the config, if the target is made from a single config.
-    pub fn version(&self, configs: &Configs) -> Option<u64> {
+    pub fn version(&self, configs: &ConfigsByKey) -> Option<u64> {
         match (&self.source, configs.values().next()) {
             (Source::File(_), Some(config)) => Some(config.meta.version),
             _ => None,

@@ -1,6 +1,6 @@
 //! Jinja templates of files. All values are from one revision. A missing value is an error.
 
-use crate::follow::Configs;
+use crate::follow::ConfigsByKey;
 use exact_json::{JsonNode, NESTING_MAX};
 use minijinja::syntax::SyntaxConfig;
 use minijinja::value::ValueKind;
@@ -27,7 +27,7 @@ impl Template {
     }
 
     /// The text for these configs. `configs["web"].port` is a value of the config `web`.
-    pub fn render(&self, configs: &Configs) -> Result<Vec<u8>, String> {
+    pub fn render(&self, configs: &ConfigsByKey) -> Result<Vec<u8>, String> {
         let path = self.path.display();
         let source =
             fs::read_to_string(&self.path).map_err(|error| format!("cannot read {path}: {error}"))?;
@@ -36,7 +36,7 @@ impl Template {
     }
 }
 
-fn render(source: &str, configs: &Configs) -> Result<String, String> {
+fn render(source: &str, configs: &ConfigsByKey) -> Result<String, String> {
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
     environment.set_auto_escape_callback(|_| AutoEscape::None);

@@ -11,5 +11,5 @@ pub use follower::{Follower, Replica, Upstream};
 pub use pattern::{Pattern, selection};
 #[cfg(test)]
 pub use state::config;
-pub use state::{Configs, EventBatch, ReplicaState};
+pub use state::{ConfigsByKey, EventBatch, ReplicaState};
 pub use state_folder::StateFolder;

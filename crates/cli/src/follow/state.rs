@@ -14,7 +14,7 @@ use std::sync::Arc;
 const SKIPPED_AFTER_LOSS: u64 = 1 << 24;
 
 /// Configs by key.
-pub type Configs = BTreeMap<String, Arc<WatchPut>>;
+pub type ConfigsByKey = BTreeMap<String, Arc<WatchPut>>;
 
 /// The configs of an environment at one revision.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
@@ -23,7 +23,7 @@ pub struct ReplicaState {
     pub origin: ConfigOrigin,
     pub revision: u64,
     /// The configs, including retained ones.
-    pub configs: Configs,
+    pub configs: ConfigsByKey,
     /// The retained configs, which the server no longer has, by key.
     pub retained: BTreeMap<String, RetentionReason>,
 }
@@ -136,14 +136,14 @@ impl ReplicaState {
     }
 
     /// The configs that match a pattern.
-    pub fn select(&self, patterns: &[Pattern]) -> Configs {
+    pub fn select(&self, patterns: &[Pattern]) -> ConfigsByKey {
         let meant =
             self.configs.iter().filter(|(key, _)| patterns.iter().any(|pattern| pattern.matches(key)));
         meant.map(|(key, config)| (key.clone(), config.clone())).collect()
     }
 
     /// The reason for retaining the first of these configs; `None` if the server has all of them.
-    pub fn retained_among(&self, configs: &Configs) -> Option<String> {
+    pub fn retained_among(&self, configs: &ConfigsByKey) -> Option<String> {
         let (key, retained) = self.retained.iter().find(|(key, _)| configs.contains_key(*key))?;
         Some(retained.explain(key))
     }

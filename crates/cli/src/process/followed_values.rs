@@ -2,7 +2,7 @@
 
 use super::RunArgs;
 use crate::failure::{Failure, Result};
-use crate::follow::{Configs, Follower, Pattern, Replica, ReplicaState, StateFolder, selection};
+use crate::follow::{ConfigsByKey, Follower, Pattern, Replica, ReplicaState, StateFolder, selection};
 use crate::invocation::Invocation;
 use crate::output::note;
 use std::path::Path;
@@ -84,7 +84,7 @@ struct ValuesCopy {
     folder: StateFolder,
     /// The selected keys and prefixes.
     names: Vec<String>,
-    written: Option<Configs>,
+    written: Option<ConfigsByKey>,
 }
 
 impl ValuesCopy {

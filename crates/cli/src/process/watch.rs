@@ -60,7 +60,7 @@ pub struct WatchArgs {
 
 /// A change, as passed to a command or printed.
 #[derive(Serialize)]
-struct Change {
+struct WatchedChange {
     event: &'static str,
     key: String,
     version: Option<u64>,
@@ -95,7 +95,7 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
         for event in newest(batch, &mut journal) {
             let event = event?;
             let is_end = matches!(event, WatchUpdate::Synced { .. });
-            for change in Change::of(event, &mut journal) {
+            for change in WatchedChange::of(event, &mut journal) {
                 if present && !is_end && args.changes {
                     continue;
                 }
@@ -183,7 +183,7 @@ async fn next(signals: &mut Option<Signals>) -> Signal {
     }
 }
 
-impl Change {
+impl WatchedChange {
     /// The changes in an event that the command has not handled yet. The end of the first snapshot reveals the configs
     /// that were deleted since the previous run.
     fn of(event: WatchUpdate, journal: &mut Option<Journal>) -> Vec<Self> {
@@ -234,7 +234,7 @@ impl Change {
 }
 
 /// Runs the command for one change, and passes signals on to it. A termination signal also ends the watch.
-async fn execute(command: &[String], change: &Change, signals: &mut Signals) -> Result<u8> {
+async fn execute(command: &[String], change: &WatchedChange, signals: &mut Signals) -> Result<u8> {
     let mut process = Command::new(&command[0]);
     process
         .args(&command[1..])
@@ -297,7 +297,7 @@ mod tests {
         let batch = vec![put(1), Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() }), put(2)];
         let mut events = Vec::new();
         for event in newest(batch, &mut journal) {
-            let changes = Change::of(event.expect("an event"), &mut journal);
+            let changes = WatchedChange::of(event.expect("an event"), &mut journal);
             events.extend(changes.into_iter().map(|change| (change.event, change.revision)));
         }
         assert_eq!(events, [("put", 2)]);

@@ -12,10 +12,10 @@ const METHOD_BYTES_MAX: usize = 16;
 
 /// The record of one request, filled step by step.
 #[derive(Clone, Debug, Default)]
-pub struct AccessRecord(Arc<Record>);
+pub struct AccessRecord(Arc<LoggedParts>);
 
 #[derive(Debug, Default)]
-struct Record {
+struct LoggedParts {
     request: OnceLock<LoggedRequest>,
     response: OnceLock<LoggedResponse>,
 }

@@ -50,7 +50,7 @@ impl AuditedRequest {
             project: project(path),
             code: code.as_str().to_owned(),
         };
-        identity.audit.record_refusal(&info.visitor(), info.actor.get(), refusal);
+        identity.audit.record_refusal(&info.anonymous_caller(), info.actor.get(), refusal);
     }
 }
 

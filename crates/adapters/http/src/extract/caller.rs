@@ -44,13 +44,13 @@ impl FromRequestParts<Api> for Caller {
 }
 
 /// Extractor: the context of a request that needs no authentication.
-pub(crate) struct AnonymousCaller(pub(crate) identity::AnonymousCaller);
+pub(crate) struct Anonymous(pub(crate) identity::AnonymousCaller);
 
-impl FromRequestParts<Api> for AnonymousCaller {
+impl FromRequestParts<Api> for Anonymous {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, Problem> {
-        Ok(Self(info(parts)?.visitor()))
+        Ok(Self(info(parts)?.anonymous_caller()))
     }
 }
 

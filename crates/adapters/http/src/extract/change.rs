@@ -16,7 +16,7 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
 /// Extractor: the context of a change. Use [`Self::with`] for a request with a body, so that a different body with the
 /// same idempotency key is refused.
-pub(crate) struct Change {
+pub(crate) struct ChangeContext {
     /// The `message` parameter; every change accepts it and the audit records it.
     message: Option<Message>,
     ctx: RequestContext,
@@ -25,7 +25,7 @@ pub(crate) struct Change {
     head: Vec<u8>,
 }
 
-impl Change {
+impl ChangeContext {
     /// The change message: from the body, else from the parameter.
     pub(crate) fn message(&self, body: Option<&str>) -> Result<Message, Problem> {
         Ok(match (body, &self.message) {
@@ -57,7 +57,7 @@ impl Change {
     }
 }
 
-impl FromRequestParts<Api> for Change {
+impl FromRequestParts<Api> for ChangeContext {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Problem> {

@@ -21,8 +21,8 @@ pub(crate) use api_keys::{CreatedByQuery, OverlapQuery};
 pub(crate) use audit::{AuditFormat, AuditSearch};
 pub(crate) use auth::{CallbackQuery, ExceptCurrentQuery, ModeQuery, RequestHead, RevokeKeysQuery};
 pub(crate) use body::{BoundedBody, JsonBody, TransactionBytes};
-pub(crate) use caller::{AnonymousCaller, Caller, by_cookie, has_credential};
-pub(crate) use change::Change;
+pub(crate) use caller::{Anonymous, Caller, by_cookie, has_credential};
+pub(crate) use change::ChangeContext;
 pub(crate) use compare::CompareQuery;
 pub(crate) use history::{DiffQuery, HistoryQuery, MessageQuery, MomentQuery, StateQuery, StateSelector};
 pub(crate) use identity_path::{

@@ -3,7 +3,7 @@
 use super::optional::optional;
 use crate::convert::api_key::{api_key_body, create_api_key_request, created_api_key_body, used};
 use crate::extract::{
-    ApiKeyPath, Caller, Change, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
+    ApiKeyPath, Caller, ChangeContext, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
@@ -83,7 +83,7 @@ async fn list_api_keys(
         headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_api_key(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -126,7 +126,7 @@ async fn get_api_key(
     responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), RotateRefusals))]
 async fn rotate_api_key(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     Query(overlap): Query<OverlapQuery>,
     path: ApiKeyPath,
 ) -> Result<Response, Problem> {
@@ -142,7 +142,7 @@ async fn rotate_api_key(
     params(ApiKeyPath), responses((status = 204, description = "Revoked"), RevokeRefusals))]
 async fn revoke_api_key(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ApiKeyPath,
 ) -> Result<Response, Problem> {
     Ok(Reply::gone(&api.app.access.revoke(&change.alone(), path.project, path.api_key).await?)?.done())

@@ -2,7 +2,7 @@
 
 use crate::convert::config::bindings;
 use crate::convert::transaction::transaction_answer;
-use crate::extract::{Change, EnvironmentPath, JsonBody};
+use crate::extract::{ChangeContext, EnvironmentPath, JsonBody};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -35,7 +35,7 @@ refusals! {
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer), BindRefusals))]
 async fn bind_configs(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: EnvironmentPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {

@@ -3,7 +3,7 @@
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
-    Caller, Change, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
+    Caller, ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
     ReadQuery, StateQuery, StateSelector, WaitQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, refusals};
@@ -158,7 +158,7 @@ fn tagged(reply: Reply, document: &AtRevision<ResolvedConfig>, read: &ReadQuery)
             ("Location" = String, description = "The URL of the new resource"))), PutRefusals))]
 async fn put_config(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ConfigPath,
     PutPrecondition(expected): PutPrecondition,
     bytes: JsonBody,
@@ -186,7 +186,7 @@ async fn put_config(
     responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_config(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ConfigPath,
     IfMatch(expected): IfMatch,
 ) -> Result<Response, Problem> {

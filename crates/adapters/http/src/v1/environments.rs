@@ -2,7 +2,7 @@
 
 use crate::convert::environment::{environment_body, environment_update, new_environment};
 use crate::extract::{
-    Caller, Change, EnvironmentPath, EnvironmentPrecondition, InheritedQuery, JsonBody, PageQuery,
+    Caller, ChangeContext, EnvironmentPath, EnvironmentPrecondition, InheritedQuery, JsonBody, PageQuery,
     ProjectPath, Query, ReadQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LIST, PRECONDITION, READ, refusals};
@@ -82,7 +82,7 @@ async fn list_environments(
             ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_environment(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -129,7 +129,7 @@ async fn get_environment(
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_environment(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: EnvironmentPath,
     EnvironmentPrecondition(expected): EnvironmentPrecondition,
     bytes: JsonBody,
@@ -149,7 +149,7 @@ async fn update_environment(
     responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_environment(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: EnvironmentPath,
     Query(query): Query<InheritedQuery>,
 ) -> Result<Response, Problem> {

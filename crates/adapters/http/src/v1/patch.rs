@@ -1,7 +1,7 @@
 //! Partial updates of configs.
 
 use super::configs::written;
-use crate::extract::{Change, ConfigPath, IfMatch, PatchBody};
+use crate::extract::{ChangeContext, ConfigPath, IfMatch, PatchBody};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
@@ -40,7 +40,7 @@ refusals! {
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))), PatchRefusals))]
 async fn patch_config(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ConfigPath,
     IfMatch(expected): IfMatch,
     body: PatchBody,

@@ -1,7 +1,7 @@
 //! Projects.
 
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
-use crate::extract::{Caller, Change, JsonBody, PageQuery, ProjectPath, Query, ReadQuery};
+use crate::extract::{Caller, ChangeContext, JsonBody, PageQuery, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -64,7 +64,7 @@ async fn list_projects(
         headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_project(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let body: NewProject = bytes.parse()?;
@@ -99,7 +99,7 @@ async fn get_project(
     responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
 async fn update_project(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -116,7 +116,7 @@ async fn update_project(
     responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_project(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
 ) -> Result<Response, Problem> {
     let changed = api.app.delete_project(&change.alone(), path.project).await?;

@@ -3,7 +3,7 @@
 use crate::convert::promotion::{difference_body, promotion};
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{
-    Caller, Change, CompareQuery, JsonBody, KeyQuery, PageQuery, ProjectPath, Query, ReadQuery,
+    Caller, ChangeContext, CompareQuery, JsonBody, KeyQuery, PageQuery, ProjectPath, Query, ReadQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
@@ -84,7 +84,7 @@ async fn compare_environments(
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer), PromoteRefusals))]
 async fn promote(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {

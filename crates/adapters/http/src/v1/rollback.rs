@@ -1,7 +1,7 @@
 //! Rollback of a config to an earlier version.
 
 use super::configs::written;
-use crate::extract::{Change, ConfigPath, JsonBody, RollbackPrecondition};
+use crate::extract::{ChangeContext, ConfigPath, JsonBody, RollbackPrecondition};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
@@ -40,7 +40,7 @@ refusals! {
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))), RollbackRefusals))]
 async fn rollback_config(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ConfigPath,
     RollbackPrecondition(expected): RollbackPrecondition,
     bytes: JsonBody,

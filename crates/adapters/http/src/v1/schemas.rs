@@ -4,7 +4,7 @@ use super::actors::add_emails;
 use crate::convert::config::bound_item;
 use crate::convert::schema::{failure_list_body, schema_body, schema_item, schema_mode, updated_body};
 use crate::extract::{
-    Caller, Change, IfNoneMatch, JsonBody, PageQuery, ProjectPath, Query, ReadQuery, SchemaPath,
+    Caller, ChangeContext, IfNoneMatch, JsonBody, PageQuery, ProjectPath, Query, ReadQuery, SchemaPath,
     SchemaPrecondition, SchemaVersionPath,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
@@ -86,7 +86,7 @@ async fn list_schemas(
             ("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_schema(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -203,7 +203,7 @@ async fn list_bound_configs(
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))), UpdateRefusals))]
 async fn update_schema(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: SchemaPath,
     SchemaPrecondition(expected): SchemaPrecondition,
     bytes: JsonBody,
@@ -262,7 +262,7 @@ fn place(project: &ProjectName, text: &str) -> Option<ConfigId> {
     responses((status = 204, description = "Deleted"), DeleteRefusals))]
 async fn delete_schema(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: SchemaPath,
     SchemaPrecondition(expected): SchemaPrecondition,
 ) -> Result<Response, Problem> {

@@ -1,7 +1,7 @@
 //! Transactions, and rollbacks of environments.
 
 use crate::convert::transaction::{step, transaction_answer};
-use crate::extract::{Change, EnvironmentPath, JsonBody, ProjectPath, TransactionBytes};
+use crate::extract::{ChangeContext, EnvironmentPath, JsonBody, ProjectPath, TransactionBytes};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -36,7 +36,7 @@ refusals! {
         TransactionRefusals))]
 async fn transact(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: ProjectPath,
     bytes: TransactionBytes,
 ) -> Result<Response, Problem> {
@@ -61,7 +61,7 @@ async fn transact(
         RollbackRefusals))]
 async fn rollback_environment(
     State(api): State<Api>,
-    change: Change,
+    change: ChangeContext,
     path: EnvironmentPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {

@@ -5,7 +5,7 @@ use crate::convert::account::{
     change_password_request, key_me_body, me_body, reset_password_request, session_body,
 };
 use crate::cookie;
-use crate::extract::{AnonymousCaller, Caller, ExceptCurrentQuery, JsonBody, Query, SessionPath, by_cookie};
+use crate::extract::{Anonymous, Caller, ExceptCurrentQuery, JsonBody, Query, SessionPath, by_cookie};
 use crate::openapi::{ANONYMOUS, BODY, COMMON, IDENTITY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -119,10 +119,10 @@ async fn change_password(
     responses((status = 204, description = "The password is set"), ResetRefusals))]
 async fn reset_password(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let request = reset_password_request(bytes.parse()?);
-    api.app.identity()?.account.reset_password(&visitor, request).await?;
+    api.app.identity()?.account.reset_password(&caller, request).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }

@@ -2,7 +2,7 @@
 
 use super::sign_in::signed_in;
 use crate::cookie;
-use crate::extract::{AnonymousCaller, CallbackQuery, ModeQuery, ProviderPath, Query};
+use crate::extract::{Anonymous, CallbackQuery, ModeQuery, ProviderPath, Query};
 use crate::openapi::{ANONYMOUS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -54,11 +54,11 @@ async fn list_providers(State(api): State<Api>) -> Result<Response, Problem> {
     responses((status = 200, description = "The URL for the browser", body = ProviderRedirectBody), BeginRefusals))]
 async fn begin_provider_sign_in(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     path: ProviderPath,
     Query(mode): Query<ModeQuery>,
 ) -> Result<Response, Problem> {
-    let out = api.app.identity()?.external.begin(&visitor, &path.provider).await?;
+    let out = api.app.identity()?.external.begin(&caller, &path.provider).await?;
     let how = if mode.browser() { BROWSER } else { PLAIN };
     let mut response = Reply::json(StatusCode::OK, &ProviderRedirectBody { location: out.location })?.done();
     cookie::remember(response.headers_mut(), &format!("{how}{}", state_digest(out.state.expose_secret())));
@@ -75,14 +75,14 @@ async fn begin_provider_sign_in(
         body = SignInResultBody), FinishRefusals))]
 async fn finish_provider_sign_in(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     path: ProviderPath,
     Query(query): Query<CallbackQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let external = &api.app.identity()?.external;
     let refused = async |why: &str| {
-        external.audit_refused_return(&visitor, Some(&path.provider), why).await;
+        external.audit_refused_return(&caller, Some(&path.provider), why).await;
         Problem::new(Code::ProviderRefused, why)
     };
     let state_cookie = cookie::get(&headers, cookie::STATE).unwrap_or_default();
@@ -99,7 +99,7 @@ async fn finish_provider_sign_in(
         };
         let provider = path.provider.clone();
         let request = FinishExternal { provider, state, code, device: String::new() };
-        signed_in(&external.finish(&visitor, request).await?, browser)
+        signed_in(&external.finish(&caller, request).await?, browser)
     };
     // The state cookie is valid for one attempt.
     let mut response = finish().await.unwrap_or_else(Problem::into_response);

@@ -5,7 +5,7 @@ use crate::convert::auth::{
 };
 use crate::convert::user::user_body;
 use crate::cookie;
-use crate::extract::{AnonymousCaller, Caller, JsonBody, ModeQuery, Query, RequestHead, by_cookie};
+use crate::extract::{Anonymous, Caller, JsonBody, ModeQuery, Query, RequestHead, by_cookie};
 use crate::openapi::{ANONYMOUS, BODY, COMMON, IDENTITY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -58,11 +58,11 @@ refusals! {
     responses((status = 201, description = "The user", body = UserBody), BootstrapRefusals))]
 async fn bootstrap(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let request = bootstrap_request(bytes.parse()?)?;
-    let user = api.app.identity()?.sign_in.bootstrap(&visitor, request).await?;
+    let user = api.app.identity()?.sign_in.bootstrap(&caller, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
 
@@ -74,11 +74,11 @@ async fn bootstrap(
     responses((status = 201, description = "The user", body = UserBody), RegisterRefusals))]
 async fn register(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let request = register_request(bytes.parse()?)?;
-    let user = api.app.identity()?.sign_in.register(&visitor, request).await?;
+    let user = api.app.identity()?.sign_in.register(&caller, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
 
@@ -92,7 +92,7 @@ async fn register(
         body = SignInResultBody), LoginRefusals))]
 async fn login(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     Extension(info): Extension<Arc<RequestInfo>>,
     Query(mode): Query<ModeQuery>,
     head: RequestHead,
@@ -104,11 +104,11 @@ async fn login(
     let request = login_request(bytes.parse()?)?;
     let sign_in = &api.app.identity()?.sign_in;
     if let Some(over_limit) = info.over_limit.get()
-        && !sign_in.signed_in_from(&request.email, &visitor).await?
+        && !sign_in.signed_in_from(&request.email, &caller).await?
     {
         return Err(over_limit.clone());
     }
-    let signed = sign_in.login(&visitor, request).await?;
+    let signed = sign_in.login(&caller, request).await?;
     signed_in(&signed, mode.browser())
 }
 
@@ -119,7 +119,7 @@ async fn login(
     responses((status = 200, description = "The session", body = SignInBody), SecondFactorRefusals))]
 async fn verify_second_factor(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     Query(mode): Query<ModeQuery>,
     head: RequestHead,
     bytes: JsonBody,
@@ -128,7 +128,7 @@ async fn verify_second_factor(
         head.check_origin(true)?;
     }
     let request = answer_challenge_request(bytes.parse()?)?;
-    let signed = api.app.identity()?.sign_in.second_factor(&visitor, request).await?;
+    let signed = api.app.identity()?.sign_in.second_factor(&caller, request).await?;
     signed_with(&signed, mode.browser())
 }
 
@@ -141,7 +141,7 @@ async fn verify_second_factor(
     responses((status = 200, description = "The session", body = SignInBody), RefreshRefusals))]
 async fn refresh(
     State(api): State<Api>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     head: RequestHead,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
@@ -157,7 +157,7 @@ async fn refresh(
             return Err(Problem::new(Code::SessionOver, "there is no refresh token; sign in again"));
         }
     };
-    let refreshed = api.app.identity()?.sign_in.refresh(&visitor, Refresh { token }).await;
+    let refreshed = api.app.identity()?.sign_in.refresh(&caller, Refresh { token }).await;
     match refreshed.map_err(Problem::from) {
         Ok(signed) => signed_with(&signed, browser),
         Err(problem) if browser && problem.code() == Code::SessionOver => {
@@ -176,7 +176,7 @@ async fn refresh(
 async fn logout(
     State(api): State<Api>,
     caller: Result<Caller, Problem>,
-    AnonymousCaller(visitor): AnonymousCaller,
+    Anonymous(caller): Anonymous,
     head: RequestHead,
 ) -> Result<Response, Problem> {
     let out = match caller {
@@ -189,7 +189,7 @@ async fn logout(
             // As with a refresh, check the origin that the browser reports.
             head.check_origin(false)?;
             let token = token.to_owned().into();
-            api.app.identity()?.sign_in.logout_by_refresh(&visitor, &token).await.map_err(Problem::from)
+            api.app.identity()?.sign_in.logout_by_refresh(&caller, &token).await.map_err(Problem::from)
         }
         (out, _) => out,
     };
