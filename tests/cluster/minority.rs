@@ -66,6 +66,9 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
         (project.client.get("/readyz").send().await.status == 503).then_some(())
     })
     .await;
+    project.client.get("/startupz").send().await.is(200);
+    let for_stale = project.client.get("/readyz?for=stale").send().await.is(200);
+    assert_eq!(for_stale.json()["status"], "degraded");
     project
 }
 

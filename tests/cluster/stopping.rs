@@ -25,7 +25,9 @@ async fn a_stopping_node_serves_until_a_second_signal() {
     .await;
     let detail = refused.refused(503, "not_ready")["detail"].to_string();
     assert!(detail.contains("the node is stopping"), "{detail}");
-    project.client.get("/livez").send().await.is(200);
+    for (probe, status) in [("/livez", 200), ("/startupz", 200), ("/readyz?for=stale", 503)] {
+        project.client.get(probe).send().await.is(status);
+    }
     project.write("a", &json!(1)).await;
     cluster.term(0);
     assert_eq!(cluster.exited(0, SOON).await.code(), Some(INTERRUPTED));

@@ -5,13 +5,13 @@ use super::upgrade::RELEASE;
 use super::{NodeState, RaftNode};
 use crate::network::NodeStatus;
 use crate::space::{Level, SpaceStats};
-use crate::type_config::{LogId, NodeId};
+use crate::type_config::{LogId, NodeId, TypeConfig};
 use application::ports::{ClusterMember, ClusterStatus, ClusterView, MemberRole};
 use async_trait::async_trait;
 use domain::{FORMAT_VERSION_MAX, MemberId, Timestamp};
 use futures::future::join_all;
-use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver as _;
+use openraft::{RaftMetrics, ServerState};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -97,6 +97,11 @@ pub struct AppliedPosition {
     pub audit_head: domain::Digest,
 }
 
+/// The index of the newest entry that this node knows to be committed, even if it has not received the entry.
+fn committed_index(metrics: &RaftMetrics<TypeConfig>) -> u64 {
+    metrics.cluster_committed.max(metrics.local_committed).map_or(0, |log_id| log_id.index)
+}
+
 impl RaftNode {
     /// The applied position of this node.
     pub fn applied(&self) -> AppliedPosition {
@@ -129,7 +134,7 @@ impl RaftNode {
     pub fn health(&self) -> NodeHealth {
         let metrics = self.shared.raft.metrics().borrow_watched().clone();
         let applied = metrics.last_applied.map_or(0, |log_id| log_id.index);
-        let committed = metrics.local_committed.map_or(0, |log_id| log_id.index);
+        let committed = committed_index(&metrics);
         NodeHealth {
             running: metrics.running_state.is_ok(),
             disk_works: self.shared.disk_works(),
@@ -158,7 +163,7 @@ impl RaftNode {
             },
             term: metrics.current_term,
             applied_index: metrics.last_applied.map_or(0, |log_id| log_id.index),
-            committed_index: metrics.local_committed.map_or(0, |log_id| log_id.index),
+            committed_index: committed_index(&metrics),
             revision: published.state.revision().0,
             configs: published.state.config_count(),
             read_only: published.state.header().read_only,
