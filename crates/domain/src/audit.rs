@@ -6,10 +6,9 @@
 //! Equal heads at equal revisions mean equal histories.
 
 use crate::{
-    Admission,
-    ChangeAction, ChangeKind, Commit, Digest, EnvironmentName, Event, FORMAT_VERSION_MIN, LayerMode,
-    NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Permission, Quotas, Retention, Revision,
-    TraceId,
+    Admission, ChangeAction, ChangeKind, Commit, Digest, EnvironmentName, Event, FORMAT_VERSION_MIN,
+    LayerMode, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Permission, Quotas, Retention,
+    Revision, TraceId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

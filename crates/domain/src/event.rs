@@ -1,10 +1,10 @@
 //! The events of accepted commands. They carry everything that the state and the archive need.
 
 use crate::{
-    Actor, Admission, ApiKey, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content, Description, Dialect,
-    Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, KeyRef, LayerMode, MemberId, Message,
-    NewMember, ProjectName, Provenance, Quotas, RequestId, Retention, Revision, SchemaId, SchemaMode,
-    SchemaName, SchemaRef, SchemaUse, SchemaVersion, Timestamp, UserId, Version,
+    Actor, Admission, ApiKey, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content, Description,
+    Dialect, Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, KeyRef, LayerMode, MemberId,
+    Message, NewMember, ProjectName, Provenance, Quotas, RequestId, Retention, Revision, SchemaId,
+    SchemaMode, SchemaName, SchemaRef, SchemaUse, SchemaVersion, Timestamp, UserId, Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

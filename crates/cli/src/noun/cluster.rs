@@ -150,7 +150,13 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.value(&changed, &changed.name, || format!("{} has new addresses.", changed.name))
         }
         ClusterCommand::Remove(MemberArg { member }) => {
-            call(Method::DELETE, &["members", &id(invocation, &member).await?]).send().await?;
+            // A node that is admitted but has not joined is not in the list.
+            let is_id =
+                |failure: &Failure| failure.status == exit::NOT_FOUND && member.parse::<u64>().is_ok();
+            let id = id(invocation, &member)
+                .await
+                .or_else(|failure| if is_id(&failure) { Ok(member.clone()) } else { Err(failure) })?;
+            call(Method::DELETE, &["members", &id]).send().await?;
             out.text(&format!("{member} is no longer a member. Its id cannot be used again."))
         }
         ClusterCommand::Replace { member, by } => {
@@ -243,7 +249,8 @@ fn find_in<'a>(members: &'a [MemberBody], name: &str) -> Result<&'a MemberBody> 
 fn dead_id(members: &[MemberBody], name: &str, new: &NewMemberBody) -> Result<Option<String>> {
     match find_in(members, name) {
         Err(_) if members.iter().any(|member| member.id == new.id) => Ok(None),
-        Err(failure) => Err(failure),
+        Err(failure) => Err(failure
+            .detail("if a replacement has removed it, `guardian cluster add` waits for the new member")),
         // The new member may have the name of the old one.
         Ok(old) if old.id == new.id => Ok(None),
         Ok(old) if old.reachable => {

@@ -6,6 +6,7 @@
 mod apply;
 mod decide;
 mod evolve;
+mod header;
 mod layers;
 mod restore;
 mod rows;
@@ -20,6 +21,7 @@ mod usage;
 pub use apply::ApplyResult;
 pub use decide::decide;
 pub use evolve::evolve;
+pub use header::Header;
 pub use layers::LayerStack;
 pub use restore::{Restore, RestoreError};
 pub use rows::{Row, RowKey};
@@ -27,51 +29,14 @@ pub use rows::{Row, RowKey};
 use crate::layer::LayerTotals;
 use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::{
-    MemberChanges,
-    Actor, ApiKey, AuditAnchor, ClusterId, Config, ConfigId, DeletedConfig, Digest, Environment,
-    EnvironmentId, EnvironmentName, Epoch, FORMAT_VERSION_MIN, KeyRef, MemberId, NumberGaps, Project,
-    ProjectName, Revision, Schema, SchemaId, SchemaName, SchemaVersion, StoredReceipt, Timestamp, Usage,
-    UserId, Version,
+    Actor, ApiKey, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId, EnvironmentName,
+    Epoch, FORMAT_VERSION_MIN, KeyRef, MemberChanges, MemberId, NumberGaps, Project, ProjectName, Revision,
+    Schema, SchemaId, SchemaName, SchemaVersion, StoredReceipt, Timestamp, Usage, UserId, Version,
 };
 use imbl::{OrdMap, OrdSet};
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::sync::Arc;
-
-/// The values of the cluster as a whole.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Header {
-    /// The cluster id; `None` before bootstrap.
-    pub cluster_id: Option<ClusterId>,
-    /// The revision of the last accepted command.
-    pub revision: Revision,
-    /// The head of the audit chain.
-    pub audit_head: Digest,
-    /// The active format version.
-    pub active_version: u32,
-    /// The recorded time of the last accepted command. It never decreases, even if a leader's clock is behind.
-    #[serde(default)]
-    pub time: Timestamp,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub audit_anchor: Option<AuditAnchor>,
-    /// Whether only upkeep is accepted.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub read_only: bool,
-    /// The revisions that restores from backups skipped.
-    #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
-    pub gaps: NumberGaps,
-    /// The newest changes to the members.
-    #[serde(default, skip_serializing_if = "MemberChanges::is_empty")]
-    pub member_changes: MemberChanges,
-}
-
-impl Header {
-    /// `None` in format version 1, whose state must equal that of the previous release.
-    fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
-        (self.active_version >= 2).then_some(&mut self.member_changes)
-    }
-}
 
 /// The state that all replicas agree on.
 #[derive(Clone, Debug)]

@@ -3,9 +3,9 @@
 use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
-    MemberChanges,
     Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, Content, Event, KeyRef,
-    LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision, Timestamp, Version,
+    LayerMode, MemberChanges, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
+    Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 

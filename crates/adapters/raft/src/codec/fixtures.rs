@@ -280,7 +280,10 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("update_member", Command::UpdateMember { member: new_member() }),
         ("set_read_only", Command::SetReadOnly { on: true }),
         ("recover", Command::Recover),
-        ("replace_member", Command::AdmitMember { member: new_member(), learner: false, replaces: MemberId::new(3).ok() }),
+        (
+            "replace_member",
+            Command::AdmitMember { member: new_member(), learner: false, replaces: MemberId::new(3).ok() },
+        ),
     ]
 }
 

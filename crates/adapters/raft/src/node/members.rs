@@ -17,7 +17,8 @@ use crate::network::{ChangeError, MembershipReceipt, NodeStatus};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, StoredMembership};
 use application::ports::{MemberFault, MemberRefusal};
 use bytes::Bytes;
-use domain::{Admission, Command, MemberId, NewMember, Outcome};
+use domain::{Admission, Command, MemberChanges, MemberId, NewMember, Outcome};
+use finish::{to_add, to_remove};
 use futures::future::join_all;
 use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
@@ -115,7 +116,9 @@ impl MembershipChange<'_> {
         self.confirm().await?;
         self.settle().await?;
         match stamped.command {
-            Command::AdmitMember { member, learner, replaces } => self.admit(&Admission { member, learner }, replaces).await,
+            Command::AdmitMember { member, learner, replaces } => {
+                self.admit(&Admission { member, learner }, replaces).await
+            }
             Command::RetireMember { id } => self.retire(id).await,
             Command::UpdateMember { member } => self.update(&member).await,
             _ => Err(refused(MemberFault::NotFound, "the command changes no member")),
@@ -196,10 +199,38 @@ impl MembershipChange<'_> {
     }
 
     async fn retire(&self, id: MemberId) -> Result<MembershipReceipt, ChangeError> {
+        let (stored, changes) = (self.membership().await?, self.recorded());
+        let membership = stored.membership();
+        let is_awaited = to_add(&changes, membership).is_some_and(|admission| admission.member.id == id);
+        self.check_no_other_removal(membership, id.get())?;
+        if is_awaited && membership.get_node(&id.get()).is_none() {
+            // Cancels the admission of a node that has not joined.
+            return Ok(MembershipReceipt {
+                revision: self.decide().await?,
+                changed: true,
+                index: 0,
+                leader: 0,
+            });
+        }
         self.check_removal(id.get()).await?;
         let revision = self.decide().await?;
         let index = self.remove(id.get()).await?;
         Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
+    }
+
+    /// The newest changes that the replicated state has accepted.
+    fn recorded(&self) -> MemberChanges {
+        self.shared.store.published().state.header().member_changes.clone()
+    }
+
+    /// Fails if the removal of another member is unfinished, because the state records only one.
+    fn check_no_other_removal(&self, membership: &RaftMembership, id: NodeId) -> Result<(), ChangeError> {
+        match to_remove(&self.recorded(), membership) {
+            Some(other) if other != id => {
+                Err(refused(MemberFault::Busy, format!("member {other} is still being removed")))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Checks that this node can remove the member. If it is this node, transfers the leadership and fails.

@@ -7,7 +7,11 @@ use crate::limits::RETIRED_MEMBERS_MAX;
 use crate::{Admission, Event, MemberId, NewMember, Rejection};
 
 impl Decision<'_> {
-    pub(super) fn admit_member(&self, admission: Admission, replaces: Option<MemberId>) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn admit_member(
+        &self,
+        admission: Admission,
+        replaces: Option<MemberId>,
+    ) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
         let id = admission.member.id;
         if self.state.is_retired_member(id) || replaces == Some(id) {

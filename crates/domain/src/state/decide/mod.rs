@@ -13,7 +13,9 @@ mod schema;
 use super::State;
 use crate::access::{Permission, Resource, authorize};
 use crate::limits::{EPOCHS_MAX, EPOCHS_RAISED_MAX};
-use crate::{Admission, Actor, AuditAnchor, AuditPosition, Command, Event, Limit, Rejection, Revision, Stamped, UserId};
+use crate::{
+    Actor, Admission, AuditAnchor, AuditPosition, Command, Event, Limit, Rejection, Revision, Stamped, UserId,
+};
 use std::collections::BTreeSet;
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
@@ -54,7 +56,9 @@ impl Decision<'_> {
             }
             Command::RaiseEpochs { users } => self.raise_epochs(users),
             Command::AnchorAudit { cut, end } => self.anchor_audit(*cut, *end),
-            Command::AdmitMember { member, learner, replaces } => self.admit_member(Admission { member: member.clone(), learner: *learner }, *replaces),
+            Command::AdmitMember { member, learner, replaces } => {
+                self.admit_member(Admission { member: member.clone(), learner: *learner }, *replaces)
+            }
             Command::RetireMember { id } => self.retire_member(*id),
             Command::UpdateMember { member } => self.update_member(member),
             Command::SetReadOnly { on } => self.set_read_only(*on),

@@ -166,7 +166,11 @@ impl CommandRecipe {
             },
             37..=40 => self.define_environment(state, id),
             41 => Command::HoldLayers { project: name, hold: self.detail < 4 },
-            32 => Command::AdmitMember { member: self.new_member(), learner: self.detail > 5, replaces: self.detail.is_multiple_of(3).then(|| self.member_id()) },
+            32 => Command::AdmitMember {
+                member: self.new_member(),
+                learner: self.detail > 5,
+                replaces: self.detail.is_multiple_of(3).then(|| self.member_id()),
+            },
             33 => Command::RetireMember { id: self.member_id() },
             _ => Command::RevokeApiKey {
                 key: KeyRef { project: (self.detail > 1).then_some(name), id: self.key_id() },

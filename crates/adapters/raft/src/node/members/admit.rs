@@ -1,5 +1,6 @@
 //! Adds a node to the cluster, possibly in place of a member.
 
+use super::finish::to_add;
 use super::{MembershipChange, is_voter, not_found, peer_info, refused};
 use crate::network::{ChangeError, MembershipReceipt};
 use crate::node::upgrade::check_release;
@@ -30,16 +31,23 @@ impl MembershipChange<'_> {
         };
         check_free(membership, id, &info, leaving)?;
         let (known, votes) = (membership.get_node(&id).is_some(), is_voter(membership, id));
-        if votes && admission.learner {
+        if votes && (admission.learner || leaving.is_some()) {
             return Err(refused(MemberFault::Exists, format!("member {id} already has a vote")));
         }
         // `decide` refuses a voter that is retired, but not removed yet.
-        if votes && leaving.is_none() && !state.is_retired_member(admission.member.id) {
+        if votes && !state.is_retired_member(admission.member.id) {
             let (revision, index) = (state.revision().0, stored.log_id().as_ref().map_or(0, |log| log.index));
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
+        // The state records only one admission.
+        let other = to_add(&state.header().member_changes, membership).map(|other| other.member.id.get());
+        if let Some(other) = other.filter(|other| *other != id && Some(*other) != leaving) {
+            let detail = format!("member {other} is still being added: wait for it, or remove it");
+            return Err(refused(MemberFault::Busy, detail));
+        }
         let takes_part = votes || self.meet(id, &info, known).await?;
         if let Some(old) = leaving {
+            self.check_no_other_removal(membership, old)?;
             self.check_removal(old).await?;
         }
         let revision = self.decide().await?;

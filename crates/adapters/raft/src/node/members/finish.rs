@@ -51,12 +51,12 @@ fn is_unfinished(shared: &NodeState) -> bool {
 }
 
 /// The retired member, if it is still in the membership.
-fn to_remove(changes: &MemberChanges, membership: &RaftMembership) -> Option<NodeId> {
+pub(super) fn to_remove(changes: &MemberChanges, membership: &RaftMembership) -> Option<NodeId> {
     changes.retired.map(MemberId::get).filter(|id| membership.get_node(id).is_some())
 }
 
 /// The admitted node, if it is not in the membership or lacks its vote.
-fn to_add<'a>(changes: &'a MemberChanges, membership: &RaftMembership) -> Option<&'a Admission> {
+pub(super) fn to_add<'a>(changes: &'a MemberChanges, membership: &RaftMembership) -> Option<&'a Admission> {
     changes.admitted.as_ref().filter(|Admission { member, learner }| {
         let id = member.id.get();
         if *learner { membership.get_node(&id).is_none() } else { !is_voter(membership, id) }
@@ -67,12 +67,21 @@ impl MembershipChange<'_> {
     async fn finish(&self) -> Result<(), ChangeError> {
         self.confirm().await?;
         self.settle().await?;
-        let changes = self.shared.store.published().state.header().member_changes.clone();
-        if let Some(id) = to_remove(&changes, self.membership().await?.membership()) {
+        // A removal may lack a quorum until the new member has its vote.
+        let removed = self.finish_removal().await;
+        self.finish_admission().await.and(removed)
+    }
+
+    async fn finish_removal(&self) -> Result<(), ChangeError> {
+        if let Some(id) = to_remove(&self.recorded(), self.membership().await?.membership()) {
             self.check_removal(id).await?;
             self.remove(id).await?;
         }
-        let stored = self.membership().await?;
+        Ok(())
+    }
+
+    async fn finish_admission(&self) -> Result<(), ChangeError> {
+        let (stored, changes) = (self.membership().await?, self.recorded());
         let membership = stored.membership();
         if let Some(Admission { member, learner }) = to_add(&changes, membership) {
             let id = member.id.get();

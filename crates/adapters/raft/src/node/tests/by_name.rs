@@ -49,6 +49,13 @@ async fn waiting_member(trio: &Trio) -> NewMember {
     }
 }
 
+fn fault<T>(result: Result<T, MembershipError>) -> Option<MemberFault> {
+    match result {
+        Err(MembershipError::Refused(refusal)) => Some(refusal.fault),
+        _ => None,
+    }
+}
+
 /// The members of a node, by id, and whether they vote.
 async fn members(node: &RaftNode) -> Vec<(u64, bool)> {
     node.status().await.members.iter().map(|member| (member.id.get(), member.voter)).collect()
@@ -58,8 +65,10 @@ async fn members(node: &RaftNode) -> Vec<(u64, bool)> {
 async fn one_request_replaces_a_member_and_a_refused_one_removes_none() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
-    let replace = |member, old| Command::AdmitMember { member, learner: false, replaces: MemberId::new(old).ok() };
-    let absent = NewMember { peer_addr: MemberAddress::parse("127.0.0.1:1").expect("an address"), ..member.clone() };
+    let replace =
+        |member, old| Command::AdmitMember { member, learner: false, replaces: MemberId::new(old).ok() };
+    let absent =
+        NewMember { peer_addr: MemberAddress::parse("127.0.0.1:1").expect("an address"), ..member.clone() };
     let leader = trio.leader().await;
     for (command, expected) in [
         (replace(absent, 11), MemberFault::Unreachable),
@@ -67,12 +76,32 @@ async fn one_request_replaces_a_member_and_a_refused_one_removes_none() {
         (replace(member.clone(), 44), MemberFault::Exists),
     ] {
         let refused = trio.node(leader).change(stamped(command)).await;
-        assert!(matches!(&refused, Err(MembershipError::Refused(why)) if why.fault == expected), "{refused:?}");
+        assert_eq!(fault(refused), Some(expected));
     }
     assert_eq!(members(trio.node(leader)).await, [(11, true), (22, true), (33, true)]);
     change(trio.node(1), replace(member.clone(), 11), &[(22, true), (33, true), (44, true)]).await;
+    let voter_for_voter = trio.node(1).change(stamped(replace(member.clone(), 33))).await;
+    assert_eq!(fault(voter_for_voter), Some(MemberFault::Exists));
     let repeated = trio.node(2).change(stamped(replace(member, 11))).await;
     assert!(!repeated.expect("a retry is safe").changed);
+    for n in 0..3 {
+        trio.stop(n).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_unfinished_admission_blocks_the_next_one_until_it_is_cancelled() {
+    let mut trio = with_a_lost_disk().await;
+    let member = waiting_member(&trio).await;
+    let address = |text| MemberAddress::parse(text).expect("an address");
+    let (id, name) = (MemberId::new(55).expect("an id"), MemberName::parse("absent").expect("a name"));
+    let absent = NewMember { id, name, peer_addr: address("127.0.0.1:1"), api_url: address("http://a") };
+    let leader = trio.node(trio.leader().await);
+    propose(leader, Command::AdmitMember { member: absent, learner: false, replaces: None }).await;
+    let replace = Command::AdmitMember { member, learner: false, replaces: MemberId::new(11).ok() };
+    assert_eq!(fault(leader.change(stamped(replace.clone())).await), Some(MemberFault::Busy));
+    leader.change(stamped(Command::RetireMember { id })).await.expect("cancelled");
+    change(leader, replace, &[(22, true), (33, true), (44, true)]).await;
     for n in 0..3 {
         trio.stop(n).await;
     }
@@ -84,16 +113,16 @@ async fn the_next_leader_finishes_an_interrupted_replacement() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
     let replace = Command::AdmitMember { member, learner: false, replaces: MemberId::new(11).ok() };
-    let interrupted = [1, 2].map(|n| trio.node(n).shared.clone());
-    let turns = (interrupted[0].changing.lock().await, interrupted[1].changing.lock().await);
+    for n in 1..3 {
+        // The lock is never released, so this process cannot change the membership.
+        std::mem::forget(trio.node(n).shared.changing.lock().await);
+    }
     let outcome = trio.node(1).propose(stamped(replace)).await;
     assert!(matches!(outcome, Ok(Outcome::Accepted { .. })), "{outcome:?}");
     assert_eq!(members(trio.node(1)).await, [(11, true), (22, true), (33, true)]);
     for n in 1..3 {
         trio.stop(n).await;
     }
-    drop(turns);
-    drop(interrupted);
     for n in 1..3 {
         trio.start(n).await;
     }

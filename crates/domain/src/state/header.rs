@@ -1,0 +1,38 @@
+//! The part of the state that is not a table.
+
+use crate::{AuditAnchor, ClusterId, Digest, MemberChanges, NumberGaps, Revision, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// The values of the cluster as a whole.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Header {
+    /// The cluster id; `None` before bootstrap.
+    pub cluster_id: Option<ClusterId>,
+    /// The revision of the last accepted command.
+    pub revision: Revision,
+    /// The head of the audit chain.
+    pub audit_head: Digest,
+    /// The active format version.
+    pub active_version: u32,
+    /// The recorded time of the last accepted command. It never decreases, even if a leader's clock is behind.
+    #[serde(default)]
+    pub time: Timestamp,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audit_anchor: Option<AuditAnchor>,
+    /// Whether only upkeep is accepted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub read_only: bool,
+    /// The revisions that restores from backups skipped.
+    #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
+    pub gaps: NumberGaps,
+    /// The newest changes to the members.
+    #[serde(default, skip_serializing_if = "MemberChanges::is_empty")]
+    pub member_changes: MemberChanges,
+}
+
+impl Header {
+    /// `None` in format version 1, whose state must equal that of the previous release.
+    pub(super) fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
+        (self.active_version >= 2).then_some(&mut self.member_changes)
+    }
+}
