@@ -129,7 +129,12 @@ async fn a_change_through_a_follower_is_one_trace() {
 
     // Deletes the project from the replicated state, and its roles from the identity database.
     let change = project.client.delete(&project.path("")).header("traceparent", &traceparent(CHANGE));
-    change.send().await.is(204);
+    let answer = change.send().await.is(204);
+    let recorded = answer.header("traceresponse").unwrap_or_default();
+    assert!(
+        recorded.starts_with(&format!("00-{CHANGE:032x}-")) && recorded != traceparent(CHANGE),
+        "{recorded}"
+    );
     let mut expected = vec![
         (follower, "DELETE /api/v1/projects/{project}"),
         (follower, "delete_project"),

@@ -2,10 +2,11 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Maximum number of traces of one kind per second.
-const PER_SECOND_MAX: u64 = 50;
-/// The time budget that one trace consumes, in milliseconds.
-const TRACE_MS: u64 = 1000 / PER_SECOND_MAX;
+/// Maximum number of traces per second that a node begins by itself. The trace of a write takes about half as much CPU
+/// time as the write.
+const NEW_PER_SECOND_MAX: u64 = 10;
+/// Maximum number of traces per second that clients have sampled.
+const CONTINUED_PER_SECOND_MAX: u64 = 50;
 /// The burst allowance, in milliseconds: one second's worth of traces may begin at once.
 const ADVANCE_MS: u64 = 1000;
 
@@ -13,8 +14,8 @@ const ADVANCE_MS: u64 = 1000;
 /// limit.
 #[derive(Debug, Default)]
 pub(crate) struct RequestTraces {
-    new: NewTraces,
-    continued: NewTraces,
+    new: TraceBudget<NEW_PER_SECOND_MAX>,
+    continued: TraceBudget<CONTINUED_PER_SECOND_MAX>,
 }
 
 impl RequestTraces {
@@ -31,19 +32,19 @@ impl RequestTraces {
 
 /// Counts traces of one kind.
 #[derive(Debug, Default)]
-struct NewTraces {
+struct TraceBudget<const PER_SECOND_MAX: u64> {
     /// The time up to which the budget is consumed, in milliseconds since 1970.
     used_until_ms: AtomicU64,
 }
 
-impl NewTraces {
+impl<const PER_SECOND_MAX: u64> TraceBudget<PER_SECOND_MAX> {
     /// Whether another trace may begin at the given time (milliseconds since 1970).
     fn admits(&self, now_ms: u64) -> bool {
         let end = now_ms + ADVANCE_MS;
         let next = |used: u64| {
             // The stored time is beyond the burst allowance only if the clock was set back. Then start from now.
             let used = if used > end { now_ms } else { used.max(now_ms) };
-            Some(used + TRACE_MS).filter(|used| *used <= end)
+            Some(used + 1000 / PER_SECOND_MAX).filter(|used| *used <= end)
         };
         self.used_until_ms.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
     }
@@ -55,7 +56,7 @@ mod tests {
 
     #[test]
     fn traces_begin_at_the_permitted_rate() {
-        let traces = NewTraces::default();
+        let traces = TraceBudget::<50>::default();
         let admitted = |now_ms| (0..1000).filter(|_| traces.admits(now_ms)).count();
         assert_eq!(admitted(1_000_000), 50);
         assert_eq!(admitted(1_000_100), 5);
@@ -70,6 +71,6 @@ mod tests {
         let admitted = |parent: Option<&str>| (0..1000).filter(|_| traces.admit(parent, 1_000_000)).count();
         assert_eq!(admitted(Some(&format!("{PARENT}-00"))), 0);
         assert_eq!(admitted(Some(&format!("{PARENT}-01"))), 50);
-        assert_eq!(admitted(None), 50, "they do not use up the traces that begin here");
+        assert_eq!(admitted(None), 10, "they do not use up the traces that begin here");
     }
 }

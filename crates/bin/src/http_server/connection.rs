@@ -154,7 +154,7 @@ fn service(
         async move {
             flow.enter_stream();
             let mut response = answering.await?;
-            traced::answered(&span, &flow.access(), response.status());
+            traced::answered(&span, &flow.access(), &mut response);
             if let Some(hold) = response.extensions_mut().remove::<ResponseReservation>() {
                 flow.keep(hold);
             }

@@ -2,11 +2,13 @@
 
 use adapter_http::AccessRecord;
 use adapter_telemetry::{exports_traces, request_answered, request_span, traceparent};
-use http::{HeaderName, HeaderValue, Request, StatusCode};
+use http::{HeaderName, HeaderValue, Request, Response};
 use tracing::Span;
 
 /// The header of W3C Trace Context.
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
+/// The response header of W3C Trace Context Level 2.
+const TRACERESPONSE: HeaderName = HeaderName::from_static("traceresponse");
 
 /// The path prefix of all API operations. Probes and metrics scrapes are not traced.
 const API: &str = "/api/";
@@ -19,15 +21,24 @@ pub(super) fn begin<B>(request: &mut Request<B>) -> Span {
     }
     let parent = request.headers().get(TRACEPARENT).and_then(|value| value.to_str().ok());
     let span = request_span(request.method().as_str(), parent);
-    if let Some(own) = traceparent(&span).and_then(|own| HeaderValue::try_from(own).ok()) {
+    if let Some(own) = header(&span) {
         request.headers_mut().insert(TRACEPARENT, own);
     }
     span
 }
 
 /// Completes the span with the response.
-pub(super) fn answered(span: &Span, record: &AccessRecord, status: StatusCode) {
+pub(super) fn answered<B>(span: &Span, record: &AccessRecord, response: &mut Response<B>) {
+    if let Some(own) = header(span) {
+        response.headers_mut().insert(TRACERESPONSE, own);
+    }
+    let status = response.status();
     if let Some(request) = record.request() {
         request_answered(span, request.method(), request.route(), request.request_id(), status.as_u16());
     }
+}
+
+/// The ids of the span as a header; `None` if the span is not exported.
+fn header(span: &Span) -> Option<HeaderValue> {
+    HeaderValue::try_from(traceparent(span)?).ok()
 }
