@@ -2,7 +2,7 @@
 //! version that clients remember is reused for a different change.
 
 use serde_json::json;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 use testkit::{Options, Project, TestCluster, guardian, until};
@@ -15,17 +15,44 @@ fn has_revision(folder: &Path, revision: u64) -> bool {
     verify.output().expect("guardian can be run").status.success()
 }
 
+/// The complete backups in a folder.
+fn backups(folder: &Path) -> Vec<PathBuf> {
+    let paths = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|file| file.path());
+    paths.filter(|path| path.extension().is_some_and(|ending| ending == "backup")).collect()
+}
+
+async fn first_backup(folder: &Path) -> PathBuf {
+    until("the first backup is complete", Duration::from_mins(1), async || backups(folder).pop()).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_damaged_backup_is_replaced_and_only_the_newest_is_retained() {
+    let settings = [("backup.dir", "backups"), ("backup.keep", "1"), ("backup.increment_seconds", "0")];
+    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
+    let folder = cluster.node(0).folder().join("backups");
+    let first = first_backup(&folder).await;
+    let project = Project::create(cluster.client(0)).await;
+    project.create_config("a", &json!(1)).await;
+    cluster.kill(0);
+    std::fs::write(&first, [0; 4096]).expect("the file is writable");
+    cluster.restart(0).await;
+    until("the new backup is the only one", Duration::from_mins(1), async || {
+        matches!(backups(&folder).as_slice(), [only] if *only != first).then_some(())
+    })
+    .await;
+    let verified = Command::new(guardian()).args(["backup", "verify"]).arg(&folder).output();
+    let printed = String::from_utf8(verified.expect("guardian can be run").stdout).expect("text");
+    assert!(printed.contains("configs: 1"), "{printed}");
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backups_and_increments_become_a_new_cluster() {
     let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1")];
     let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
     let old = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let folder = old.node(0).folder().join("backups");
-    until("the first backup is complete", Duration::from_mins(1), async || {
-        let mut files = std::fs::read_dir(&folder).ok()?.flatten();
-        files.any(|file| file.path().extension().is_some_and(|ending| ending == "backup")).then_some(())
-    })
-    .await;
+    first_backup(&folder).await;
     let project = Project::create(old.client(0)).await;
     let limits = json!({ "type": "object", "properties": { "max": { "type": "integer" } } });
     project.create_schema("limits", &limits).await;
@@ -35,7 +62,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     // Timestamps have millisecond resolution.
     sleep(Duration::from_millis(5)).await;
 
-    // The later changes are left out, although the backups contain them.
+    // The backups will contain the next two changes, but the restore stops at `time` and leaves them out.
     assert_eq!(project.write("kept", &json!({ "max": 3 })).await.etag(), 3);
     let lost = project.create_config("lost", &json!(null)).await.revision();
     let page = project.client.get(&project.configs("?page_size=1")).send().await.is(200).json();
