@@ -22,7 +22,7 @@ impl Drop for Prometheus {
     }
 }
 
-/// The queries of all panels, for all nodes.
+/// The queries of all panels, for all nodes, and the queries in the runbooks.
 fn queries() -> Vec<String> {
     let text = fs::read_to_string(workspace().join(DASHBOARD)).expect("the dashboard exists");
     let dashboard: Value = serde_json::from_str(&text).expect("JSON");
@@ -32,7 +32,9 @@ fn queries() -> Vec<String> {
     let filled = |query: &str| {
         query.replace("$job", "guardian").replace("$instance", ".*").replace("$__rate_interval", "10s")
     };
-    queries.map(filled).collect()
+    let runbooks = fs::read_to_string(workspace().join("docs/alerts.md")).expect("the page exists");
+    let code = runbooks.split('`').skip(1).step_by(2);
+    queries.chain(code.filter(|code| code.contains("guardian_") && code.contains(' '))).map(filled).collect()
 }
 
 async fn has_data(client: &reqwest::Client, url: &str, query: &str) -> bool {

@@ -26,6 +26,8 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
 ];
 /// How a printed request begins.
 const METHODS: &[&str] = &["GET ", "POST ", "PUT ", "PATCH ", "DELETE "];
+/// The ports of the nodes that a page starts. The tests use free ports instead.
+const PORTS: &[u16] = &[8083, 8084, 8085, 8086, 9083, 9084, 9085, 9086, 9093];
 
 fn read(page: &str) -> String {
     fs::read_to_string(workspace().join(page)).unwrap_or_else(|error| panic!("{page}: {error}"))
@@ -107,13 +109,14 @@ fn split(text: &str, operations: &mut BTreeSet<(String, String)>) -> String {
 /// Runs the session of a page, and compares what it prints. Returns the called operations.
 fn run(page: &str, cluster: &DevCluster, shell: &Shell) -> BTreeSet<(String, String)> {
     let (steps, mut operations) = (steps(page), BTreeSet::new());
-    let ports = free_ports(2);
+    let ports = free_ports(PORTS.len());
     // Nodes that the page starts must stop with the script.
     let mut script = vec!["set -e; trap 'kill -9 $(jobs -p) 2> /dev/null || true' EXIT".to_owned()];
     for (at, (commands, _)) in steps.iter().enumerate() {
-        let commands = commands.replace("http://127.0.0.1:8080", cluster.url(0));
-        let commands = commands.replace("127.0.0.1:8083", &format!("127.0.0.1:{}", ports[0]));
-        let commands = commands.replace("127.0.0.1:9083", &format!("127.0.0.1:{}", ports[1]));
+        let mut commands = commands.replace("http://127.0.0.1:8080", cluster.url(0));
+        for (written, free) in PORTS.iter().zip(&ports) {
+            commands = commands.replace(&format!("127.0.0.1:{written}"), &format!("127.0.0.1:{free}"));
+        }
         script.push(format!("echo {at} > step\n{{ {commands}\n}} > out{at} 2>&1"));
     }
     let script = script.join("\n");

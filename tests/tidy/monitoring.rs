@@ -116,6 +116,19 @@ fn rules_name_only_existing_metrics() {
 }
 
 #[test]
+fn the_runbooks_name_only_existing_metrics() {
+    let catalogue = Catalogue::new();
+    let page = read("docs/alerts.md");
+    let queries: Vec<&str> =
+        page.split('`').skip(1).step_by(2).filter(|code| code.contains("guardian_")).collect();
+    assert!(queries.len() > 10, "{queries:?}");
+    // A runbook names a histogram without the suffix of a series.
+    for query in queries.into_iter().filter(|query| catalogue.labels(&format!("{query}_count")).is_none()) {
+        assert_eq!(catalogue.faults(query), Vec::<String>::new(), "{query}");
+    }
+}
+
+#[test]
 fn the_dashboard_names_only_existing_metrics() {
     let (catalogue, dashboard) = (Catalogue::new(), yaml(DASHBOARD));
     let panels = dashboard["panels"].as_array().expect("panels").iter();
