@@ -204,8 +204,8 @@ paths:
       tags: [auth]
       summary: Refresh a session
       description: |-
-        A refresh token works once. Using it again revokes the session, except within 10 seconds by the same client,
-        which receives the same response again. A browser sends an empty object and its cookie.
+        A refresh token works once. Reusing it revokes the session, unless the same client retries within 10 seconds: that
+        retry gets the same response. A browser sends an empty object and its cookie.
       operationId: refresh
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Refresh'}}}, required: true}
       responses:
@@ -301,7 +301,7 @@ paths:
     delete:
       tags: [auth]
       summary: Revoke all sessions of the caller
-      description: Every node refuses access tokens that were issued before.
+      description: Every node refuses previously issued access tokens.
       operationId: revoke_own_sessions
       parameters:
       - name: except_current
@@ -430,9 +430,8 @@ paths:
       summary: Add a member to the cluster
       description: |-
         The new node must be running, with `cluster.join` and an empty data folder. It starts as a learner, catches up, and
-        becomes a voter, unless `learner` is true. Only then is the response sent. A retry is safe and continues where the
-        earlier request stopped, even after `member_behind` and `outcome_unknown`. The id of a removed member cannot be used
-        again.
+        becomes a voter, unless `learner` is true. Only then is the response sent. After `member_behind`, the leader
+        continues without a request. A retry is always safe. The id of a removed member cannot be used again.
       operationId: add_member
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewMember'}}}, required: true}
       responses:
@@ -445,7 +444,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Member'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 409 `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`; 422 `idempotency_key_reused`; 503 `read_only`, `member_behind`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `member_not_found`; 409 `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`, `last_voter`, `quorum_at_risk`; 422 `idempotency_key_reused`; 503 `read_only`, `member_behind`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/members/{member}:
     delete:
       tags: [cluster]
@@ -540,7 +539,7 @@ paths:
     get:
       tags: [users]
       summary: List the users of a group
-      description: Only the users who were added to this group itself, sorted by id.
+      description: Only users added directly to this group, sorted by id.
       operationId: list_group_members
       parameters:
       - $ref: '#/components/parameters/GroupPath'
@@ -637,8 +636,8 @@ paths:
       tags: [users]
       summary: Grant a role on the platform
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: access tokens that were
-        issued before are refused, and a refresh issues one with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
+        tokens are refused, and a refresh issues a token with the new permissions.
       operationId: put_platform_member
       parameters: [{$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -725,8 +724,8 @@ paths:
       tags: [users]
       summary: Grant a role in an organisation
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: access tokens that were
-        issued before are refused, and a refresh issues one with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
+        tokens are refused, and a refresh issues a token with the new permissions.
       operationId: put_organisation_member
       parameters: [{$ref: '#/components/parameters/OrganisationPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -1134,7 +1133,12 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
-      - $ref: '#/components/parameters/RequiredIfMatchHeader'
+      - name: If-Match
+        in: header
+        description: The expected version in quotes, or `*` for any version
+        required: true
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1178,9 +1182,9 @@ paths:
       tags: [configs]
       summary: List configs
       description: |-
-        Sorted by key; all configs, or those selected by `key` and `prefix`. All pages show the revision of the
-        first page; request each page with the same parameters. The weak `ETag` is that of the page: with
-        `If-None-Match` an unchanged page is 304, and with `wait` the response waits for a change.
+        Sorted by key; all configs, or those selected by `key` and `prefix`. All pages show the revision of the first page;
+        request each page with the same parameters. Each page has a weak `ETag`. With `If-None-Match`, an unchanged page
+        returns 304. With `wait`, the response waits for a change.
       operationId: list_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1269,11 +1273,7 @@ paths:
         description: '`true`: create or replace the config, without `If-Match` or `If-None-Match`.'
         schema: {type: boolean}
         example: false
-      - name: If-Match
-        in: header
-        description: The expected version in quotes, or `*` for any version
-        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
-        example: '*'
+      - $ref: '#/components/parameters/IfMatchHeader'
       - name: If-None-Match
         in: header
         description: '`*`: the config must not exist'
@@ -1298,12 +1298,7 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
       - $ref: '#/components/parameters/KeyPath'
-      - name: If-Match
-        in: header
-        description: The expected version in quotes, or `*` for any version
-        required: true
-        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
-        example: '*'
+      - $ref: '#/components/parameters/RequiredIfMatchHeader'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1533,10 +1528,10 @@ paths:
         A stream of Server-Sent Events: `put` and `delete` for each change, in order, and `bookmark` after a time
         without changes.
 
-        Unless the watch is resumed, the stream starts with a snapshot of all matching configs at one revision:
-        `reset`, one `put` for each config, `synced`. The same is sent when the history since the resume point has
-        been pruned; it replaces everything sent before. No line is longer than a document and 2 KiB. With
-        `snapshot=one`, `reset` contains all configs as `items`, in one line of any length.
+        Unless the watch is resumed, the stream starts with a snapshot of all matching configs at one revision: `reset`, one
+        `put` for each config, `synced`. A snapshot is also sent if the history since the resume point was pruned; it
+        replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
+        configs as `items`, in one line of any length.
 
         The `id` is a revision; an event without an `id` belongs to the next one with an `id`. `Last-Event-ID` or
         `after_revision` resumes after it, on any node, without gaps or duplicates. The stream ends when the credential
@@ -1669,8 +1664,8 @@ paths:
       tags: [users]
       summary: Grant a role in a project
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: access tokens that were
-        issued before are refused, and a refresh issues one with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
+        tokens are refused, and a refresh issues a token with the new permissions.
       operationId: put_project_member
       parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -1695,10 +1690,10 @@ paths:
       tags: [configs]
       summary: Promote changes
       description: |-
-        Applies the changes in `from` since the last promotion. They are applied to `to` as a three-way merge, so values
-        that only `to` changed stay. A promotion is one transaction of at most 128 configs. It is refused if both
-        environments changed a value, or if a valid document of `to` or of an environment above it would become invalid. Use
-        `dry_run=true` to see the effects first, and `expected_revision` to promote exactly these.
+        Applies to `to` the changes made in `from` since the last promotion. This is a three-way merge: values changed only
+        in `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed
+        a value, or if a valid document of `to` or of an environment above it would become invalid. Use `dry_run=true` to
+        see the effects first, and `expected_revision` to promote exactly those changes.
       operationId: promote
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1775,7 +1770,6 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/SchemaPath'
       - $ref: '#/components/parameters/IfMatchHeader'
-        description: The expected newest version in quotes, or `*` for any version
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1799,7 +1793,6 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/SchemaPath'
       - $ref: '#/components/parameters/IfMatchHeader'
-        description: The expected newest version in quotes, or `*` for any version
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1813,7 +1806,7 @@ paths:
     get:
       tags: [schemas]
       summary: List the configs that are bound to a schema
-      description: To any of its versions, sorted by environment and key; only configs that the caller may read.
+      description: For all schema versions, sorted by environment and key. Only configs the caller may read.
       operationId: list_bound_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2041,8 +2034,8 @@ paths:
       tags: [users]
       summary: List the API keys that a user created
       description: |-
-        In all projects, with the keys that were created by those keys: they stay valid when the user is
-        deactivated. Only keys that the caller may read are listed; `more` counts the others.
+        Covers all projects, and keys that those keys created. They all stay valid when the user is deactivated. Only keys
+        that the caller may read are listed; `more` counts the others.
       operationId: list_user_api_keys
       parameters: [{$ref: '#/components/parameters/UserPath'}]
       responses:
@@ -2163,7 +2156,7 @@ paths:
     get:
       tags: [operations]
       summary: Check whether the node should receive traffic
-      description: A refusal names the reason, such as members that do not respond, and has the `checks` too. Also at `/ready`.
+      description: A refusal includes the `checks` and the reason, such as members that do not respond. Also at `/ready`.
       operationId: readyz
       parameters:
       - name: for
@@ -2342,7 +2335,7 @@ components:
         secret_expires_at:
           type: [string, 'null']
           format: date-time
-          description: The expiry time of the secret used for this request, set by a rotation or by the key's expiry; `null` for never.
+          description: When the secret used for this request expires, due to a rotation or the key's expiry; `null` for never.
     ApiKeyList:
       type: object
       description: A page of a list.
@@ -2728,7 +2721,8 @@ components:
           items: {$ref: '#/components/schemas/Layer'}
           description: |-
             In an environment with a base: the layers of the document, from this environment down. `version` is then the
-            version of this environment's own layer, 0 without one. All other members describe the newest layer.
+            version of this environment's own layer, 0 without one. `message`, `updated_at` and `updated_by` are
+            those of the layer that changed last.
         message: {type: string, description: The reason for the last change.}
         mode:
           $ref: '#/components/schemas/LayerMode'
@@ -2760,7 +2754,7 @@ components:
         content:
           description: |-
             The document: any JSON value, at most 1 MiB of compact text and 64 levels of nesting, without
-            duplicate members. `null` hides a config.
+            duplicate members. Must be `null` if `mode` is `hide`.
         inherit_schema:
           type: boolean
           description: |-
@@ -2919,8 +2913,8 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ConfigName'}
           description: |-
-            The first configs of environments above that no longer have a schema, because the change removed the binding
-            that they inherited. Also present without a dry run.
+            The first 100 configs in environments above that lose their schema, because the change removed their inherited
+            binding. Also present without a dry run.
       example:
         dry_run: true
         effects:
@@ -3594,6 +3588,11 @@ components:
           description: 'The address for other members: host and port.'
           maxLength: 255
           pattern: ^[!-~]+:[0-9]{1,5}$
+        replaces:
+          type: string
+          description: The id of a member that is removed first. The new member may have its name and addresses.
+          maxLength: 19
+          pattern: ^[1-9][0-9]{0,18}$
       additionalProperties: false
       example: {api_url: 'http://10.0.0.4:8080', id: '4611686018427387904', name: node4, peer_addr: '10.0.0.4:9080'}
     NewProject:
@@ -4006,7 +4005,7 @@ components:
         exclude:
           type: array
           items: {type: string, pattern: '^(/([^/~]|~[01])*)*$'}
-          description: Values of `to` that do not change, as JSON Pointers such as `/db/url`.
+          description: Values of `to` to leave unchanged, as JSON Pointers such as `/db/url`.
           maxItems: 128
         expected_revision:
           type: [integer, 'null']
@@ -4135,7 +4134,7 @@ components:
           format: int64
           description: |-
             Effective documents: a config counts once for each environment that has or inherits it. Limits only changes to
-            environments with a base and to bases.
+            environments that have or are a base.
           maximum: 9007199254740992
           minimum: 0
         history_bytes:
@@ -4411,7 +4410,7 @@ components:
         name: {type: string, description: The name of the referenced schema.}
         newest:
           type: boolean
-          description: Whether the reference names no version, so that it refers to the version that was the newest.
+          description: Whether the reference names no version and was resolved to the newest version at the time.
         version:
           type: integer
           format: int64
@@ -5033,7 +5032,7 @@ components:
     IfMatchHeader:
       name: If-Match
       in: header
-      description: The expected version in quotes, or `*` for any version
+      description: The expected newest version in quotes, or `*` for any version
       schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
       example: '*'
     IfNoneMatchHeader:
@@ -5144,7 +5143,7 @@ components:
       in: header
       description: The expected version in quotes, or `*` for any version
       required: true
-      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
       example: '*'
     ResourceQuery:
       name: resource
