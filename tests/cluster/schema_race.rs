@@ -1,4 +1,4 @@
-//! All operations on documents concurrent with all operations on schemas. An independent evaluation checks
+//! Runs every kind of document change while other clients change the schemas. An independent evaluation checks
 //! the whole history afterwards.
 //!
 //! `GUARDIAN_RACE_OPERATIONS=100000` is the long variant.
@@ -23,8 +23,8 @@ const PACE: Duration = Duration::from_millis(10);
 const KEYS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 /// The two maximum values between which a schema alternates.
 const LIMITS: [u64; 2] = [50, 100];
-/// The schemas whose newest version documents follow: `strict` keeps its mode, and `mixed` changes it. A third schema,
-/// `pins`, has a version for each limit, and documents are pinned to those versions.
+/// Documents that are bound to these schemas follow the newest version. `strict` keeps its mode, and `mixed` changes
+/// its mode. A third schema, `pins`, has a version for each limit, and documents are pinned to those versions.
 const FOLLOWED: [&str; 2] = ["strict", "mixed"];
 
 fn schema(limit: u64) -> Value {
@@ -292,7 +292,7 @@ async fn no_operation_commits_a_document_that_violates_its_schema() {
     }
     let refused = |what: &str| tally.keys().any(|key| key.ends_with(what));
     let both = refused("validation_failed") && refused("schema_breaks_documents");
-    assert!(both, "the operations never refused each other: {tally:#?}");
+    assert!(both, "expected both a refused document and a refused schema change: {tally:#?}");
     let failing = History::read(&project).await.judge(&modes);
     let listed = async |name: &str| {
         let found = project.all(&project.path(&format!("/schemas/{name}/failures"))).await;

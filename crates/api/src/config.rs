@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 #[serde(deny_unknown_fields)]
 pub struct ConfigPut {
     /// The document: any JSON value, at most 1 MiB of compact text and 64 levels of nesting, without
-    /// duplicate members. `null` hides a config.
+    /// duplicate members. Must be `null` if `mode` is `hide`.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Document,
     /// How the content combines with the base's document. Required if the config is inherited or merged. Default:
@@ -174,7 +174,8 @@ pub struct ConfigMeta {
     #[cfg_attr(feature = "openapi", schema(example = "api-key:0198c0de"))]
     pub updated_by: String,
     /// In an environment with a base: the layers of the document, from this environment down. `version` is then the
-    /// version of this environment's own layer, 0 without one. All other members describe the newest layer.
+    /// version of this environment's own layer, 0 without one. `message`, `updated_at` and `updated_by` are
+    /// those of the layer that changed last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers: Option<Vec<LayerBody>>,
     /// `true` if this environment has no layer of its own.

@@ -153,8 +153,7 @@ impl Attempts {
     /// Blocks other changes to layers if they repeatedly invalidate the check of this change. If the caller lacks the
     /// permission to block them, the change is only retried.
     async fn hold_layers(&mut self, project: &ProjectName) {
-        if self.needs_hold() && self.core.hold_layers(&self.ctx, project, true).await.is_ok()
-        {
+        if self.needs_hold() && self.core.hold_layers(&self.ctx, project, true).await.is_ok() {
             self.held = Some(project.clone());
         }
     }

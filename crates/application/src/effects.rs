@@ -2,9 +2,9 @@
 
 use crate::ports::View;
 use crate::{Difference, Error, ResourceKind, Versions, difference};
-use domain::{Admission, 
-    ApiKey, Command, Commit, ConfigId, Content, Event, LayerMode, NewConfigVersion, NewEnvironmentVersion,
-    NewSchemaVersion, Permission, Resource, Version,
+use domain::{
+    Admission, ApiKey, Command, Commit, ConfigId, Content, Event, LayerMode, NewConfigVersion,
+    NewEnvironmentVersion, NewSchemaVersion, Permission, Resource, Version,
 };
 
 /// Maximum total size of the contents that a dry run compares, in bytes. Comparing more would take too long.

@@ -20,7 +20,6 @@ use std::sync::Arc;
 /// possibly empty, with a continuation key.
 pub const FAILURES_SCANNED_MAX: usize = 10_000;
 
-
 /// Use cases for schemas.
 #[derive(Clone)]
 pub struct Schemas {

@@ -31,8 +31,8 @@ fn chain(dialect: &str, levels: usize, level: impl Fn(usize) -> Value, more: &[(
 fn schemas(levels: usize) -> Vec<(&'static str, Value)> {
     let next = |at: usize| format!("http://x.test/L{}", at + 1);
     let id = |at: usize| format!("http://x.test/L{at}");
-    // In draft 7 `$id` beside `$ref` is ignored, so this references the next level and not the harmless
-    // schema.
+    // Draft 7 ignores an `$id` beside `$ref`, so this `$ref` resolves to the next level, `/L<n>`. A resolver that
+    // wrongly uses the `$id` finds `/a/L<n>` instead, one of the cheap schemas in `harmless` below.
     let hidden = |at: usize| json!({ "$id": "http://x.test/a/", "$ref": format!("L{}", at + 1) });
     let harmless: Vec<(String, Value)> = (0..=levels)
         .map(|at| (format!("h{at}"), json!({ "$id": format!("http://x.test/a/L{at}"), "type": "object" })))

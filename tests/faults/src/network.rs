@@ -39,7 +39,8 @@ fn namespace(at: usize) -> String {
     format!("{PREFIX}{}", at + 1)
 }
 
-/// The command prefix that runs a command in a node's namespace with the same process id.
+/// The command prefix that runs a command in a node's namespace. `nsenter` does not fork, so the spawned process is
+/// the command itself.
 pub fn enter(at: usize) -> Vec<String> {
     vec!["nsenter".to_owned(), format!("--net=/var/run/netns/{}", namespace(at)), "--".to_owned()]
 }

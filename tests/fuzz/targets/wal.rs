@@ -158,7 +158,7 @@ fn a_truncated_log_contains_a_prefix_of_the_records() {
     assert_eq!(least, written.states.len() - 1, "the whole file contains all records");
 }
 
-/// A log with a flipped bit is refused, or the bit is outside all records and none of them is missing.
+/// After a bit is flipped, the log is either refused or opens with its content unchanged.
 #[test]
 fn a_flipped_bit_in_the_log_loses_no_record() {
     let runtime = runtime();
@@ -205,8 +205,8 @@ fn wal() {
             // Arbitrary bytes are refused, or result in an empty log.
             0 => drop(written.with(&runtime, source.rest())),
             // Parts are removed, repeated and inserted. A checksum for each record cannot detect that a whole
-            // record is missing, so votes may be lost. Still, every entry was written before, and the entries
-            // have no gaps.
+            // record is missing, so votes may be lost. But if the log opens, it contains only entries that
+            // the fixture wrote, and their indexes have no gaps.
             1 => {
                 if let Some(found) = written.with(&runtime, &damaged(&written.bytes, source.rest())) {
                     let first = found.purged.map_or(0, |purged| purged.index + 1);

@@ -1,4 +1,5 @@
-//! Limits how many throttled attempts may wait for a pending attempt on the same key, per key and in total.
+//! An attempt, such as a sign-in, may have to wait for unfinished attempts with the same throttle key. This module
+//! limits the number of waiting attempts, per throttle key and in total.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -119,7 +119,8 @@ impl Configs {
         };
         let prepare = |freshness| self.prepare_patch(ctx, &request, freshness);
         let attempts = Attempts::stale_first(&self.core, ctx);
-        let ((put, prepared), changed) = attempts.commit(prepare, |(_, put)| &put.command, is_outdated).await?;
+        let ((put, prepared), changed) =
+            attempts.commit(prepare, |(_, put)| &put.command, is_outdated).await?;
         self.finish(ctx, &put, prepared, changed).await
     }
 

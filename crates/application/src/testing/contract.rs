@@ -88,7 +88,7 @@ fn put(id: &ConfigId, content: &str, expected: Precondition) -> Command {
     }
 }
 
-/// A linearizable view contains every acknowledged write, and the archive its document.
+/// A linearizable view contains every acknowledged write. The archive of the view contains the written document.
 async fn check_write_then_read(both: &Both<'_>) {
     let id = both.project("contract-write").await;
     let revision = both.accept(put(&id, "{\"a\":1}", Precondition::Absent)).await;
@@ -144,13 +144,14 @@ async fn check_view_is_a_snapshot(both: &Both<'_>) {
     assert_eq!(later.state.config(&id).map(|config| config.version), Some(Version(2)));
 }
 
-/// A stale read waits for a revision that exists; a revision that does not exist is an error.
+/// A stale read waits until the node has reached `min_revision`. Any read fails with `Behind` if the node does not
+/// reach that revision in time.
 async fn check_min_revision(both: &Both<'_>) {
     let id = both.project("contract-min-revision").await;
     let revision = both.accept(put(&id, "1", Precondition::Absent)).await;
     let stale = Freshness { min_revision: Some(revision), ..Freshness::STALE };
     let view = both.reader.view(stale).await.expect("the revision arrives");
-    assert!(view.state.config(&id).is_some(), "a stale view of min_revision contains that write");
+    assert!(view.state.config(&id).is_some(), "a stale read sees min_revision");
     assert!(view.stale_for_ms.is_some(), "a stale view has its age");
     assert_eq!(both.view().await.stale_for_ms, None, "a linearizable view has no age");
     let wanted = view.state.revision().0 + 1_000_000;

@@ -10,7 +10,7 @@ use super::{Transact, TransactionResult, Transactions, is_conflict, unchanged};
 use crate::attempts::Attempts;
 use crate::core::require_environment;
 use crate::layers::is_based;
-use crate::ports::View;
+use crate::ports::{Freshness, View};
 use crate::{
     BrokenDocuments, ChangeResult, DocumentFailure, Error, KeyFilter, RequestContext, Step, StepFailure,
     yield_now,

@@ -131,10 +131,7 @@ async fn invalid_refresh_tokens_do_not_delay_valid_ones() {
     for _ in 0..5 {
         signed = sign_in.refresh(&caller(), refresh(&signed.refresh)).await.expect("a valid token");
     }
-    sign_in
-        .logout_by_refresh(&caller(), &signed.refresh)
-        .await
-        .expect("a valid token also ends its session");
+    sign_in.logout_by_refresh(&caller(), &signed.refresh).await.expect("a valid token also ends its session");
 }
 
 #[tokio::test]

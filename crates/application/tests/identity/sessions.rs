@@ -15,8 +15,7 @@ async fn a_refresh_token_is_valid_once_and_extends_the_session() {
     assert_ne!(first.refresh.expose_secret(), second.refresh.expose_secret());
     assert_eq!((&second.session.id, &second.user.id), (&first.session.id, &ann.id));
     world.test.clock.advance(29 * 60 * 1000);
-    let third =
-        world.identity().sign_in.refresh(&caller(), refresh(&second.refresh)).await.expect("in time");
+    let third = world.identity().sign_in.refresh(&caller(), refresh(&second.refresh)).await.expect("in time");
     world.test.clock.advance(30 * 60 * 1000);
     let late = world.identity().sign_in.refresh(&caller(), refresh(&third.refresh)).await;
     assert_eq!(refused(late), "SessionOver", "idle for too long");

@@ -78,7 +78,12 @@ impl BackupSection {
     }
 
     /// The schedule for these files; `None` if `schedule` is invalid, which the check of the formats reports.
-    pub(super) fn schedule(&self, files: BackupFiles, cluster_id: ClusterId, node_id: u64) -> Option<BackupSchedule> {
+    pub(super) fn schedule(
+        &self,
+        files: BackupFiles,
+        cluster_id: ClusterId,
+        node_id: u64,
+    ) -> Option<BackupSchedule> {
         Some(BackupSchedule {
             cluster_id,
             node_id,

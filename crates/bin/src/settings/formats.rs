@@ -42,7 +42,11 @@ pub(super) const FORMATS: &[Format] = &[
         |text| client_key(text).is_some(),
         "a name in a certificate and an API key, such as checkout.example.com=demo/ak-0198c0de",
     ),
-    format(CRON, |text| BackupTimes::parse(text).is_some(), "a cron expression with five fields, such as 30 2 * * *, or @hourly, @daily or @weekly"),
+    format(
+        CRON,
+        |text| BackupTimes::parse(text).is_some(),
+        "a cron expression with five fields, such as 30 2 * * *, or @hourly, @daily or @weekly",
+    ),
     format(GROUP_MAPPING, is_group_mapping, "a pair such as their-group=our-group"),
     format(HOST_AND_PORT, is_host_and_port, "host:port, with a port from 1 to 65535"),
     format(HTTP_URL, is_http_url, "an http or https URL without a user, query or fragment"),

@@ -52,7 +52,8 @@ pub struct ApiSettings {
     /// Additional configs to serve: keys, or prefixes followed by a star.
     #[serde(default)]
     pub configs: Vec<String>,
-    /// Whether the last config that matches an entry of `configs` is removed when the server deletes it.
+    /// Whether an entry of `configs` may become empty. If false, the agent keeps serving the entry's last config after
+    /// the server deletes that config.
     #[serde(default)]
     pub allow_empty: bool,
 }

@@ -6,7 +6,11 @@ use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
 /// Renders one file per config, by relative path. File names omit `prefix` up to its last slash.
-pub fn files(configs: &ConfigsByKey, prefix: &str, format: Format) -> Result<BTreeMap<PathBuf, Vec<u8>>, String> {
+pub fn files(
+    configs: &ConfigsByKey,
+    prefix: &str,
+    format: Format,
+) -> Result<BTreeMap<PathBuf, Vec<u8>>, String> {
     let folder = prefix.rfind('/').map_or(0, |slash| slash + 1);
     let mut files: BTreeMap<PathBuf, Vec<u8>> = BTreeMap::new();
     for (key, config) in configs {

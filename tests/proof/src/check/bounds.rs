@@ -15,7 +15,7 @@ struct Bound<'a> {
     event: Option<&'a Event>,
 }
 
-/// The bounds of a history. Both maps have an entry where the bound changes.
+/// The bounds of a history. Each map has entries only for the moments at which its bound changes.
 pub(super) struct RevisionBounds<'a> {
     /// Keyed by operation end: the largest revision in any response up to that moment.
     floors: BTreeMap<u64, Bound<'a>>,
@@ -73,7 +73,8 @@ impl<'a> RevisionBounds<'a> {
     pub(super) fn check(&self, events: &[Event], commits: &Commits<'_>, findings: &mut Findings) {
         let firsts = first_attempts(events);
         for event in events {
-            // A replayed change was made by the first attempt or later.
+            // A replayed response reports a change that an earlier attempt made. So use the lower bound of the first
+            // attempt.
             let request = event.token.map(|token| (token, event.operation.serial()));
             let first = request.filter(|_| event.replayed).and_then(|request| firsts.get(&request).copied());
             let floor = self.floor_bound(first.unwrap_or(event));

@@ -5,8 +5,9 @@
 //! with the state at its revision, and real time must agree with the order of revisions. This is strict
 //! serializability of the whole state, not only per key.
 //!
-//! Facts that no response states are not checked. A refusal has no revision, so *some* state within its
-//! bounds must explain it. Which of several unknown deletions happened remains open.
+//! The checker can check only what the responses show. A refusal has no revision, so the checker accepts it if any
+//! state that the request may have observed explains it. If several deletions have an unknown outcome, the checker does
+//! not decide which of them took effect.
 
 mod bounds;
 mod changes;

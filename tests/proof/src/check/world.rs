@@ -111,12 +111,12 @@ impl Version {
         self.kind != "delete"
     }
 
-    /// The serial number of the change; single deletions have none.
+    /// The serial number that the client put in the message. A deletion outside a transaction has none.
     pub(super) fn serial(&self) -> Option<u64> {
         self.message.parse().ok()
     }
 
-    /// The difference between a response and this version of `key`; `None` if they agree.
+    /// Describes how the version in a response differs from this version; `None` if they agree.
     pub(super) fn differs(&self, shown: &ReturnedVersion) -> Option<String> {
         let mut wrong = Vec::new();
         let mut compare = |what: &str, received: String, is: String| {

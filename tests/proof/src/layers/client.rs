@@ -13,8 +13,10 @@ use serde_json::{Value, json};
 /// Probability that a client switches to another node between two operations. The client always switches after its node
 /// could not serve a request.
 const SWITCHES: f64 = 0.2;
-/// Probability that a written layer has the required member. `REMOVES_ON`: that a merge layer removes the member.
+/// Probability that a written layer has the required member.
 const HAS_ON: f64 = 0.5;
+/// Probability that a merge layer sets the required member to `null`, if `HAS_ON` did not give it a value. The `null`
+/// removes the member from the effective document.
 const REMOVES_ON: f64 = 0.1;
 /// Probability that a written layer has the member that some versions of the schema forbid.
 const HAS_EXTRA: f64 = 0.1;

@@ -1,6 +1,8 @@
 //! The cluster and its members.
 
-use crate::convert::cluster::{cluster_body, member_body, member_id, new_member, transfer_to, update_member_request};
+use crate::convert::cluster::{
+    cluster_body, member_body, member_id, new_member, transfer_to, update_member_request,
+};
 use crate::extract::{Caller, JsonBody, MemberPath};
 use crate::openapi::{BODY, CHANGE, COMMON, refusals};
 use crate::ports::LogControl;

@@ -3,8 +3,8 @@
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
-    Caller, ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
-    ReadQuery, StateQuery, StateSelector, WaitQuery,
+    Caller, ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition,
+    Query, ReadQuery, StateQuery, StateSelector, WaitQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, refusals};
 use crate::problem::{Code, Problem};

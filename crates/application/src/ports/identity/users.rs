@@ -59,7 +59,7 @@ pub struct UserChange {
     /// The new display name.
     pub name: Option<KeyLabel>,
     /// The new status. Deactivating ends all sessions of the user, revokes the user's open invitations and
-    /// raises the epoch.
+    /// raises the user's [`Epoch`](domain::Epoch), so rights that were resolved earlier are no longer accepted.
     pub status: Option<UserStatus>,
     /// Whether this user must use a second factor. Requiring it raises the epoch.
     pub second_factor_required: Option<bool>,

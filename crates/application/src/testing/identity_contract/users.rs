@@ -129,7 +129,7 @@ async fn check_passwords(stores: &Stores) {
         let before = before.map(hash);
         stores.users.set_password(&ada, before.as_ref(), &hash(new), sessions, at(1)).await.expect("a result")
     };
-    assert!(set(Some("ada"), "same", SessionsOnPassword::Stay).await, "another form");
+    assert!(set(Some("ada"), "same", SessionsOnPassword::Stay).await, "the password gets a new hash");
     for before in [Some("ada"), None] {
         assert!(
             !set(before, "stale", SessionsOnPassword::End).await,

@@ -176,7 +176,7 @@ async fn refresh(
 async fn logout(
     State(api): State<Api>,
     caller: Result<Caller, Problem>,
-    Anonymous(caller): Anonymous,
+    Anonymous(anonymous): Anonymous,
     head: RequestHead,
 ) -> Result<Response, Problem> {
     let out = match caller {
@@ -189,7 +189,7 @@ async fn logout(
             // As with a refresh, check the origin that the browser reports.
             head.check_origin(false)?;
             let token = token.to_owned().into();
-            api.app.identity()?.sign_in.logout_by_refresh(&caller, &token).await.map_err(Problem::from)
+            api.app.identity()?.sign_in.logout_by_refresh(&anonymous, &token).await.map_err(Problem::from)
         }
         (out, _) => out,
     };
