@@ -164,7 +164,7 @@ fn a_flipped_bit_in_the_log_loses_no_record() {
     let runtime = runtime();
     let written = LogFixture::new(&runtime);
     for at in 0..written.bytes.len() {
-        // One bit of each byte; the tests of the log check all bits.
+        // This test flips only one bit of each byte. The unit tests in `adapter_raft::log_store` flip all eight.
         let bit = at % 8;
         let mut flipped = written.bytes.clone();
         flipped[at] ^= 1 << bit;

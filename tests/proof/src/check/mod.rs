@@ -1,9 +1,9 @@
 //! The checker: whether a history is possible.
 //!
 //! The cluster assigns one global revision to every change, and every response states the revision that it
-//! reflects. No search is therefore needed: the truth is the order of all changes, each response is compared
-//! with the state at its revision, and real time must agree with the order of revisions. This is strict
-//! serializability of the whole state, not only per key.
+//! reflects. So the checker does not need to search for a valid order: [`Truth`] has all changes with their revisions.
+//! The checker compares each response with the state at its revision, and checks that the order of revisions agrees
+//! with real time. This is strict serializability of the whole state, not only per key.
 //!
 //! The checker can check only what the responses show. A refusal has no revision, so the checker accepts it if any
 //! state that the request may have observed explains it. If several deletions have an unknown outcome, the checker does

@@ -56,7 +56,7 @@ pub struct LayerClient<C> {
 pub struct LayerResults {
     /// The documents that the client read.
     pub reads: Vec<LayerRead>,
-    /// The acknowledged changes to the base of `moving`, with their revisions.
+    /// The revision and the new base of each acknowledged request that set the base of the environment `moving`.
     pub bases: Vec<(u64, &'static str)>,
     /// Responses that the API contract does not permit.
     pub faults: Vec<String>,
