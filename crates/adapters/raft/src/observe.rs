@@ -91,3 +91,9 @@ impl Observer for NoRaftObserver {
     fn leader_changed(&self) {}
     fn stands_by_vote(&self, _: u64, _: u64) {}
 }
+
+/// Creates a span only inside another span. The subscriber would otherwise allocate it for every request that is not
+/// sampled.
+pub(crate) fn child_span(create: impl FnOnce() -> tracing::Span) -> tracing::Span {
+    if tracing::Span::current().is_none() { tracing::Span::none() } else { create() }
+}

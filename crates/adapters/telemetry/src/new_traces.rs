@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Maximum number of traces per second that a node begins by itself. The trace of a write takes about half as much CPU
 /// time as the write.
-const NEW_PER_SECOND_MAX: u64 = 10;
+const NEW_PER_SECOND_MAX: u64 = 5;
 /// Maximum number of traces per second that clients have sampled.
 const CONTINUED_PER_SECOND_MAX: u64 = 50;
 /// The burst allowance, in milliseconds: one second's worth of traces may begin at once.
@@ -71,6 +71,6 @@ mod tests {
         let admitted = |parent: Option<&str>| (0..1000).filter(|_| traces.admit(parent, 1_000_000)).count();
         assert_eq!(admitted(Some(&format!("{PARENT}-00"))), 0);
         assert_eq!(admitted(Some(&format!("{PARENT}-01"))), 50);
-        assert_eq!(admitted(None), 10, "they do not use up the traces that begin here");
+        assert_eq!(admitted(None), 5, "they do not use up the traces that begin here");
     }
 }

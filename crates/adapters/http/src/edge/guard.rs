@@ -23,7 +23,7 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::error::Elapsed;
 use tower::{Layer, Service};
-use tracing::{Instrument as _, trace_span};
+use tracing::{Instrument as _, Span, trace_span};
 
 /// Request extension: the connection exceeds the connection limits; only probes are served.
 #[derive(Clone, Copy, Debug)]
@@ -96,8 +96,13 @@ where
         };
         Box::pin(async move {
             let operation = info.operation.map(|known| known.id.as_str());
-            let answering =
-                answering.instrument(trace_span!(target: "spans", "use case", otel.name = operation));
+            // The subscriber would allocate the span even if the request is not sampled.
+            let span = if Span::current().is_none() {
+                Span::none()
+            } else {
+                trace_span!(target: "spans", "use case", otel.name = operation)
+            };
+            let answering = answering.instrument(span);
             // An import consists of many changes and ends when its client disconnects.
             let answer = if read_only || import {
                 let guarded = AssertUnwindSafe(answering).catch_unwind();

@@ -7,6 +7,7 @@ use super::timing::{FORMER_LEADER_WAIT, LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUS
 use super::{NodeState, RaftNode};
 use crate::codec::command::{decode_outcome, encode_command, taken};
 use crate::network::ForwardError;
+use crate::observe::child_span;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::{NodeId, Payload};
@@ -54,7 +55,7 @@ impl Consensus for RaftNode {
         let deadline = began + PROPOSE_TIMEOUT;
         // A failover takes one election. If no leader is known after that, there is no majority.
         while let Some(leader) = shared.leader_by(began + LEADER_WAIT).await {
-            let span = trace_span!(target: "spans", "propose", leader);
+            let span = child_span(|| trace_span!(target: "spans", "propose", leader));
             let proposed = shared.propose_to(leader, &payload, deadline).instrument(span);
             if let Some(reply) = proposed.await? {
                 shared.observer.proposed(began.elapsed().as_secs_f64());

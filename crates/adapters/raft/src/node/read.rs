@@ -2,6 +2,7 @@
 
 use super::RaftNode;
 use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
+use crate::observe::child_span;
 use crate::store::LiveArchive;
 use application::ports::{ChangeSignal, ConsensusError, Consistency, Freshness, StateReader, View};
 use async_trait::async_trait;
@@ -73,7 +74,7 @@ impl RaftNode {
 
     /// Waits until a majority has confirmed the leader, and this node has applied all previously committed entries.
     async fn confirm(&self) -> Result<(), ConsensusError> {
-        self.barrier.pass().instrument(trace_span!(target: "spans", "read barrier")).await
+        self.barrier.pass().instrument(child_span(|| trace_span!(target: "spans", "read barrier"))).await
     }
 
     /// Waits as for a linearizable read. Returns `false` if there is no leader. Does not wait if this node already
