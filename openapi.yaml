@@ -1769,7 +1769,11 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/SchemaPath'
-      - $ref: '#/components/parameters/IfMatchHeader'
+      - name: If-Match
+        in: header
+        description: The expected newest version in quotes, or `*` for any version
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1792,7 +1796,11 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/SchemaPath'
-      - $ref: '#/components/parameters/IfMatchHeader'
+      - name: If-Match
+        in: header
+        description: The expected newest version in quotes, or `*` for any version
+        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -5032,8 +5040,8 @@ components:
     IfMatchHeader:
       name: If-Match
       in: header
-      description: The expected newest version in quotes, or `*` for any version
-      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+      description: The expected version in quotes, or `*` for any version
+      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
       example: '*'
     IfNoneMatchHeader:
       name: If-None-Match

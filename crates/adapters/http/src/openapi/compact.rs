@@ -301,7 +301,7 @@ impl<T: Component> PartCounter<T> {
 
     fn replace(&self, part: &mut RefOr<T>, kind: &str) {
         let RefOr::T(whole) = part else { return };
-        let Some(found) = self.parts.iter().find(|known| known.count > 1 && known.is_like(whole)) else {
+        let Some(found) = self.components().find(|known| known.is_like(whole)) else {
             return;
         };
         let own = whole.take_description();
@@ -312,9 +312,14 @@ impl<T: Component> PartCounter<T> {
         *part = RefOr::Ref(reference.build());
     }
 
-    fn into_components(self) -> impl Iterator<Item = (String, RefOr<T>)> {
-        let repeated = self.parts.into_iter().filter(|part| part.count > 1);
-        repeated.map(|part| (part.name, RefOr::T(part.whole)))
+    /// The repeated parts. If several have the same name, only the first one becomes a component.
+    fn components(&self) -> impl Iterator<Item = &RepeatedPart<T>> {
+        let mut names = std::collections::BTreeSet::new();
+        self.parts.iter().filter(move |part| part.count > 1 && names.insert(part.name.clone()))
+    }
+
+    fn into_components(self) -> Vec<(String, RefOr<T>)> {
+        self.components().map(|part| (part.name.clone(), RefOr::T(part.whole.clone()))).collect()
     }
 }
 
