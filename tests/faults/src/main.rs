@@ -187,10 +187,17 @@ fn sums(rows: &[Row]) -> String {
 
 async fn one(scenario: &Scenario, conditions: &Conditions, unusable: &BTreeMap<Tool, String>) -> Row {
     let missing = scenario.needs.iter().find_map(|tool| unusable.get(tool));
-    match missing {
-        Some(why) => Row::not_run(scenario.id, scenario.what, conditions.seed, why.clone()),
-        None => run::run(scenario, conditions).await,
+    if let Some(why) = missing {
+        return Row::not_run(scenario.id, scenario.what, conditions.seed, why.clone());
     }
+    let row = run::run(scenario, conditions).await;
+    // If disks ignore flushes, the logs can conflict so that nodes panic. The checker then cannot read the data, and
+    // the control shows nothing.
+    if row.verdict == Verdict::Missed && row.violations.iter().any(|text| text.contains("panicked at")) {
+        print(format_args!("{}: nodes panicked before the check; repeating the control once", scenario.id));
+        return run::run(scenario, conditions).await;
+    }
+    row
 }
 
 fn write(path: &Path, conditions: &Conditions, seconds: u64, rows: &[Row]) -> anyhow::Result<()> {
