@@ -8,8 +8,8 @@ use crate::{
 use domain::access::Denial;
 use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
-    Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyLabel, KeyRef, NewApiKey, Permission,
-    ProjectName, Receipt, Resource, Timestamp,
+    Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyLabel, KeyRef, KeyRotation, NewApiKey,
+    Permission, ProjectName, Receipt, Resource, Timestamp,
 };
 use std::collections::BTreeSet;
 use std::fmt;
@@ -142,7 +142,7 @@ impl Access {
         }
         let minted = self.mint.mint();
         let (hash, prefix) = (minted.hash, minted.prefix);
-        let command = Command::RotateApiKey { key, hash, prefix, overlap_ms };
+        let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
         with_secret(self.core.commit(ctx, command).await?, minted.secret)
     }
 

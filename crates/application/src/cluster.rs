@@ -7,8 +7,8 @@ use crate::ports::{
 };
 use crate::{AtRevision, Core, Error, RequestContext, ResourceKind};
 use domain::{
-    ClusterId, Command, FORMAT_VERSION_MAX, MemberAddress, MemberId, MemberName, NewMember, Permission,
-    Resource, Revision,
+    AdmissionRequest, ClusterId, Command, FORMAT_VERSION_MAX, MemberAddress, MemberId, MemberName, NewMember,
+    Permission, Resource, Revision,
 };
 use std::sync::Arc;
 
@@ -91,7 +91,7 @@ impl Cluster {
         replaces: Option<MemberId>,
     ) -> Result<AddedMember, Error> {
         self.may_write(ctx).await?;
-        let command = Command::AdmitMember { member: new.clone(), learner, replaces };
+        let command = Command::AdmitMember(AdmissionRequest { member: new.clone(), learner, replaces });
         self.core.require_version(command.format_version()).await?;
         let done = self.membership.change(self.core.env.stamp(ctx, command)).await?;
         let seen = self.members.status().await.members.into_iter().find(|one| one.id == new.id);

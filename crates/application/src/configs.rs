@@ -25,8 +25,8 @@ use crate::{
     AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig,
 };
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, LayerMode, Message, Permission,
-    Precondition, Receipt, Resource, Revision, Version,
+    BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigRevision, Content, LayerMode,
+    Message, Permission, Precondition, Receipt, Resource, Revision, Version,
 };
 use std::sync::Arc;
 
@@ -134,7 +134,7 @@ impl Configs {
         request: DeleteConfig,
     ) -> Result<ChangeResult<Version>, Error> {
         let DeleteConfig { id, expected, message } = request;
-        let command = &Command::DeleteConfig { id, expected, message };
+        let command = &Command::DeleteConfig(ConfigDeletion { id, expected, message });
         let check = |freshness| async move {
             let view = self.core.state.view(freshness).await?;
             self.layers.check(ctx, &view, command.clone(), None).await

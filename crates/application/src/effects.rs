@@ -3,8 +3,9 @@
 use crate::ports::View;
 use crate::{Difference, Error, ResourceKind, Versions, difference};
 use domain::{
-    Admission, ApiKey, Command, Commit, ConfigId, Content, Event, LayerMode, NewConfigVersion,
-    NewEnvironmentVersion, NewSchemaVersion, Permission, Resource, Version,
+    Admission, ApiKey, Command, Commit, ConfigId, ConfigTombstone, Content, Event, LayerMode,
+    NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewSchemaVersion, Permission, ProjectBounds,
+    Resource, Version,
 };
 
 /// Maximum total size of the contents that a dry run compares, in bytes. Comparing more would take too long.
@@ -138,7 +139,7 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
                 ..plain(action, ResourceKind::Config, id.to_string())
             }
         }
-        Event::ConfigDeleted { id, version, .. } => Effect {
+        Event::ConfigDeleted(ConfigTombstone { id, version, .. }) => Effect {
             from_version: view.state.config(id).map(|config| config.version.0),
             to_version: Some(version.0),
             before: document(view, id)?,
@@ -166,7 +167,7 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
         Event::ProjectCreated { name, .. } => {
             plain(EffectAction::Create, ResourceKind::Project, name.to_string())
         }
-        Event::ProjectUpdated { name, .. } | Event::ProjectBounded { name, .. } => {
+        Event::ProjectUpdated { name, .. } | Event::ProjectBounded(ProjectBounds { name, .. }) => {
             plain(EffectAction::Update, ResourceKind::Project, name.to_string())
         }
         Event::ProjectDeleted { name } => {
@@ -185,7 +186,7 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
         Event::ApiKeyCreated { key } => {
             plain(EffectAction::Create, ResourceKind::ApiKey, key.key.id.to_string())
         }
-        Event::ApiKeyRotated { key, .. } | Event::ApiKeyNarrowed { key, .. } => {
+        Event::ApiKeyRotated(NewKeySecret { key, .. }) | Event::ApiKeyNarrowed { key, .. } => {
             plain(EffectAction::Update, ResourceKind::ApiKey, key.id.to_string())
         }
         Event::ApiKeyRevoked { key } => plain(EffectAction::Delete, ResourceKind::ApiKey, key.id.to_string()),
@@ -202,10 +203,10 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
         | Event::AuditAnchored { .. }
         | Event::ReadOnlySet { .. }
         | Event::VersionActivated { .. }
-        | Event::HistoryPruned { .. }
+        | Event::HistoryPruned(_)
         | Event::SchemaHeld { .. }
         | Event::LayersHeld { .. }
-        | Event::ReceiptStored { .. }
+        | Event::ReceiptStored(_)
         | Event::ReceiptExpired { .. }
         | Event::ConfigUnchanged { .. } => return Ok(None),
     }))
@@ -220,7 +221,7 @@ fn document(view: &View, id: &ConfigId) -> Result<Option<Content>, Error> {
 /// Whether the caller may read the entity that the event would change.
 fn is_readable(event: &Event, may_read: &MayRead<'_>) -> bool {
     match event {
-        Event::ConfigPut(NewConfigVersion { id, .. }) | Event::ConfigDeleted { id, .. } => {
+        Event::ConfigPut(NewConfigVersion { id, .. }) | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
             may_read(Permission::DocumentRead, Resource::Config(id))
         }
         Event::SchemaRegistered(NewSchemaVersion { id, .. }) | Event::SchemaDeleted { id, .. } => {
@@ -232,7 +233,7 @@ fn is_readable(event: &Event, may_read: &MayRead<'_>) -> bool {
             may_read(Permission::EnvironmentRead, Resource::Environment(id))
         }
         Event::ApiKeyCreated { key: ApiKey { key, .. } }
-        | Event::ApiKeyRotated { key, .. }
+        | Event::ApiKeyRotated(NewKeySecret { key, .. })
         | Event::ApiKeyNarrowed { key, .. }
         | Event::ApiKeyRevoked { key } => {
             let owner = key.project.as_ref().map_or(Resource::Platform, Resource::Project);

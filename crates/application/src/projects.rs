@@ -9,8 +9,8 @@ use crate::layers::LayerChecks;
 use crate::ports::{Freshness, SchemaEngine};
 use crate::{AtRevision, ChangeResult, Core, Error, Page, PageRequest, RequestContext, ResourceKind};
 use domain::{
-    Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectName, Quotas, Receipt, Resource,
-    Retention, Usage,
+    Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectChange, ProjectName, Quotas, Receipt,
+    Resource, Retention, Usage,
 };
 use std::sync::Arc;
 
@@ -73,7 +73,7 @@ impl Projects {
         // The response contains the whole project, so read permission is needed.
         let (permission, resource) = (Permission::ProjectRead, Resource::Project(&name));
         self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
-        let command = Command::ChangeProject { name, display_name, quotas, retention };
+        let command = Command::ChangeProject(ProjectChange { name, display_name, quotas, retention });
         self.core.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Project(project) => Ok(project),
             _ => Err(Error::unexpected_receipt()),

@@ -6,9 +6,9 @@
 //! Equal heads at equal revisions mean equal histories.
 
 use crate::{
-    Admission, ChangeAction, ChangeKind, Commit, Digest, EnvironmentName, Event, FORMAT_VERSION_MIN,
-    LayerMode, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Permission, Quotas, Retention,
-    Revision, TraceId,
+    Admission, ChangeAction, ChangeKind, Commit, ConfigTombstone, Digest, EnvironmentName, Event,
+    FORMAT_VERSION_MIN, LayerMode, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewSchemaVersion,
+    Permission, ProjectBounds, PrunedVersions, Quotas, Retention, Revision, TraceId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -172,7 +172,7 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
         version: None,
     };
     Some(match event {
-        Event::ReceiptStored { .. } | Event::ReceiptExpired { .. } | Event::ConfigUnchanged { .. } => {
+        Event::ReceiptStored(_) | Event::ReceiptExpired { .. } | Event::ConfigUnchanged { .. } => {
             return None;
         }
         Event::ClusterNamed { cluster_id, active_version } => ChangeContent {
@@ -191,11 +191,11 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
             display_name: Some(display_name.as_str()),
             ..plain(ChangeAction::ProjectUpdate, name.to_string())
         },
-        Event::ProjectBounded { name, quotas, retention } => ChangeContent {
+        Event::ProjectBounded(ProjectBounds { name, quotas, retention }) => ChangeContent {
             bounds: Some(bounds(quotas, retention)),
             ..plain(ChangeAction::ProjectBound, name.to_string())
         },
-        Event::HistoryPruned { id, oldest, .. } => {
+        Event::HistoryPruned(PrunedVersions { id, oldest, .. }) => {
             ChangeContent { version: Some(oldest.0), ..plain(ChangeAction::ConfigPrune, id.to_string()) }
         }
         Event::EpochRaised { user, epoch } => {
@@ -278,7 +278,7 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
             version: Some(version.0),
             ..plain(ChangeAction::ConfigPut, id.to_string())
         },
-        Event::ConfigDeleted { id, version, message, .. } => ChangeContent {
+        Event::ConfigDeleted(ConfigTombstone { id, version, message, .. }) => ChangeContent {
             message: Some(message.as_str()),
             version: Some(version.0),
             ..plain(ChangeAction::ConfigDelete, id.to_string())
@@ -294,7 +294,7 @@ fn change(event: &Event) -> Option<ChangeContent<'_>> {
             }),
             ..plain(ChangeAction::ApiKeyCreate, key_name(&key.key))
         },
-        Event::ApiKeyRotated { key, hash, .. } => {
+        Event::ApiKeyRotated(NewKeySecret { key, hash, .. }) => {
             ChangeContent { digest: Some(*hash), ..plain(ChangeAction::ApiKeyRotate, key_name(key)) }
         }
         Event::ApiKeyNarrowed { key, environment } => ChangeContent {

@@ -1,13 +1,13 @@
 //! The commands of the replicated state. Append-only: a stored command must decode in every later release.
 
 use crate::access::Principal;
-use crate::format_version::{format_version_min, is_format_version_min};
 use crate::idempotency::Idempotency;
 use crate::{
-    Actor, ApiKeyId, AuditPosition, Binding, ClusterId, ConfigId, ConfigWrite, Digest, DisplayName,
-    EnvironmentDefinition, EnvironmentId, EnvironmentName, KeyLabel, KeyRef, LayerTag, MemberId, Message,
-    NewMember, Permission, ProjectName, Quotas, RequestId, Retention, Revision, SchemaCreation, SchemaId,
-    SchemaUpdate, SchemaVersion, Timestamp, TraceId, UserId, UserRights, Version,
+    Actor, AdmissionRequest, ApiKeyId, AuditPosition, Binding, ClusterBootstrap, ConfigId, ConfigWrite,
+    DeletionRequest, Digest, DisplayName, EnvironmentDefinition, EnvironmentId, EnvironmentName, KeyLabel,
+    KeyRef, KeyRotation, LayerTag, MemberId, Message, NewMember, Permission, ProjectName, ProjectUpdate,
+    RequestId, Revision, SchemaCreation, SchemaId, SchemaUpdate, SchemaVersion, Timestamp, TraceId, UserId,
+    UserRights, Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -63,7 +63,7 @@ impl Command {
     pub fn project(&self) -> Option<&ProjectName> {
         match self {
             Self::CreateProject { name, .. }
-            | Self::ChangeProject { name, .. }
+            | Self::ChangeProject(ProjectChange { name, .. })
             | Self::DeleteProject { name } => Some(name),
             Self::CreateEnvironment { id }
             | Self::DefineEnvironment(EnvironmentDefinition { id, .. })
@@ -74,17 +74,16 @@ impl Command {
             | Self::UpdateSchema(SchemaUpdate { id, .. })
             | Self::HoldSchema { id, .. }
             | Self::DeleteSchema { id, .. } => Some(&id.project),
-            Self::PutConfig { write: ConfigWrite { id, .. }, .. } | Self::DeleteConfig { id, .. } => {
-                Some(&id.project)
-            }
+            Self::PutConfig { write: ConfigWrite { id, .. }, .. }
+            | Self::DeleteConfig(ConfigDeletion { id, .. }) => Some(&id.project),
             Self::Transact { operations, .. } => operations.first().map(|one| &one.id().project),
             Self::CreateApiKey { project, .. } => project.as_ref(),
-            Self::RevokeApiKey { key } | Self::RotateApiKey { key, .. } => key.project.as_ref(),
+            Self::RevokeApiKey { key } | Self::RotateApiKey(KeyRotation { key, .. }) => key.project.as_ref(),
             Self::PruneHistory { .. }
-            | Self::Bootstrap { .. }
+            | Self::Bootstrap(_)
             | Self::RaiseEpochs { .. }
             | Self::AnchorAudit { .. }
-            | Self::AdmitMember { .. }
+            | Self::AdmitMember(_)
             | Self::RetireMember { .. }
             | Self::UpdateMember { .. }
             | Self::SetReadOnly { .. }
@@ -117,20 +116,20 @@ impl Command {
             Self::Transact { operations, .. } => {
                 operations.iter().any(|operation| matches!(operation, Operation::Put(_)))
             }
-            Self::Bootstrap { .. }
-            | Self::ChangeProject { .. }
+            Self::Bootstrap(_)
+            | Self::ChangeProject(_)
             | Self::DeleteProject { .. }
             | Self::DeleteEnvironment { .. }
             | Self::HoldSchema { .. }
             | Self::HoldLayers { .. }
             | Self::DeleteSchema { .. }
-            | Self::DeleteConfig { .. }
+            | Self::DeleteConfig(_)
             | Self::PruneHistory { .. }
             | Self::RevokeApiKey { .. }
-            | Self::RotateApiKey { .. }
+            | Self::RotateApiKey(_)
             | Self::RaiseEpochs { .. }
             | Self::AnchorAudit { .. }
-            | Self::AdmitMember { .. }
+            | Self::AdmitMember(_)
             | Self::RetireMember { .. }
             | Self::UpdateMember { .. }
             | Self::SetReadOnly { .. }
@@ -143,12 +142,12 @@ impl Command {
     pub fn is_upkeep(&self) -> bool {
         matches!(
             self,
-            Self::Bootstrap { .. }
+            Self::Bootstrap(_)
                 | Self::PruneHistory { .. }
                 | Self::RevokeApiKey { .. }
                 | Self::RaiseEpochs { .. }
                 | Self::AnchorAudit { .. }
-                | Self::AdmitMember { .. }
+                | Self::AdmitMember(_)
                 | Self::RetireMember { .. }
                 | Self::UpdateMember { .. }
                 | Self::SetReadOnly { .. }
@@ -282,21 +281,11 @@ pub struct NewApiKey {
 #[serde(rename_all = "snake_case")]
 pub enum Command {
     /// Sets the cluster's id and format version, and creates the first administrator key. Accepted once.
-    Bootstrap {
-        cluster_id: ClusterId,
-        admin_key: NewApiKey,
-        #[serde(default = "format_version_min", skip_serializing_if = "is_format_version_min")]
-        active_version: u32,
-    },
+    Bootstrap(ClusterBootstrap),
     /// Creates a project with its environment `default`.
     CreateProject { name: ProjectName, display_name: DisplayName },
     /// Changes the display name, the quotas or the retention of a project. `None` leaves a value unchanged.
-    ChangeProject {
-        name: ProjectName,
-        display_name: Option<DisplayName>,
-        quotas: Option<Quotas>,
-        retention: Option<Retention>,
-    },
+    ChangeProject(ProjectChange),
     /// Deletes a project without configs, together with its environments, schemas and API keys.
     DeleteProject { name: ProjectName },
     /// Creates an environment.
@@ -318,7 +307,7 @@ pub enum Command {
     /// Writes a whole document.
     PutConfig { write: ConfigWrite, message: Message },
     /// Deletes a config; its history stays.
-    DeleteConfig { id: ConfigId, expected: Precondition, message: Message },
+    DeleteConfig(ConfigDeletion),
     /// Applies all operations as one revision, or none of them.
     Transact { operations: Vec<Operation>, message: Message },
     /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes this
@@ -329,26 +318,13 @@ pub enum Command {
     /// Permanently revokes an API key.
     RevokeApiKey { key: KeyRef },
     /// Replaces the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
-    RotateApiKey {
-        key: KeyRef,
-        hash: Digest,
-        prefix: String,
-        #[serde(default)]
-        overlap_ms: u64,
-    },
+    RotateApiKey(KeyRotation),
     /// Invalidates resolved rights and access tokens of these users. System actor only.
     RaiseEpochs { users: Vec<UserId> },
     /// Sets the audit anchor: the start and the end of the audit log in the database. System actor only.
     AnchorAudit { cut: AuditPosition, end: AuditPosition },
     /// Permits a node to join the cluster. A learner gets a vote when it is admitted again as a voter.
-    AdmitMember {
-        member: NewMember,
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        learner: bool,
-        /// A member to retire in the same revision.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        replaces: Option<MemberId>,
-    },
+    AdmitMember(AdmissionRequest),
     /// Permanently removes a member; its id is never accepted again.
     RetireMember { id: MemberId },
     /// Permits a member to change its addresses.

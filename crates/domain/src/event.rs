@@ -20,7 +20,7 @@ pub enum Event {
     /// The display name of a project was changed.
     ProjectUpdated { name: ProjectName, display_name: DisplayName },
     /// The quotas or the retention of a project were changed.
-    ProjectBounded { name: ProjectName, quotas: Quotas, retention: Retention },
+    ProjectBounded(ProjectBounds),
     /// A project was deleted. Comes after the deletions of its contents.
     ProjectDeleted { name: ProjectName },
     /// An environment was created.
@@ -38,39 +38,18 @@ pub enum Event {
     /// A document was written.
     ConfigPut(NewConfigVersion),
     /// A config was deleted.
-    ConfigDeleted {
-        id: ConfigId,
-        version: Version,
-        created_at: Timestamp,
-        message: Message,
-        /// The schemas of the documents near the deleted layer (see [`State::near`](crate::State::near)).
-        #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-        near: BTreeSet<SchemaName>,
-    },
+    ConfigDeleted(ConfigTombstone),
     /// A put changed neither the document nor the binding, so the config keeps its version.
     ConfigUnchanged { id: ConfigId, version: Version },
     /// The versions of a config from `from` (inclusive) to `oldest` (exclusive) were pruned.
-    HistoryPruned {
-        id: ConfigId,
-        from: Version,
-        oldest: Version,
-        /// The size of the pruned documents, in bytes; `None` if it was not computed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        bytes: Option<u64>,
-    },
+    HistoryPruned(PrunedVersions),
     /// An API key was created.
     ApiKeyCreated { key: ApiKey },
     /// An API key was revoked.
     ApiKeyRevoked { key: KeyRef },
     /// The secret of an API key was rotated. The previous secret is valid until `previous_until`; `None` means that it
     /// became invalid at once.
-    ApiKeyRotated {
-        key: KeyRef,
-        hash: Digest,
-        prefix: String,
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        previous_until: Option<Timestamp>,
-    },
+    ApiKeyRotated(NewKeySecret),
     /// An environment was deleted, so it was removed from the scope of an API key. This keeps the key from accessing a
     /// later environment of the same name.
     ApiKeyNarrowed { key: KeyRef, environment: EnvironmentName },
@@ -79,13 +58,7 @@ pub enum Event {
     /// The audit anchor was set.
     AuditAnchored { anchor: AuditAnchor },
     /// The receipt of this command was stored under its idempotency key. Always the last event.
-    ReceiptStored {
-        key: Digest,
-        request: Digest,
-        /// The project that the command concerns; `None` for the platform.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        project: Option<ProjectName>,
-    },
+    ReceiptStored(NewReceipt),
     /// A stored receipt expired or was evicted.
     ReceiptExpired { key: Digest },
     /// A node was permitted to join the cluster.
@@ -171,6 +144,57 @@ pub struct NewConfigVersion {
     /// The schemas of the documents near the changed layer (see [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
+}
+
+/// The quotas and the retention of a project after a change.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ProjectBounds {
+    pub name: ProjectName,
+    pub quotas: Quotas,
+    pub retention: Retention,
+}
+
+/// The version of a config that records its deletion.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ConfigTombstone {
+    pub id: ConfigId,
+    pub version: Version,
+    pub created_at: Timestamp,
+    pub message: Message,
+    /// The schemas of the documents near the deleted layer (see [`State::near`](crate::State::near)).
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub near: BTreeSet<SchemaName>,
+}
+
+/// The versions of a config from `from` (inclusive) to `oldest` (exclusive).
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct PrunedVersions {
+    pub id: ConfigId,
+    pub from: Version,
+    pub oldest: Version,
+    /// The size of the pruned documents, in bytes; `None` if it was not computed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<u64>,
+}
+
+/// The secret of an API key after a rotation.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct NewKeySecret {
+    pub key: KeyRef,
+    pub hash: Digest,
+    pub prefix: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub previous_until: Option<Timestamp>,
+}
+
+/// The idempotency key and the request that a receipt belongs to.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct NewReceipt {
+    pub key: Digest,
+    pub request: Digest,
+    /// The project that the command concerns; `None` for the platform.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub project: Option<ProjectName>,
 }
 
 /// The events of one accepted command, with its revision and origin.

@@ -4,7 +4,10 @@
 //! the next version. Until then, no node proposes a command that the older release cannot decode, so every member can
 //! still be downgraded.
 
-use crate::{BindingChange, ChangeKind, Command, ConfigWrite, LayerMode, Operation, Precondition, Quotas};
+use crate::{
+    AdmissionRequest, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigWrite, LayerMode, Operation,
+    Precondition, ProjectChange, Quotas,
+};
 
 /// The oldest format version. A cluster uses this version until a newer version is activated.
 pub const FORMAT_VERSION_MIN: u32 = 1;
@@ -36,17 +39,17 @@ impl Command {
             | Self::Recover
             | Self::SetReadOnly { .. } => true,
             Self::PutConfig { write, .. } => is_layered(write),
-            Self::DeleteConfig { expected, .. } => is_tag(expected),
+            Self::DeleteConfig(ConfigDeletion { expected, .. }) => is_tag(expected),
             Self::Transact { operations, .. } => operations.iter().any(|operation| match operation {
                 Operation::Put(write) => is_layered(write),
                 Operation::Check { expected, .. } | Operation::Delete { expected, .. } => is_tag(expected),
             }),
-            Self::ChangeProject { quotas, .. } => {
+            Self::ChangeProject(ProjectChange { quotas, .. }) => {
                 quotas.is_some_and(|Quotas { effective_documents, .. }| effective_documents.is_some())
             }
-            Self::AdmitMember { learner, replaces, .. } => *learner || replaces.is_some(),
+            Self::AdmitMember(AdmissionRequest { learner, replaces, .. }) => *learner || replaces.is_some(),
             // An activation is proposed only after all members support the version that it activates.
-            Self::Bootstrap { .. }
+            Self::Bootstrap(_)
             | Self::ActivateVersion { .. }
             | Self::CreateProject { .. }
             | Self::DeleteProject { .. }
@@ -59,7 +62,7 @@ impl Command {
             | Self::PruneHistory { .. }
             | Self::CreateApiKey { .. }
             | Self::RevokeApiKey { .. }
-            | Self::RotateApiKey { .. }
+            | Self::RotateApiKey(_)
             | Self::RaiseEpochs { .. }
             | Self::AnchorAudit { .. }
             | Self::RetireMember { .. }
@@ -122,8 +125,9 @@ mod tests {
         check(ConfigWrite { kind: ChangeKind::Promote { environment, from: Version(1) }, ..write() }, 2);
         let tag = Precondition::Tag(LayerTag { version: Version(1), revision: Revision(2) });
         check(ConfigWrite { expected: tag, ..write() }, 2);
-        let deletion =
-            |expected| Command::DeleteConfig { id: write().id, expected, message: Message::default() };
+        let deletion = |expected| {
+            Command::DeleteConfig(ConfigDeletion { id: write().id, expected, message: Message::default() })
+        };
         assert_eq!(deletion(Precondition::Present).format_version(), 1);
         assert_eq!(deletion(tag).format_version(), 2);
     }

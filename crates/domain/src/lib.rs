@@ -33,12 +33,12 @@ mod name;
 mod number;
 mod outcome;
 mod parse_str;
+mod payload;
 mod quota;
 mod rejection;
 pub mod role;
 pub mod state;
 mod text;
-mod write;
 
 pub use access::{Actor, Permission, Resource};
 pub use anchor::{AuditAnchor, AuditPosition};
@@ -56,7 +56,10 @@ pub use entity::{
     Project, Schema, SchemaId, SchemaMode, SchemaRef, SchemaUse,
 };
 pub use environment::{BaseLink, Environment};
-pub use event::{Commit, Event, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion};
+pub use event::{
+    Commit, ConfigTombstone, Event, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt,
+    NewSchemaVersion, ProjectBounds, PrunedVersions,
+};
 pub use format_version::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
@@ -68,9 +71,12 @@ pub use name::{
 };
 pub use number::{Epoch, Revision, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
+pub use payload::{
+    AdmissionRequest, ClusterBootstrap, ConfigDeletion, ConfigWrite, EnvironmentDefinition, KeyRotation,
+    ProjectChange, SchemaCreation, SchemaUpdate,
+};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
 pub use state::{ApplyResult, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{Description, DisplayName, KeyLabel, Message, TextError};
-pub use write::{ConfigWrite, EnvironmentDefinition, SchemaCreation, SchemaUpdate};

@@ -3,8 +3,8 @@
 use crate::store::marker::Marker;
 use crate::type_config::{LogId, TypeConfig};
 use domain::{
-    BindingChange, Command, ConfigId, ConfigWrite, EnvironmentId, LayerMode, Operation, Precondition,
-    Revision, Stamped, State,
+    BindingChange, Command, ConfigDeletion, ConfigId, ConfigWrite, EnvironmentId, LayerMode, Operation,
+    Precondition, Revision, Stamped, State,
 };
 use openraft::raft::VoteRequest;
 pub(crate) use planted::{Fault, is};
@@ -63,7 +63,7 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     let changed: Vec<&ConfigId> = match command {
         Command::DefineEnvironment(_) => return is(Fault::BaseUnchecked),
         Command::PutConfig { write, .. } => vec![&write.id],
-        Command::DeleteConfig { id, .. } => vec![id],
+        Command::DeleteConfig(ConfigDeletion { id, .. }) => vec![id],
         Command::Transact { operations, .. } => operations.iter().map(Operation::id).collect(),
         _ => return false,
     };

@@ -13,7 +13,7 @@ use crate::{
     yield_now,
 };
 use domain::{
-    Commit, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Event, NewConfigVersion,
+    Commit, ConfigId, ConfigKey, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion,
     NewEnvironmentVersion, Permission, Resource, Revision, SchemaName, SchemaRef, SchemaVersion, State,
     Version,
 };
@@ -110,7 +110,8 @@ impl<'a> Comparison<'a> {
         let mut keys: BTreeMap<&ConfigKey, BTreeSet<EnvironmentId>> = BTreeMap::new();
         for event in &committed.events {
             match event {
-                Event::ConfigPut(NewConfigVersion { id, .. }) | Event::ConfigDeleted { id, .. } => {
+                Event::ConfigPut(NewConfigVersion { id, .. })
+                | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
                     keys.entry(&id.key).or_default().extend(state.subtree(&id.environment_id()));
                     if matches!(event, Event::ConfigPut(_)) {
                         self.written.insert(id.clone());

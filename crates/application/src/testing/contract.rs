@@ -9,9 +9,9 @@ use crate::ports::{
     StateReader, View,
 };
 use domain::{
-    Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Dialect, DisplayName, Message,
-    Outcome, Precondition, Rejection, RequestId, Revision, Row, SchemaCreation, SchemaId, SchemaMode,
-    SchemaUpdate, SchemaVersion, Stamped, Timestamp, Version,
+    Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigWrite, Content, Dialect,
+    DisplayName, Message, Outcome, Precondition, Rejection, RequestId, Revision, Row, SchemaCreation,
+    SchemaId, SchemaMode, SchemaUpdate, SchemaVersion, Stamped, Timestamp, Version,
 };
 
 /// Runs all checks.
@@ -109,7 +109,12 @@ async fn check_history(both: &Both<'_>) {
     both.accept(put(&id, "1", Precondition::Absent)).await;
     both.accept(put(&id, "2", Precondition::Version(Version(1)))).await;
     let message = Message::default();
-    both.accept(Command::DeleteConfig { id: id.clone(), expected: Precondition::Present, message }).await;
+    both.accept(Command::DeleteConfig(ConfigDeletion {
+        id: id.clone(),
+        expected: Precondition::Present,
+        message,
+    }))
+    .await;
     both.accept(put(&id, "4", Precondition::Absent)).await;
     let neighbour = ConfigId { key: parsed(domain::ConfigKey::parse("key2")), ..id.clone() };
     both.accept(put(&neighbour, "9", Precondition::Absent)).await;
@@ -234,7 +239,12 @@ async fn check_changes(both: &Both<'_>) {
     }
     let message = Message::default();
     made.push(
-        both.accept(Command::DeleteConfig { id: id.clone(), expected: Precondition::Present, message }).await,
+        both.accept(Command::DeleteConfig(ConfigDeletion {
+            id: id.clone(),
+            expected: Precondition::Present,
+            message,
+        }))
+        .await,
     );
     let view = both.view().await;
     let through = view.state.revision();

@@ -24,8 +24,8 @@ pub use signal::Bell;
 use crate::ports::{Clock, KeyMint};
 use crate::{Application, Env, Ports, RequestContext};
 use domain::{
-    Actor, ApiKeyId, ClusterId, Command, FORMAT_VERSION_MAX, KeyLabel, KeyRef, NewApiKey, Permission,
-    RequestId, Stamped,
+    Actor, ApiKeyId, ClusterBootstrap, ClusterId, Command, FORMAT_VERSION_MAX, KeyLabel, KeyRef, NewApiKey,
+    Permission, RequestId, Stamped,
 };
 use std::sync::Arc;
 
@@ -90,7 +90,11 @@ fn bootstrap(node: &SingleNode, clock: &dyn Clock, keys: &dyn KeyMint) -> (Strin
     };
     let cluster_id = ClusterId::parse("test").expect("the constant is an id");
     node.apply(&Stamped {
-        command: Command::Bootstrap { cluster_id, admin_key, active_version: FORMAT_VERSION_MAX },
+        command: Command::Bootstrap(ClusterBootstrap {
+            cluster_id,
+            admin_key,
+            active_version: FORMAT_VERSION_MAX,
+        }),
         actor: Actor::System,
         request_id: request_id("req-bootstrap"),
         at: clock.now(),

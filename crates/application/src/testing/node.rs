@@ -9,8 +9,8 @@ use crate::ports::{
 use async_trait::async_trait;
 use domain::state::Header;
 use domain::{
-    ClusterId, Command, EnvironmentId, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, MemberId, NewMember, Outcome,
-    Restore, Row, Stamped, State, Timestamp,
+    AdmissionRequest, ClusterId, Command, EnvironmentId, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, MemberId,
+    NewMember, Outcome, Restore, Row, Stamped, State, Timestamp,
 };
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -263,7 +263,7 @@ impl Membership for SingleNode {
             return Err(refusal(fault));
         }
         let changed = match &command.command {
-            Command::AdmitMember { member, .. } => {
+            Command::AdmitMember(AdmissionRequest { member, .. }) => {
                 let inner = self.inner();
                 match inner.others.iter().find(|other| other.id == member.id) {
                     Some(other) if other != member => return Err(refusal(MemberFault::Exists)),
@@ -291,7 +291,7 @@ impl Membership for SingleNode {
             Outcome::Accepted { revision, .. } | Outcome::Replayed { revision, .. } => {
                 let mut inner = self.inner();
                 match asked {
-                    Command::AdmitMember { member, learner, replaces } => {
+                    Command::AdmitMember(AdmissionRequest { member, learner, replaces }) => {
                         inner.others.retain(|other| Some(other.id) != replaces);
                         inner.learners.retain(|id| *id != member.id);
                         inner.learners.extend(learner.then_some(member.id));

@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;
-use domain::{Command, DisplayName, Revision, Stamped};
+use domain::{Command, DisplayName, ProjectChange, Revision, Stamped};
 
 /// The records projected from the replicated state, by revision and index.
 fn projected(world: &World) -> Vec<AuditRecord> {
@@ -13,12 +13,12 @@ fn projected(world: &World) -> Vec<AuditRecord> {
 /// Makes `count` changes without the use cases.
 fn change(world: &World, count: usize) {
     for n in 0..count {
-        let command = Command::ChangeProject {
+        let command = Command::ChangeProject(ProjectChange {
             name: project("a"),
             display_name: Some(DisplayName::parse(&format!("number {n}")).expect("a name")),
             quotas: None,
             retention: None,
-        };
+        });
         commit(world, command);
     }
 }

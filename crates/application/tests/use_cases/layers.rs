@@ -8,8 +8,8 @@ use application::{
     Rollback, WatchPart, WrittenConfig,
 };
 use domain::{
-    BindingChange, ChangeKind, Command, Content, LayerMode, LayerTag, Message, Precondition, Rejection,
-    Revision, Version,
+    BindingChange, ChangeKind, Command, ConfigDeletion, Content, LayerMode, LayerTag, Message, Precondition,
+    Rejection, Revision, Version,
 };
 
 #[tokio::test]
@@ -119,7 +119,7 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
         .layer_with("prod", "a", Some(LayerMode::Replace), "{}", follow("s"), expected)
         .await
         .expect("valid");
-    let delete = Command::DeleteConfig { id: id.clone(), expected, message: message.clone() };
+    let delete = Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected, message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id: id.clone(), to_version: Version(1), expected, message };
     let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
@@ -136,7 +136,8 @@ async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schem
     world.put_with("a", "{}", follow("s"), Precondition::Absent).await.expect("valid");
     world.put_with("a", "1", BindingChange::Set(None), at(1)).await.expect("accepted");
     let (id, message) = (config("a"), Message::default());
-    let delete = Command::DeleteConfig { id: id.clone(), expected: at(2), message: message.clone() };
+    let delete =
+        Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected: at(2), message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id, to_version: Version(1), expected: Precondition::Absent, message };
     let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
@@ -150,7 +151,11 @@ async fn a_rollback_of_an_environment_accepts_a_concurrent_deletion_of_a_layer()
     let to_revision = world.test.node.state().revision();
     world.layer("prod", "a", LayerMode::Replace, "2").await.expect("accepted");
     let message = Message::default();
-    let delete = Command::DeleteConfig { id: of("prod", "a"), expected: at(1), message: message.clone() };
+    let delete = Command::DeleteConfig(ConfigDeletion {
+        id: of("prod", "a"),
+        expected: at(1),
+        message: message.clone(),
+    });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let all = RestoreEnvironment { id: environment("prod"), to_revision, message };
     let done = world.test.application.transactions.restore(&world.test.admin, all).await.expect("accepted");

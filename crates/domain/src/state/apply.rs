@@ -4,9 +4,10 @@ use super::{RowKey, State, decide, evolve, rows};
 use crate::access::identify;
 use crate::limits::{ANSWERS_CLEARED_MAX, ANSWERS_MAX, ANSWERS_PER_PROJECT_MAX};
 use crate::{
-    AuditEntry, Command, Commit, ConfigId, ConfigRevision, Digest, Environment, Event, LayerMode,
-    NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Outcome, Receipt, Rejection, SchemaId,
-    SchemaRef, SchemaRevision, SchemaVersion, Stamped, Timestamp, Version, WriteReceipt,
+    AuditEntry, Command, Commit, ConfigId, ConfigRevision, ConfigTombstone, Digest, Environment, Event,
+    LayerMode, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt, NewSchemaVersion, Outcome,
+    ProjectBounds, PrunedVersions, Receipt, Rejection, SchemaId, SchemaRef, SchemaRevision, SchemaVersion,
+    Stamped, Timestamp, Version, WriteReceipt,
 };
 use std::collections::BTreeSet;
 
@@ -53,10 +54,12 @@ impl State {
             }
             Ok(mut events) => {
                 events.extend(self.expired_answers(stamped));
-                events.extend(stamped.idempotency.map(|own| Event::ReceiptStored {
-                    key: own.key,
-                    request: own.request,
-                    project: stamped.command.project().cloned(),
+                events.extend(stamped.idempotency.map(|own| {
+                    Event::ReceiptStored(NewReceipt {
+                        key: own.key,
+                        request: own.request,
+                        project: stamped.command.project().cloned(),
+                    })
                 }));
                 let at = self.time_of(stamped.at);
                 let is_recovery = matches!(events.first(), Some(Event::ClusterRestored { .. }));
@@ -114,7 +117,8 @@ impl State {
     /// The receipt for these events. Call this after the events are folded into the state.
     pub(super) fn receipt(&self, events: &[Event]) -> Receipt {
         let written = |event: &Event| match event {
-            Event::ConfigPut(NewConfigVersion { version, .. }) | Event::ConfigDeleted { version, .. } => {
+            Event::ConfigPut(NewConfigVersion { version, .. })
+            | Event::ConfigDeleted(ConfigTombstone { version, .. }) => {
                 Some(WriteReceipt { version: *version, unchanged: false })
             }
             Event::ConfigUnchanged { version, .. } => {
@@ -134,7 +138,7 @@ impl State {
             Some(
                 Event::ProjectCreated { name, .. }
                 | Event::ProjectUpdated { name, .. }
-                | Event::ProjectBounded { name, .. },
+                | Event::ProjectBounded(ProjectBounds { name, .. }),
             ) => self.project(name).cloned().map(Receipt::Project),
             Some(
                 Event::EnvironmentCreated { id }
@@ -148,9 +152,13 @@ impl State {
                 self.config(id).cloned().map(Receipt::Config)
             }
             Some(Event::ConfigUnchanged { id, .. }) => self.config(id).cloned().map(Receipt::ConfigUnchanged),
-            Some(Event::ConfigDeleted { version, .. }) => Some(Receipt::ConfigDeleted(*version)),
+            Some(Event::ConfigDeleted(ConfigTombstone { version, .. })) => {
+                Some(Receipt::ConfigDeleted(*version))
+            }
             Some(Event::ApiKeyCreated { key }) => Some(Receipt::ApiKey(key.clone())),
-            Some(Event::ApiKeyRotated { key, .. }) => self.api_key(key).cloned().map(Receipt::ApiKey),
+            Some(Event::ApiKeyRotated(NewKeySecret { key, .. })) => {
+                self.api_key(key).cloned().map(Receipt::ApiKey)
+            }
             _ => None,
         };
         receipt.unwrap_or(Receipt::Nothing)
@@ -193,21 +201,23 @@ impl Commit {
                 mode: *mode,
                 inherits_binding: *inherits_binding,
             }),
-            Event::ConfigDeleted { id, version, created_at, message, .. } => Some(ConfigRevision {
-                id: id.clone(),
-                version: *version,
-                revision: self.revision,
-                kind: crate::ChangeKind::Delete,
-                schema: None,
-                content: None,
-                digest: crate::Digest::default(),
-                message: message.clone(),
-                at: self.at,
-                created_at: *created_at,
-                by: self.actor.clone(),
-                mode: LayerMode::Replace,
-                inherits_binding: false,
-            }),
+            Event::ConfigDeleted(ConfigTombstone { id, version, created_at, message, .. }) => {
+                Some(ConfigRevision {
+                    id: id.clone(),
+                    version: *version,
+                    revision: self.revision,
+                    kind: crate::ChangeKind::Delete,
+                    schema: None,
+                    content: None,
+                    digest: crate::Digest::default(),
+                    message: message.clone(),
+                    at: self.at,
+                    created_at: *created_at,
+                    by: self.actor.clone(),
+                    mode: LayerMode::Replace,
+                    inherits_binding: false,
+                })
+            }
             _ => None,
         })
     }
@@ -216,7 +226,7 @@ impl Commit {
     /// kept.
     pub fn pruned(&self) -> impl Iterator<Item = (&ConfigId, Version, Version)> + '_ {
         self.events.iter().filter_map(|event| match event {
-            Event::HistoryPruned { id, from, oldest, .. } => Some((id, *from, *oldest)),
+            Event::HistoryPruned(PrunedVersions { id, from, oldest, .. }) => Some((id, *from, *oldest)),
             _ => None,
         })
     }

@@ -3,10 +3,10 @@
 use super::State;
 use super::usage::ConfigUsage;
 use crate::{
-    AuditEntry, BaseLink, Commit, Config, ConfigId, DeletedConfig, DisplayName, Environment, EnvironmentName,
-    Event, KeyRef, LayersHold, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, NumberGaps,
-    PreviousSecret, Project, ProjectName, Quotas, Retention, Schema, SchemaId, SchemaName, SchemaVersion,
-    StoredReceipt, Version,
+    AuditEntry, BaseLink, Commit, Config, ConfigId, ConfigTombstone, DeletedConfig, DisplayName, Environment,
+    EnvironmentName, Event, KeyRef, LayersHold, NewConfigVersion, NewEnvironmentVersion, NewKeySecret,
+    NewReceipt, NewSchemaVersion, NumberGaps, PreviousSecret, Project, ProjectBounds, ProjectName,
+    PrunedVersions, Quotas, Retention, Schema, SchemaId, SchemaName, SchemaVersion, StoredReceipt, Version,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -43,7 +43,7 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
                 project.revision = committed.revision;
             }
         }
-        Event::ProjectBounded { name, quotas, retention } => {
+        Event::ProjectBounded(ProjectBounds { name, quotas, retention }) => {
             if let Some(project) = state.projects.get_mut(name) {
                 project.quotas = *quotas;
                 project.retention = *retention;
@@ -73,13 +73,11 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
         }
         Event::SchemaDeleted { id, version } => delete_schema(state, id, *version),
         Event::ConfigPut(new) => put_config(state, committed, new),
-        Event::ConfigDeleted { id, version, near, .. } => {
+        Event::ConfigDeleted(ConfigTombstone { id, version, near, .. }) => {
             delete_config(state, committed, id, *version);
             state.note_near(committed, &id.project, near);
         }
-        Event::HistoryPruned { id, from, oldest, bytes } => {
-            state.forget_past(id, &PruneCount { from: *from, oldest: *oldest, bytes: *bytes });
-        }
+        Event::HistoryPruned(pruned) => state.prune_history(pruned),
         Event::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
         Event::MemberAdmitted(admission) => {
             if let Some(changes) = state.header.recorded_member_changes() {
@@ -97,17 +95,8 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
         }
         Event::ApiKeyRevoked { key } => drop(state.remove_api_key(key)),
         Event::ApiKeyNarrowed { key, environment } => state.narrow_api_key(key, environment),
-        Event::ApiKeyRotated { key, hash, prefix, previous_until } => {
-            if let Some(mut rotated) = state.remove_api_key(key) {
-                rotated.previous =
-                    previous_until.map(|ends_at| PreviousSecret { hash: rotated.hash, ends_at });
-                rotated.hash = *hash;
-                rotated.prefix.clone_from(prefix);
-                rotated.revision = committed.revision;
-                state.insert_api_key(rotated);
-            }
-        }
-        Event::ReceiptStored { key, request, project } => {
+        Event::ApiKeyRotated(secret) => rotate_api_key(state, committed, secret),
+        Event::ReceiptStored(NewReceipt { key, request, project }) => {
             let receipt = state.receipt(&committed.events);
             let (revision, at) = (committed.revision, committed.at);
             state.forget_answer(key);
@@ -135,6 +124,16 @@ fn create_project(state: &mut State, committed: &Commit, name: &ProjectName, dis
         layers_hold: None,
     };
     state.projects.insert(name.clone(), project);
+}
+
+fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) {
+    if let Some(mut key) = state.remove_api_key(&secret.key) {
+        key.previous = secret.previous_until.map(|ends_at| PreviousSecret { hash: key.hash, ends_at });
+        key.hash = secret.hash;
+        key.prefix.clone_from(&secret.prefix);
+        key.revision = committed.revision;
+        state.insert_api_key(key);
+    }
 }
 
 fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmentVersion) {
@@ -235,14 +234,7 @@ fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: 
     state.insert_retired(id.clone(), retired);
 }
 
-/// The pruned versions, to subtract from the size of a config's history.
-struct PruneCount {
-    from: Version,
-    oldest: Version,
-    bytes: Option<u64>,
-}
-
-impl PruneCount {
+impl PrunedVersions {
     /// The bytes that remain after pruning, given a history of `versions` versions and `bytes` bytes.
     fn rest(&self, bytes: u64, versions: u64, gaps: &NumberGaps) -> u64 {
         let gone = gaps.count(self.from.0, self.oldest.0);
@@ -257,7 +249,8 @@ impl PruneCount {
 }
 
 impl State {
-    fn forget_past(&mut self, id: &ConfigId, gone: &PruneCount) {
+    fn prune_history(&mut self, gone: &PrunedVersions) {
+        let id = &gone.id;
         if let Some(config) = self.configs.get_mut(id) {
             let before = ConfigUsage::by(config, 0);
             let (documents, versions) = (config.past_documents(), before.history.versions);

@@ -3,9 +3,9 @@
 use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
-    Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, Content, Event, KeyRef,
-    LayerMode, MemberChanges, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
-    Timestamp, Version,
+    Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, ConfigTombstone, Content,
+    Event, KeyRef, LayerMode, MemberChanges, Message, NewApiKey, NewConfigVersion, Provenance, RequestId,
+    Revision, Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -120,7 +120,13 @@ impl State {
         let (created_at, near) = (self.config(&id).map(|config| config.created_at), BTreeSet::new());
         let (version, message) = (Version(revision.0), message.clone());
         if !hides {
-            return Some(Event::ConfigDeleted { id, version, created_at: created_at?, message, near });
+            return Some(Event::ConfigDeleted(ConfigTombstone {
+                id,
+                version,
+                created_at: created_at?,
+                message,
+                near,
+            }));
         }
         let content = Content::empty();
         Some(Event::ConfigPut(NewConfigVersion {

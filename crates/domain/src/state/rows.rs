@@ -4,9 +4,10 @@
 
 use super::{Header, State};
 use crate::{
-    ApiKey, ChangeKind, Commit, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId, Epoch,
-    Event, KeyRef, MemberId, NewConfigVersion, NewEnvironmentVersion, NewSchemaVersion, Project, ProjectName,
-    Revision, Schema, SchemaId, SchemaVersion, StoredReceipt, UserId,
+    ApiKey, ChangeKind, Commit, Config, ConfigId, ConfigTombstone, DeletedConfig, Digest, Environment,
+    EnvironmentId, Epoch, Event, KeyRef, MemberId, NewConfigVersion, NewEnvironmentVersion, NewKeySecret,
+    NewReceipt, NewSchemaVersion, Project, ProjectBounds, ProjectName, PrunedVersions, Revision, Schema,
+    SchemaId, SchemaVersion, StoredReceipt, UserId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -200,7 +201,7 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             | Event::ConfigUnchanged { .. } => {}
             Event::ProjectCreated { name, .. }
             | Event::ProjectUpdated { name, .. }
-            | Event::ProjectBounded { name, .. }
+            | Event::ProjectBounded(ProjectBounds { name, .. })
             | Event::LayersHeld { project: name, .. }
             | Event::ProjectDeleted { name } => keys.push(RowKey::Project(name.clone())),
             Event::EnvironmentCreated { id }
@@ -222,22 +223,22 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
                 keys.extend(binding.iter().map(|binding| RowKey::Schema(id.schema_id(&binding.schema))));
                 keys.extend(near.iter().map(|schema| RowKey::Schema(id.schema_id(schema))));
             }
-            Event::ConfigDeleted { id, near, .. } => {
+            Event::ConfigDeleted(ConfigTombstone { id, near, .. }) => {
                 keys.push(RowKey::Config(id.clone()));
                 keys.push(RowKey::RetiredConfig(id.clone()));
                 keys.extend(near.iter().map(|schema| RowKey::Schema(id.schema_id(schema))));
             }
-            Event::HistoryPruned { id, .. } => {
+            Event::HistoryPruned(PrunedVersions { id, .. }) => {
                 keys.push(RowKey::Config(id.clone()));
                 keys.push(RowKey::RetiredConfig(id.clone()));
             }
             Event::ApiKeyCreated { key } => keys.push(RowKey::ApiKey(key.key.clone())),
             Event::ApiKeyRevoked { key }
-            | Event::ApiKeyRotated { key, .. }
+            | Event::ApiKeyRotated(NewKeySecret { key, .. })
             | Event::ApiKeyNarrowed { key, .. } => {
                 keys.push(RowKey::ApiKey(key.clone()));
             }
-            Event::ReceiptStored { key, .. } | Event::ReceiptExpired { key } => {
+            Event::ReceiptStored(NewReceipt { key, .. }) | Event::ReceiptExpired { key } => {
                 keys.push(RowKey::Answer(*key));
             }
             Event::MemberRetired { id } => keys.push(RowKey::RetiredMember(*id)),

@@ -17,10 +17,10 @@ mod unchanged;
 
 use super::{Row, RowKey, State};
 use crate::{
-    Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, Dialect,
-    DisplayName, EnvironmentId, EnvironmentName, Message, Outcome, Precondition, ProjectName, Rejection,
-    RequestId, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate,
-    SchemaVersion, Stamped, Timestamp,
+    Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content,
+    Dialect, DisplayName, EnvironmentId, EnvironmentName, Message, Outcome, Precondition, ProjectName,
+    Rejection, RequestId, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef,
+    SchemaUpdate, SchemaVersion, Stamped, Timestamp,
 };
 use std::collections::BTreeMap;
 
@@ -128,5 +128,5 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
 
 fn delete(id: &ConfigId) -> Command {
     let (expected, message) = (Precondition::Present, Message::default());
-    Command::DeleteConfig { id: id.clone(), expected, message }
+    Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected, message })
 }

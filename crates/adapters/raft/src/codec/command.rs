@@ -5,7 +5,7 @@
 
 use super::row;
 use bytes::Bytes;
-use domain::{Command, FORMAT_VERSION_MAX, Outcome, Stamped, Timestamp};
+use domain::{ClusterBootstrap, Command, FORMAT_VERSION_MAX, Outcome, Stamped, Timestamp};
 use std::io;
 
 /// The newest command version that this release can apply.
@@ -44,8 +44,8 @@ pub fn decode_command(bytes: &[u8]) -> io::Result<Stamped<Command>> {
         let message = format!("this program cannot decode a committed command ({error}) and must stop");
         io::Error::new(io::ErrorKind::InvalidData, message)
     })?;
-    if let Command::ActivateVersion { version } | Command::Bootstrap { active_version: version, .. } =
-        stamped.command
+    if let Command::ActivateVersion { version }
+    | Command::Bootstrap(ClusterBootstrap { active_version: version, .. }) = stamped.command
     {
         check_supported(version)?;
     }

@@ -5,12 +5,13 @@ mod layers;
 
 use super::command::{decode_command, encode_command, taken};
 use domain::{
-    Actor, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterId, Command, ConfigId, ConfigKey,
-    ConfigWrite, Content, Dialect, Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, Grant,
-    Idempotency, KeyLabel, KeyRef, MemberAddress, MemberId, MemberName, Message, NewApiKey, NewMember,
-    Operation, Permission, Precondition, ProjectName, Provenance, PruneRange, Quotas, RequestId, Retention,
-    Revision, RoleName, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse,
-    SchemaVersion, Stamped, Timestamp, TraceId, UserId, UserRights, Version,
+    Actor, AdmissionRequest, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterBootstrap, ClusterId,
+    Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content, Dialect, Digest, DisplayName,
+    EnvironmentId, EnvironmentName, Epoch, Grant, Idempotency, KeyLabel, KeyRef, KeyRotation, MemberAddress,
+    MemberId, MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectChange,
+    ProjectName, Provenance, PruneRange, Quotas, RequestId, Retention, Revision, RoleName, SchemaCreation,
+    SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse, SchemaVersion, Stamped, Timestamp,
+    TraceId, UserId, UserRights, Version,
 };
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -141,21 +142,21 @@ fn user_rights() -> UserRights {
 }
 
 fn rotate_api_key() -> Command {
-    Command::RotateApiKey {
+    Command::RotateApiKey(KeyRotation {
         key: key_ref(),
         hash: Digest([0xcd; 32]),
         prefix: "gdn_sk_fghij".to_owned(),
         overlap_ms: 0,
-    }
+    })
 }
 
 fn change_project() -> Command {
-    Command::ChangeProject {
+    Command::ChangeProject(ProjectChange {
         name: project(),
         display_name: Some(DisplayName::parse("The shop").expect("short")),
         quotas: Some(Quotas { documents: Some(5), ..Quotas::default() }),
         retention: Some(Retention { versions: Some(10), age_ms: Some(86_400_000) }),
-    }
+    })
 }
 
 fn pruned() -> PruneRange {
@@ -168,7 +169,7 @@ fn create_project() -> Command {
 
 fn bootstrap(active_version: u32) -> Command {
     let cluster_id = ClusterId::parse("c-1").expect("a name");
-    Command::Bootstrap { cluster_id, admin_key: new_key(), active_version }
+    Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key: new_key(), active_version })
 }
 
 /// Every kind of command, with every form of its fields.
@@ -256,11 +257,11 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("put_unbound", put(BindingChange::Set(None), Precondition::Present, rollback)),
         (
             "delete_config",
-            Command::DeleteConfig {
+            Command::DeleteConfig(ConfigDeletion {
                 id: config(),
                 expected: Precondition::Version(Version(9)),
                 message: Message::default(),
-            },
+            }),
         ),
         ("transact", transact()),
         ("change_project", change_project()),
@@ -269,8 +270,14 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("create_api_key", Command::CreateApiKey { project: Some(project()), key: new_key() }),
         ("revoke_api_key", Command::RevokeApiKey { key: key_ref() }),
         ("rotate_api_key", rotate_api_key()),
-        ("admit_member", Command::AdmitMember { member: new_member(), learner: false, replaces: None }),
-        ("admit_learner", Command::AdmitMember { member: new_member(), learner: true, replaces: None }),
+        (
+            "admit_member",
+            Command::AdmitMember(AdmissionRequest { member: new_member(), learner: false, replaces: None }),
+        ),
+        (
+            "admit_learner",
+            Command::AdmitMember(AdmissionRequest { member: new_member(), learner: true, replaces: None }),
+        ),
         ("raise_epochs", Command::RaiseEpochs { users: vec![user()] }),
         ("anchor_audit", anchor_audit()),
         ("by_a_person", create_project()),
@@ -282,7 +289,11 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("recover", Command::Recover),
         (
             "replace_member",
-            Command::AdmitMember { member: new_member(), learner: false, replaces: MemberId::new(3).ok() },
+            Command::AdmitMember(AdmissionRequest {
+                member: new_member(),
+                learner: false,
+                replaces: MemberId::new(3).ok(),
+            }),
         ),
     ]
 }

@@ -17,7 +17,7 @@ use crate::network::{ChangeError, MembershipReceipt, NodeStatus};
 use crate::type_config::{NodeId, PeerInfo, RaftMembership, StoredMembership};
 use application::ports::{MemberFault, MemberRefusal};
 use bytes::Bytes;
-use domain::{Admission, Command, MemberChanges, MemberId, NewMember, Outcome};
+use domain::{Admission, AdmissionRequest, Command, MemberChanges, MemberId, NewMember, Outcome};
 use finish::{to_add, to_remove};
 use futures::future::join_all;
 use openraft::ChangeMembers;
@@ -116,7 +116,7 @@ impl MembershipChange<'_> {
         self.confirm().await?;
         self.settle().await?;
         match stamped.command {
-            Command::AdmitMember { member, learner, replaces } => {
+            Command::AdmitMember(AdmissionRequest { member, learner, replaces }) => {
                 self.admit(&Admission { member, learner }, replaces).await
             }
             Command::RetireMember { id } => self.retire(id).await,

@@ -3,8 +3,8 @@
 use super::*;
 use crate::codec::command::encode_command;
 use domain::{
-    Actor, Command, ConfigId, ConfigKey, EnvironmentName, Message, Precondition, ProjectName, Provenance,
-    RequestId, Stamped, Timestamp,
+    Actor, Command, ConfigDeletion, ConfigId, ConfigKey, EnvironmentName, Message, Precondition, ProjectName,
+    Provenance, RequestId, Stamped, Timestamp,
 };
 use std::time::Duration;
 
@@ -74,7 +74,11 @@ fn shrinking() -> Vec<u8> {
         environment: EnvironmentName::parse("default").expect("a name"),
         key: ConfigKey::parse("k").expect("a key"),
     };
-    encoded(Command::DeleteConfig { id, expected: Precondition::Present, message: Message::default() })
+    encoded(Command::DeleteConfig(ConfigDeletion {
+        id,
+        expected: Precondition::Present,
+        message: Message::default(),
+    }))
 }
 
 fn upkeep() -> Vec<u8> {

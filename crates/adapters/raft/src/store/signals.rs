@@ -5,8 +5,8 @@
 use application::ports::ChangeSignal;
 use async_trait::async_trait;
 use domain::{
-    Commit, EnvironmentId, EnvironmentName, Event, NewConfigVersion, NewEnvironmentVersion, ProjectName,
-    Revision, State,
+    Commit, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion, NewEnvironmentVersion,
+    NewKeySecret, ProjectName, Revision, State,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -57,7 +57,8 @@ impl AffectedEnvironments {
                 {
                     self.environments.insert(id.environment_id());
                 }
-                Event::ConfigPut(NewConfigVersion { id, .. }) | Event::ConfigDeleted { id, .. } => {
+                Event::ConfigPut(NewConfigVersion { id, .. })
+                | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
                     self.environments.extend(state.subtree(&id.environment_id()));
                 }
                 Event::EnvironmentDefined(NewEnvironmentVersion { id, .. }) => {
@@ -70,7 +71,7 @@ impl AffectedEnvironments {
                     self.projects.insert(name.clone());
                 }
                 Event::ApiKeyRevoked { key }
-                | Event::ApiKeyRotated { key, .. }
+                | Event::ApiKeyRotated(NewKeySecret { key, .. })
                 | Event::ApiKeyNarrowed { key, .. } => match &key.project {
                     Some(project) => {
                         self.projects.insert(project.clone());

@@ -11,10 +11,10 @@ use crate::codec::command::encode_command;
 use crate::type_config::LeaderId;
 use application::ports::Archive as _;
 use domain::{
-    Actor, BindingChange, ChangeKind, ClusterId, Command, ConfigId, ConfigKey, ConfigWrite, Content, Digest,
-    DisplayName, EnvironmentId, EnvironmentName, FORMAT_VERSION_MAX, KeyLabel, Message, NewApiKey,
-    Precondition, ProjectName, RequestId, SchemaCreation, SchemaId, SchemaName, SchemaRef, SchemaUpdate,
-    SchemaVersion, Stamped, Timestamp, Version,
+    Actor, BindingChange, ChangeKind, ClusterBootstrap, ClusterId, Command, ConfigDeletion, ConfigId,
+    ConfigKey, ConfigWrite, Content, Digest, DisplayName, EnvironmentId, EnvironmentName, FORMAT_VERSION_MAX,
+    KeyLabel, Message, NewApiKey, Precondition, ProjectName, RequestId, SchemaCreation, SchemaId, SchemaName,
+    SchemaRef, SchemaUpdate, SchemaVersion, Stamped, Timestamp, Version,
 };
 use futures::FutureExt as _;
 use openraft::vote::RaftLeaderId as _;
@@ -117,11 +117,11 @@ fn command() -> impl Strategy<Value = Command> {
     );
     prop_oneof![
         8 => put,
-        2 => (0..6_u8).prop_map(|key| Command::DeleteConfig {
+        2 => (0..6_u8).prop_map(|key| Command::DeleteConfig(ConfigDeletion {
             id: config_id(key),
             expected: Precondition::Present,
             message: Message::default(),
-        }),
+        })),
         1 => (0..6_u8, 1..9_u64).prop_map(|(key, oldest)| Command::PruneHistory {
             pruned: vec![domain::PruneRange {
                 id: config_id(key), oldest: Version(oldest), from: Version(0), bytes: None,
@@ -165,11 +165,11 @@ fn items(commands: &[Command], from: u64) -> Vec<ApplyItem> {
 fn first_commands() -> Vec<Command> {
     let name = ProjectName::parse("p").expect("a name");
     vec![
-        Command::Bootstrap {
+        Command::Bootstrap(ClusterBootstrap {
             cluster_id: ClusterId::parse("c").expect("a name"),
             admin_key: new_key(0),
             active_version: FORMAT_VERSION_MAX,
-        },
+        }),
         Command::CreateProject { name, display_name: DisplayName::default() },
     ]
 }

@@ -3,7 +3,9 @@
 use super::Decision;
 use crate::access::{Permission, Resource, may_grant};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
-use crate::{ApiKey, Digest, Event, KeyRef, Limit, NewApiKey, ProjectName, Rejection, Timestamp};
+use crate::{
+    ApiKey, Event, KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, ProjectName, Rejection, Timestamp,
+};
 
 impl Decision<'_> {
     pub(super) fn create_api_key(
@@ -47,13 +49,8 @@ impl Decision<'_> {
     }
 
     /// The new secret grants all rights of the key, so the principal must already have these rights.
-    pub(super) fn rotate_api_key(
-        &self,
-        key: &KeyRef,
-        hash: Digest,
-        prefix: &str,
-        overlap_ms: u64,
-    ) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn rotate_api_key(&self, rotation: &KeyRotation) -> Result<Vec<Event>, Rejection> {
+        let KeyRotation { ref key, hash, ref prefix, overlap_ms } = *rotation;
         self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
         if let Some(name) = &key.project {
             self.existing_project(name)?;
@@ -69,8 +66,8 @@ impl Decision<'_> {
         }
         let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
         let previous_until = overlap.map(|overlap| Timestamp(self.stamped.at.0.saturating_add(overlap)));
-        let (key, prefix) = (key.clone(), prefix.to_owned());
-        Ok(vec![Event::ApiKeyRotated { key, hash, prefix, previous_until }])
+        let (key, prefix) = (key.clone(), prefix.clone());
+        Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
     }
 
     fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {

@@ -6,8 +6,8 @@ use crate::limits::{
     HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX,
 };
 use crate::{
-    Content, DisplayName, Event, Limit, NewConfigVersion, ProjectName, PruneRange, Quotas, Rejection,
-    Retention, Version,
+    ConfigTombstone, Content, Event, Limit, NewConfigVersion, ProjectBounds, ProjectChange, ProjectName,
+    PruneRange, PrunedVersions, Quotas, Rejection, Retention, Version,
 };
 use std::collections::BTreeMap;
 
@@ -25,13 +25,8 @@ struct Growth {
 }
 
 impl Decision<'_> {
-    pub(super) fn change_project(
-        &self,
-        name: &ProjectName,
-        display_name: Option<&DisplayName>,
-        quotas: Option<Quotas>,
-        retention: Option<Retention>,
-    ) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn change_project(&self, change: &ProjectChange) -> Result<Vec<Event>, Rejection> {
+        let ProjectChange { name, display_name, quotas, retention } = change;
         if display_name.is_some() || retention.is_some() || quotas.is_none() {
             self.require(Permission::ProjectWrite, Resource::Project(name))?;
         }
@@ -48,7 +43,7 @@ impl Decision<'_> {
             let quotas = quotas.unwrap_or(present.quotas);
             let retention = retention.unwrap_or(present.retention);
             check_bounds(&quotas, &retention)?;
-            events.push(Event::ProjectBounded { name: name.clone(), quotas, retention });
+            events.push(Event::ProjectBounded(ProjectBounds { name: name.clone(), quotas, retention }));
         }
         Ok(events)
     }
@@ -91,7 +86,7 @@ impl Decision<'_> {
         for event in events {
             let (id, bytes) = match event {
                 Event::ConfigPut(NewConfigVersion { id, content, .. }) => (id, Some(content.as_str().len())),
-                Event::ConfigDeleted { id, .. } => (id, None),
+                Event::ConfigDeleted(ConfigTombstone { id, .. }) => (id, None),
                 _ => continue,
             };
             let before = self.state.config(id).map(|config| i64::from(config.bytes));
@@ -152,7 +147,7 @@ impl Decision<'_> {
                 count += gaps.count(from.0, oldest.0);
                 // Use the size only if it was computed for exactly these versions.
                 let bytes = bytes.filter(|_| *counted_from == from && wanted == oldest);
-                events.push(Event::HistoryPruned { id: id.clone(), from, oldest, bytes });
+                events.push(Event::HistoryPruned(PrunedVersions { id: id.clone(), from, oldest, bytes }));
             }
         }
         if events.is_empty() { Err(Rejection::NothingToPrune) } else { Ok(events) }

@@ -4,8 +4,9 @@ use super::Decision;
 use crate::access::{Permission, Resource};
 use crate::limits::TRANSACTION_OPERATIONS_MAX;
 use crate::{
-    Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigWrite, Environment, Event, LayerMode, Limit,
-    Message, NewConfigVersion, Operation, Precondition, Rejection, SchemaRef, State, Version,
+    Binding, BindingChange, ChangeKind, Config, ConfigDeletion, ConfigId, ConfigTombstone, ConfigWrite,
+    Environment, Event, LayerMode, Limit, Message, NewConfigVersion, Operation, Precondition, Rejection,
+    SchemaRef, State, Version,
 };
 use std::collections::BTreeSet;
 
@@ -134,13 +135,8 @@ impl Decision<'_> {
         }
     }
 
-    pub(super) fn delete_config(
-        &self,
-        id: &ConfigId,
-        expected: Precondition,
-        message: &Message,
-    ) -> Result<Vec<Event>, Rejection> {
-        Ok(vec![self.deletion(id, expected, message)?])
+    pub(super) fn delete_config(&self, deletion: &ConfigDeletion) -> Result<Vec<Event>, Rejection> {
+        Ok(vec![self.deletion(&deletion.id, deletion.expected, &deletion.message)?])
     }
 
     fn deletion(&self, id: &ConfigId, expected: Precondition, message: &Message) -> Result<Event, Rejection> {
@@ -160,13 +156,13 @@ impl Decision<'_> {
             self.met(environment, id, expected)?;
         }
         self.not_held(&id.project)?;
-        Ok(Event::ConfigDeleted {
+        Ok(Event::ConfigDeleted(ConfigTombstone {
             id: id.clone(),
             version: Version(self.state.next_number(current.version.0)),
             created_at: current.created_at,
             message: message.clone(),
             near: if self.is_layered(environment) { self.near_schemas(id, None)? } else { BTreeSet::new() },
-        })
+        }))
     }
 
     fn next_version(&self, id: &ConfigId, current: Option<&Config>) -> Version {

@@ -4,21 +4,18 @@
 use super::{Decision, within};
 use crate::access::{Permission, Resource};
 use crate::limits::RETIRED_MEMBERS_MAX;
-use crate::{Admission, Event, MemberId, NewMember, Rejection};
+use crate::{Admission, AdmissionRequest, Event, MemberId, NewMember, Rejection};
 
 impl Decision<'_> {
-    pub(super) fn admit_member(
-        &self,
-        admission: Admission,
-        replaces: Option<MemberId>,
-    ) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn admit_member(&self, request: &AdmissionRequest) -> Result<Vec<Event>, Rejection> {
+        let AdmissionRequest { ref member, learner, replaces } = *request;
         self.require(Permission::ClusterWrite, Resource::Platform)?;
-        let id = admission.member.id;
+        let id = member.id;
         if self.state.is_retired_member(id) || replaces == Some(id) {
             return Err(Rejection::MemberRetired(id));
         }
         let mut events = replaces.map(|old| self.retire_member(old)).transpose()?.unwrap_or_default();
-        events.push(Event::MemberAdmitted(admission));
+        events.push(Event::MemberAdmitted(Admission { member: member.clone(), learner }));
         Ok(events)
     }
 

@@ -13,9 +13,7 @@ mod schema;
 use super::State;
 use crate::access::{Permission, Resource, authorize};
 use crate::limits::{EPOCHS_MAX, EPOCHS_RAISED_MAX};
-use crate::{
-    Actor, Admission, AuditAnchor, AuditPosition, Command, Event, Limit, Rejection, Revision, Stamped, UserId,
-};
+use crate::{Actor, AuditAnchor, AuditPosition, Command, Event, Limit, Rejection, Revision, Stamped, UserId};
 use std::collections::BTreeSet;
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
@@ -29,13 +27,9 @@ pub fn decide(state: &State, stamped: &Stamped<Command>) -> Result<Vec<Event>, R
 impl Decision<'_> {
     fn events(&self, command: &Command) -> Result<Vec<Event>, Rejection> {
         match command {
-            Command::Bootstrap { cluster_id, admin_key, active_version } => {
-                self.bootstrap(cluster_id, admin_key, *active_version)
-            }
+            Command::Bootstrap(bootstrap) => self.bootstrap(bootstrap),
             Command::CreateProject { name, display_name } => self.create_project(name, display_name),
-            Command::ChangeProject { name, display_name, quotas, retention } => {
-                self.change_project(name, display_name.as_ref(), *quotas, *retention)
-            }
+            Command::ChangeProject(change) => self.change_project(change),
             Command::PruneHistory { pruned } => self.prune_history(pruned),
             Command::DeleteProject { name } => self.delete_project(name),
             Command::CreateEnvironment { id } => self.create_environment(id),
@@ -47,18 +41,14 @@ impl Decision<'_> {
             Command::HoldSchema { id, hold } => self.hold_schema(id, *hold),
             Command::DeleteSchema { id, expected } => self.delete_schema(id, *expected),
             Command::PutConfig { write, message } => self.put_config(write, message),
-            Command::DeleteConfig { id, expected, message } => self.delete_config(id, *expected, message),
+            Command::DeleteConfig(deletion) => self.delete_config(deletion),
             Command::Transact { operations, message } => self.transact(operations, message),
             Command::CreateApiKey { project, key } => self.create_api_key(project.as_ref(), key),
             Command::RevokeApiKey { key } => self.revoke_api_key(key),
-            Command::RotateApiKey { key, hash, prefix, overlap_ms } => {
-                self.rotate_api_key(key, *hash, prefix, *overlap_ms)
-            }
+            Command::RotateApiKey(rotation) => self.rotate_api_key(rotation),
             Command::RaiseEpochs { users } => self.raise_epochs(users),
             Command::AnchorAudit { cut, end } => self.anchor_audit(*cut, *end),
-            Command::AdmitMember { member, learner, replaces } => {
-                self.admit_member(Admission { member: member.clone(), learner: *learner }, *replaces)
-            }
+            Command::AdmitMember(request) => self.admit_member(request),
             Command::RetireMember { id } => self.retire_member(*id),
             Command::UpdateMember { member } => self.update_member(member),
             Command::SetReadOnly { on } => self.set_read_only(*on),

@@ -4,25 +4,21 @@ use super::{Decision, within};
 use crate::access::{Permission, Resource};
 use crate::limits::PROJECTS_MAX;
 use crate::{
-    ClusterId, DisplayName, EnvironmentId, EnvironmentName, Event, Limit, NewApiKey, ProjectName, Rejection,
+    ClusterBootstrap, DisplayName, EnvironmentId, EnvironmentName, Event, Limit, ProjectName, Rejection,
 };
 
 /// The environment that every new project starts with.
 const FIRST_ENVIRONMENT: &str = "default";
 
 impl Decision<'_> {
-    pub(super) fn bootstrap(
-        &self,
-        cluster_id: &ClusterId,
-        admin_key: &NewApiKey,
-        active_version: u32,
-    ) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn bootstrap(&self, bootstrap: &ClusterBootstrap) -> Result<Vec<Event>, Rejection> {
+        let ClusterBootstrap { cluster_id, admin_key, active_version } = bootstrap;
         self.require_system()?;
         if self.state.header.cluster_id.is_some() {
             return Err(Rejection::AlreadyBootstrapped);
         }
         let key = self.free_api_key(None, admin_key)?;
-        let named = Event::ClusterNamed { cluster_id: cluster_id.clone(), active_version };
+        let named = Event::ClusterNamed { cluster_id: cluster_id.clone(), active_version: *active_version };
         Ok(vec![named, Event::ApiKeyCreated { key }])
     }
 

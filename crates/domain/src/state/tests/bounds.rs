@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::limits::{HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX};
-use crate::{ConfigWrite, Limit, Operation, PruneRange, Quotas, Retention, Version};
+use crate::{ConfigWrite, Limit, Operation, ProjectChange, PruneRange, Quotas, Retention, Version};
 
 fn id(key: &str) -> ConfigId {
     config("p", "default", key)
@@ -30,7 +30,12 @@ fn put_text(key: &str, text: &str, expected: Precondition) -> Command {
 }
 
 fn bound(quotas: Quotas) -> Command {
-    Command::ChangeProject { name: project("p"), display_name: None, quotas: Some(quotas), retention: None }
+    Command::ChangeProject(ProjectChange {
+        name: project("p"),
+        display_name: None,
+        quotas: Some(quotas),
+        retention: None,
+    })
 }
 
 fn exceeded(limit: Limit, max: u64, used: u64) -> Rejection {
@@ -143,7 +148,12 @@ fn one_command_prunes_a_limited_number_of_versions() {
 fn quotas_and_retention_have_limits() {
     let mut state = with_project();
     let refused = |state: &mut State, quotas: Option<Quotas>, retention: Option<Retention>| {
-        let command = Command::ChangeProject { name: project("p"), display_name: None, quotas, retention };
+        let command = Command::ChangeProject(ProjectChange {
+            name: project("p"),
+            display_name: None,
+            quotas,
+            retention,
+        });
         matches!(reject(state, command), Rejection::LimitReached { .. })
     };
     assert!(refused(&mut state, Some(Quotas { bytes: Some(u64::MAX), ..Quotas::default() }), None));

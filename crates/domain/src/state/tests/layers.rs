@@ -3,7 +3,10 @@
 use super::steps::{CommandRecipe, layered_steps};
 use super::*;
 use crate::limits::{ENVIRONMENTS_PER_CHAIN_MAX, ENVIRONMENTS_PER_TREE_MAX};
-use crate::{Binding, EnvironmentDefinition, LayerMode, LayerTag, Limit, Quotas, Receipt, Version};
+use crate::{
+    Binding, ConfigDeletion, EnvironmentDefinition, LayerMode, LayerTag, Limit, ProjectChange, Quotas,
+    Receipt, Version,
+};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -247,12 +250,12 @@ fn a_hold_lets_only_its_request_change_layers() {
 fn a_quota_limits_inherited_documents() {
     let mut state = tree();
     let quotas = Quotas { effective_documents: Some(3), ..Quotas::default() };
-    let command = Command::ChangeProject {
+    let command = Command::ChangeProject(ProjectChange {
         name: project("p"),
         display_name: None,
         quotas: Some(quotas),
         retention: None,
-    };
+    });
     accept(&mut state, command);
     // One layer in the base counts for three environments.
     let first = layer(&state, "default", LayerMode::Replace, Precondition::Absent);
@@ -365,7 +368,7 @@ proptest! {
             }
             let ids = match command {
                 Command::PutConfig { write, .. } => vec![&write.id],
-                Command::DeleteConfig { id, .. } => vec![id],
+                Command::DeleteConfig(ConfigDeletion { id, .. }) => vec![id],
                 Command::Transact { operations, .. } => {
                     let writes = operations.iter().filter(|one| !matches!(one, crate::Operation::Check { .. }));
                     writes.map(crate::Operation::id).collect()

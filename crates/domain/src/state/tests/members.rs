@@ -3,8 +3,8 @@
 use super::*;
 use crate::access::{Denial, Permission};
 use crate::{
-    ApiKeyId, Digest, FORMAT_VERSION_MIN, KeyLabel, KeyRef, MemberAddress, MemberId, MemberName, NewApiKey,
-    NewMember,
+    AdmissionRequest, ApiKeyId, Digest, FORMAT_VERSION_MIN, KeyLabel, KeyRef, MemberAddress, MemberId,
+    MemberName, NewApiKey, NewMember,
 };
 
 fn id(number: u64) -> MemberId {
@@ -15,7 +15,7 @@ fn admit(number: u64) -> Command {
     let address = |text: &str| MemberAddress::parse(text).expect("an address");
     let name = MemberName::parse("m").expect("a name");
     let member = NewMember { id: id(number), name, peer_addr: address("m:1"), api_url: address("m:2") };
-    Command::AdmitMember { member, learner: false, replaces: None }
+    Command::AdmitMember(AdmissionRequest { member, learner: false, replaces: None })
 }
 
 #[test]
@@ -37,8 +37,8 @@ fn a_retired_id_is_never_admitted_again() {
 #[test]
 fn a_replacement_is_one_revision_and_is_recorded_for_the_next_leader() {
     let replace = |new, old| match admit(new) {
-        Command::AdmitMember { member, learner, .. } => {
-            Command::AdmitMember { member, learner, replaces: Some(id(old)) }
+        Command::AdmitMember(AdmissionRequest { member, learner, .. }) => {
+            Command::AdmitMember(AdmissionRequest { member, learner, replaces: Some(id(old)) })
         }
         other => other,
     };

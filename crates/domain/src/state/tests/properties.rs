@@ -4,8 +4,8 @@ use super::rows;
 use super::steps::{CommandRecipe, SECRETS, all_schemas, hash, steps};
 use crate::state::{State, evolve};
 use crate::{
-    ApplyResult, AuditEntry, ConfigWrite, Digest, Event, KeyRef, NewConfigVersion, Outcome, RowKey,
-    SchemaUpdate, Timestamp, Version,
+    ApplyResult, AuditEntry, ConfigWrite, Digest, Event, KeyRef, NewConfigVersion, NewKeySecret, Outcome,
+    RowKey, SchemaUpdate, Timestamp, Version,
 };
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -204,7 +204,7 @@ proptest! {
                         alive.insert(key.hash, (key.key.clone(), None));
                     }
                     Event::ApiKeyRevoked { key } => alive.retain(|_, (known, _)| known != key),
-                    Event::ApiKeyRotated { key, hash, previous_until, .. } => {
+                    Event::ApiKeyRotated(NewKeySecret { key, hash, previous_until, .. }) => {
                         // Only the most recent previous secret can stay valid during the overlap.
                         let goes_on = |ends: &Option<Timestamp>| ends.is_none() && previous_until.is_some();
                         alive.retain(|_, (known, ends)| known != key || goes_on(ends));

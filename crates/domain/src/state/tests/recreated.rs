@@ -5,8 +5,9 @@ use super::{accept, by, by_system, create_project, environment, project};
 use crate::access::{Denial, Principal, authorize, holds, may_grant};
 use crate::limits::API_KEY_OVERLAP_MS_MAX;
 use crate::{
-    Actor, ApiKey, ApiKeyId, BuiltInRole, Command, Digest, EnvironmentId, Grant, KeyLabel, KeyRef, NewApiKey,
-    Outcome, Permission, Rejection, Resource, Revision, RoleName, State, Timestamp, UserId, UserRights,
+    Actor, ApiKey, ApiKeyId, BuiltInRole, Command, Digest, EnvironmentId, Grant, KeyLabel, KeyRef,
+    KeyRotation, NewApiKey, Outcome, Permission, Rejection, Resource, Revision, RoleName, State, Timestamp,
+    UserId, UserRights,
 };
 use std::collections::BTreeSet;
 
@@ -144,11 +145,13 @@ fn the_previous_secret_is_valid_until_the_overlap_ends() {
     let mut state = State::default();
     accept(&mut state, create_project("p"));
     accept(&mut state, Command::CreateApiKey { project: Some(project("p")), key: new_key("k", 1, None) });
-    let rotate = |secret: u8, overlap_ms: u64| Command::RotateApiKey {
-        key: key_ref("k"),
-        hash: Digest([secret; 32]),
-        prefix: "gdn_sk_".to_owned(),
-        overlap_ms,
+    let rotate = |secret: u8, overlap_ms: u64| {
+        Command::RotateApiKey(KeyRotation {
+            key: key_ref("k"),
+            hash: Digest([secret; 32]),
+            prefix: "gdn_sk_".to_owned(),
+            overlap_ms,
+        })
     };
     let opens = |state: &State, secret: u8, at: i64| {
         state.api_key_by_secret(&Digest([secret; 32]), Timestamp(at)).map(|key: &ApiKey| key.key.clone())

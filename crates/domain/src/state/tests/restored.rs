@@ -4,8 +4,8 @@ use super::layers::{defined, layer, layered, tree};
 use super::*;
 use crate::limits::HISTORY_ROW_BYTES;
 use crate::{
-    ApiKeyId, ClusterId, Digest, Epoch, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, KeyLabel, LayerMode,
-    NewApiKey, PruneRange, Restore, RestoreError, UserId, Version,
+    ApiKeyId, ClusterBootstrap, ClusterId, Digest, Epoch, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, KeyLabel,
+    LayerMode, NewApiKey, PruneRange, Restore, RestoreError, UserId, Version,
 };
 use std::collections::BTreeSet;
 
@@ -39,11 +39,11 @@ fn restore(at: i64, invalid: &[&ConfigId]) -> Restore {
 }
 
 fn bootstrap() -> Command {
-    Command::Bootstrap {
+    Command::Bootstrap(ClusterBootstrap {
         cluster_id: cluster("old"),
         admin_key: admin_key(1),
         active_version: FORMAT_VERSION_MAX,
-    }
+    })
 }
 
 fn kept(key: &str) -> ConfigId {
@@ -112,7 +112,10 @@ fn a_recovery_activates_the_format_version_that_it_needs() {
     for (before, after) in [(FORMAT_VERSION_MIN, needed), (needed + 1, needed + 1)] {
         let (cluster_id, admin_key) = (cluster("old"), admin_key(1));
         let mut state = State::default();
-        accept(&mut state, Command::Bootstrap { cluster_id, admin_key, active_version: before });
+        accept(
+            &mut state,
+            Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version: before }),
+        );
         accept(&mut state, Command::Recover);
         assert_eq!(state.header().active_version, after, "from version {before}");
     }

@@ -4,11 +4,12 @@ use super::{config, content, environment, project, schema};
 use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::state::State;
 use crate::{
-    Actor, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterId, Command, ConfigWrite, Digest,
-    DisplayName, EnvironmentDefinition, Idempotency, KeyLabel, KeyRef, LayerMode, MemberAddress, MemberId,
-    MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectName, PruneRange,
-    Quotas, RequestId, Retention, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaRef, SchemaUpdate,
-    SchemaUse, SchemaVersion, Stamped, Timestamp, UserId, Version,
+    Actor, AdmissionRequest, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterBootstrap, ClusterId,
+    Command, ConfigDeletion, ConfigWrite, Digest, DisplayName, EnvironmentDefinition, Idempotency, KeyLabel,
+    KeyRef, KeyRotation, LayerMode, MemberAddress, MemberId, MemberName, Message, NewApiKey, NewMember,
+    Operation, Permission, Precondition, ProjectChange, ProjectName, PruneRange, Quotas, RequestId,
+    Retention, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
+    SchemaVersion, Stamped, Timestamp, UserId, Version,
 };
 use proptest::prelude::*;
 
@@ -118,11 +119,11 @@ impl CommandRecipe {
         let name = self.project();
         let id = environment(name.as_str(), ["default", "prod", "top"][usize::from(self.environment)]);
         match self.what {
-            0 => Command::Bootstrap {
+            0 => Command::Bootstrap(ClusterBootstrap {
                 cluster_id: ClusterId::parse("c").expect("a name"),
                 admin_key: self.new_key(),
                 active_version: 1 + u32::from(self.detail % 2),
-            },
+            }),
             1 | 2 => Command::CreateProject { name, display_name: DisplayName::default() },
             3 if self.binding > 2 => self.change_project(name),
             31 => Command::PruneHistory {
@@ -135,12 +136,12 @@ impl CommandRecipe {
             },
             3 => {
                 let display_name = DisplayName::parse(&format!("name {}", self.detail)).expect("text");
-                Command::ChangeProject {
+                Command::ChangeProject(ProjectChange {
                     name,
                     display_name: Some(display_name),
                     quotas: None,
                     retention: None,
-                }
+                })
             }
             4 => Command::DeleteProject { name },
             5 | 6 => Command::CreateEnvironment { id },
@@ -150,27 +151,27 @@ impl CommandRecipe {
             21 | 22 => self.transact(state),
             23..=27 => {
                 let (id, message) = (self.config(), Message::default());
-                Command::DeleteConfig { expected: self.precondition(state), id, message }
+                Command::DeleteConfig(ConfigDeletion { expected: self.precondition(state), id, message })
             }
             28 | 29 => {
                 Command::CreateApiKey { project: (self.detail > 1).then_some(name), key: self.new_key() }
             }
-            35 => Command::RotateApiKey {
+            35 => Command::RotateApiKey(KeyRotation {
                 key: KeyRef { project: (self.detail > 1).then_some(name), id: self.key_id() },
                 hash: hash(self.secret),
                 prefix: "gdn_sk_".to_owned(),
                 overlap_ms: u64::from(self.detail % 2) * 1000,
-            },
+            }),
             36 => Command::RaiseEpochs {
                 users: vec![UserId::parse(&format!("u{}", self.name)).expect("an id")],
             },
             37..=40 => self.define_environment(state, id),
             41 => Command::HoldLayers { project: name, hold: self.detail < 4 },
-            32 => Command::AdmitMember {
+            32 => Command::AdmitMember(AdmissionRequest {
                 member: self.new_member(),
                 learner: self.detail > 5,
                 replaces: self.detail.is_multiple_of(3).then(|| self.member_id()),
-            },
+            }),
             33 => Command::RetireMember { id: self.member_id() },
             _ => Command::RevokeApiKey {
                 key: KeyRef { project: (self.detail > 1).then_some(name), id: self.key_id() },
@@ -275,9 +276,8 @@ impl CommandRecipe {
     fn checked(&self, state: &State, command: Command) -> Command {
         let is_layered = match &command {
             Command::DefineEnvironment(_) => true,
-            Command::PutConfig { write: ConfigWrite { id, .. }, .. } | Command::DeleteConfig { id, .. } => {
-                state.is_layered(&id.environment_id())
-            }
+            Command::PutConfig { write: ConfigWrite { id, .. }, .. }
+            | Command::DeleteConfig(ConfigDeletion { id, .. }) => state.is_layered(&id.environment_id()),
             Command::Transact { operations, .. } => {
                 operations.iter().any(|one| state.is_layered(&one.id().environment_id()))
             }
@@ -359,7 +359,7 @@ impl CommandRecipe {
         let quotas = (self.name > 0).then(|| Quotas { documents, ..Quotas::default() });
         let retention = Retention { versions: Some(u64::from(self.detail)), age_ms: None };
         let retention = (self.name < 2).then_some(retention);
-        Command::ChangeProject { name, display_name: None, quotas, retention }
+        Command::ChangeProject(ProjectChange { name, display_name: None, quotas, retention })
     }
 
     /// A transaction with the step's put, a check before it, and sometimes a delete after it.

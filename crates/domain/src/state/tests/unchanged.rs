@@ -105,7 +105,7 @@ fn the_receipt_of_an_unchanged_put_is_stored() {
     let keyed = Stamped { idempotency: Some(idempotency), ..by_system(quiet("a", Precondition::Any)) };
     let applied = state.apply(&keyed);
     let events = applied.committed.expect("a stored receipt").events;
-    assert!(matches!(events[..], [Event::ConfigUnchanged { .. }, Event::ReceiptStored { .. }]), "{events:?}");
+    assert!(matches!(events[..], [Event::ConfigUnchanged { .. }, Event::ReceiptStored(_)]), "{events:?}");
     let changed = put(&id("a"), BindingChange::Keep, None, Precondition::Present);
     accept(&mut state, changed);
     let Outcome::Replayed { receipt: Receipt::ConfigUnchanged(config), .. } = state.apply(&keyed).outcome

@@ -3,7 +3,7 @@
 use super::*;
 use crate::node::auto_replace::SilentMembers;
 use application::ports::{MemberFault, Membership as _, MembershipError};
-use domain::{MemberAddress, MemberId, MemberName, NewMember};
+use domain::{AdmissionRequest, MemberAddress, MemberId, MemberName, NewMember};
 use std::sync::atomic::Ordering;
 
 /// Retries a change until the cluster has the `expected` members: pairs of an id and whether the member is a voter.
@@ -65,8 +65,9 @@ async fn members(node: &RaftNode) -> Vec<(u64, bool)> {
 async fn one_request_replaces_a_member_and_a_refused_one_removes_none() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
-    let replace =
-        |member, old| Command::AdmitMember { member, learner: false, replaces: MemberId::new(old).ok() };
+    let replace = |member, old| {
+        Command::AdmitMember(AdmissionRequest { member, learner: false, replaces: MemberId::new(old).ok() })
+    };
     let absent =
         NewMember { peer_addr: MemberAddress::parse("127.0.0.1:1").expect("an address"), ..member.clone() };
     let leader = trio.leader().await;
@@ -97,8 +98,13 @@ async fn an_unfinished_admission_blocks_the_next_one_until_it_is_cancelled() {
     let (id, name) = (MemberId::new(55).expect("an id"), MemberName::parse("absent").expect("a name"));
     let absent = NewMember { id, name, peer_addr: address("127.0.0.1:1"), api_url: address("http://a") };
     let leader = trio.node(trio.leader().await);
-    propose(leader, Command::AdmitMember { member: absent, learner: false, replaces: None }).await;
-    let replace = Command::AdmitMember { member, learner: false, replaces: MemberId::new(11).ok() };
+    propose(
+        leader,
+        Command::AdmitMember(AdmissionRequest { member: absent, learner: false, replaces: None }),
+    )
+    .await;
+    let replace =
+        Command::AdmitMember(AdmissionRequest { member, learner: false, replaces: MemberId::new(11).ok() });
     assert_eq!(fault(leader.change(stamped(replace.clone())).await), Some(MemberFault::Busy));
     leader.change(stamped(Command::RetireMember { id })).await.expect("cancelled");
     change(leader, replace, &[(22, true), (33, true), (44, true)]).await;
@@ -112,7 +118,8 @@ async fn an_unfinished_admission_blocks_the_next_one_until_it_is_cancelled() {
 async fn the_next_leader_finishes_an_interrupted_replacement() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
-    let replace = Command::AdmitMember { member, learner: false, replaces: MemberId::new(11).ok() };
+    let replace =
+        Command::AdmitMember(AdmissionRequest { member, learner: false, replaces: MemberId::new(11).ok() });
     for n in 1..3 {
         // The lock is never released, so this process cannot change the membership.
         std::mem::forget(trio.node(n).shared.changing.lock().await);
@@ -185,7 +192,8 @@ async fn a_member_with_a_new_disk_joins_under_a_new_id() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
     let lost = MemberId::new(11).expect("an id");
-    let admit = |learner| Command::AdmitMember { member: member.clone(), learner, replaces: None };
+    let admit =
+        |learner| Command::AdmitMember(AdmissionRequest { member: member.clone(), learner, replaces: None });
     change(trio.node(1), Command::RetireMember { id: lost }, &[(22, true), (33, true)]).await;
     change(trio.node(1), admit(true), &[(22, true), (33, true), (44, false)]).await;
     until("a learner with the data", || trio.node(0).health().bootstrapped).await;

@@ -2,7 +2,7 @@
 
 use super::super::backup::{self, BackupReader};
 use super::*;
-use domain::{EnvironmentDefinition, Revision};
+use domain::{ConfigDeletion, EnvironmentDefinition, Revision};
 
 /// Wraps a command as if it had been checked against the layers of other environments.
 fn layered(command: Command) -> Command {
@@ -48,11 +48,11 @@ pub(super) fn filled(dir: &Path) -> Store {
             put(1, 1, Precondition::Absent),
             put(1, 2, Precondition::Present),
             put(2, 3, Precondition::Absent),
-            Command::DeleteConfig {
+            Command::DeleteConfig(ConfigDeletion {
                 id: config_id(2),
                 expected: Precondition::Present,
                 message: Message::default(),
-            },
+            }),
             layered(Command::DefineEnvironment(EnvironmentDefinition {
                 id: EnvironmentId {
                     project: config_id(1).project,
@@ -112,11 +112,11 @@ fn a_backup_does_not_contain_later_changes() {
     let dir = tempfile::tempdir().expect("a folder");
     let (store, file) = (filled(dir.path()), dir.path().join("backup"));
     let (origin, view) = store.backup_view(Timestamp(9)).expect("a view");
-    let gone = layered(Command::DeleteConfig {
+    let gone = layered(Command::DeleteConfig(ConfigDeletion {
         id: config_id(1),
         expected: Precondition::Present,
         message: Message::default(),
-    });
+    }));
     store.apply(items(&[gone], 20)).expect("applies");
     store.checkpoint().expect("writes");
     let mut bytes = Vec::new();

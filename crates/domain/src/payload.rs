@@ -1,8 +1,11 @@
-//! The writes that commands contain: documents and schemas.
+//! The payloads of commands that have more than two fields.
 
+use crate::format_version::{format_version_min, is_format_version_min};
 use crate::{
-    BindingChange, ChangeKind, ConfigId, Content, Description, Dialect, EnvironmentId, EnvironmentName,
-    LayerMode, Precondition, Revision, SchemaId, SchemaMode, SchemaRef, SchemaUse, SchemaVersion, Version,
+    BindingChange, ChangeKind, ClusterId, ConfigId, Content, Description, Dialect, Digest, DisplayName,
+    EnvironmentId, EnvironmentName, KeyRef, LayerMode, MemberId, Message, NewApiKey, NewMember, Precondition,
+    ProjectName, Quotas, Retention, Revision, SchemaId, SchemaMode, SchemaRef, SchemaUse, SchemaVersion,
+    Version,
 };
 use serde::{Deserialize, Serialize};
 
@@ -80,4 +83,54 @@ pub struct SchemaUpdate {
     /// The schema versions that the new version refers to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uses: Vec<SchemaUse>,
+}
+
+/// The id, the format version and the first administrator key of a new cluster.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ClusterBootstrap {
+    pub cluster_id: ClusterId,
+    pub admin_key: NewApiKey,
+    #[serde(default = "format_version_min", skip_serializing_if = "is_format_version_min")]
+    pub active_version: u32,
+}
+
+/// A change to a project. `None` leaves a value unchanged.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ProjectChange {
+    pub name: ProjectName,
+    pub display_name: Option<DisplayName>,
+    pub quotas: Option<Quotas>,
+    pub retention: Option<Retention>,
+}
+
+/// A request to delete a config.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ConfigDeletion {
+    pub id: ConfigId,
+    pub expected: Precondition,
+    pub message: Message,
+}
+
+/// The new secret of an API key.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct KeyRotation {
+    pub key: KeyRef,
+    /// SHA-256 of the new secret.
+    pub hash: Digest,
+    /// The first characters of the new secret, for display.
+    pub prefix: String,
+    /// How long the previous secret stays valid, in milliseconds.
+    #[serde(default)]
+    pub overlap_ms: u64,
+}
+
+/// A request to admit a node as a member.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct AdmissionRequest {
+    pub member: NewMember,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub learner: bool,
+    /// A member to retire in the same revision.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<MemberId>,
 }
