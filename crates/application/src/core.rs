@@ -5,8 +5,8 @@ use crate::layers::MergeCache;
 use crate::ports::{Consensus, ConsensusError, Consistency, Freshness, StateReader, View, Violation};
 use crate::{ChangeResult, CommitMode, Env, Error, KeyFilter, RequestContext, ResourceKind};
 use domain::{
-    Command, EnvironmentId, FORMAT_VERSION_MIN, Outcome, Permission, ProjectName, Receipt, Rejection,
-    RequestId, Resource, Revision, SchemaId, Stamped, State,
+    Command, EnvironmentId, FORMAT_VERSION_MIN, Outcome, Permission, ProjectName, Proposal, Receipt,
+    Rejection, RequestId, Resource, Revision, SchemaId, State,
 };
 use std::sync::Arc;
 
@@ -111,26 +111,26 @@ impl Core {
         ctx: &RequestContext,
         command: Command,
     ) -> Result<ChangeResult<Receipt>, Error> {
-        let stamped = self.env.stamp(ctx, command);
-        self.require_version(stamped.command.format_version()).await?;
+        let proposal = self.env.proposal(ctx, command);
+        self.require_version(proposal.command.format_version()).await?;
         if ctx.dry_run {
             let view = self.state.view(Freshness::LINEARIZABLE).await?;
             let mut state = State::clone(&view.state);
-            let applied = state.apply(&stamped);
+            let applied = state.apply(&proposal);
             let may_read = |permission: Permission, resource: Resource<'_>| {
-                ctx.require(&view, permission, resource, stamped.at).is_ok()
+                ctx.require(&view, permission, resource, proposal.at).is_ok()
             };
-            let effects = effects(&view, &stamped.command, applied.committed.as_ref(), &may_read)?;
+            let effects = effects(&view, &proposal.command, applied.committed.as_ref(), &may_read)?;
             return self
                 .answered(ctx, applied.outcome, CommitMode::DryRun(effects), Some(view.state.revision()))
                 .await;
         }
-        if stamped.command.content_bytes() >= LARGE_COMMAND_BYTES
-            && let Some(rejection) = self.refused(&stamped).await?
+        if proposal.command.content_bytes() >= LARGE_COMMAND_BYTES
+            && let Some(rejection) = self.refused(&proposal).await?
         {
             return Err(self.refusal(ctx, rejection).await);
         }
-        self.answered(ctx, self.consensus.propose(stamped).await?, CommitMode::Committed, None).await
+        self.answered(ctx, self.consensus.propose(proposal).await?, CommitMode::Committed, None).await
     }
 
     /// Fails unless the format version is active. A stale view can confirm this, because activation is permanent.
@@ -148,10 +148,10 @@ impl Core {
     /// Why the current state would reject a command; `None` if it would accept the command. This check keeps rejected
     /// documents out of the replicated log. If a stale view rejects the command, a linearizable view must confirm the
     /// rejection.
-    async fn refused(&self, stamped: &Stamped<Command>) -> Result<Option<Rejection>, Error> {
+    async fn refused(&self, proposal: &Proposal<Command>) -> Result<Option<Rejection>, Error> {
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = self.state.view(freshness).await?;
-            let Err(rejection) = view.state.would_accept(stamped) else { return Ok(None) };
+            let Err(rejection) = view.state.would_accept(proposal) else { return Ok(None) };
             if freshness.consistency == Consistency::Linearizable {
                 return Ok(Some(rejection));
             }

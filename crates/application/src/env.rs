@@ -3,7 +3,7 @@
 use crate::RequestContext;
 use crate::debug::debug_by_name;
 use crate::ports::{Clock, IdGenerator};
-use domain::{Command, Stamped};
+use domain::{Command, Proposal};
 use std::sync::Arc;
 
 /// The sources of time and ids for use cases.
@@ -19,9 +19,9 @@ debug_by_name!(Env);
 
 impl Env {
     /// Adds the actor, the time, and the id and origin of the request to a command.
-    pub fn stamp(&self, ctx: &RequestContext, command: Command) -> Stamped<Command> {
+    pub fn proposal(&self, ctx: &RequestContext, command: Command) -> Proposal<Command> {
         let user_rights = ctx.user_rights.as_ref().map(|user_rights| Arc::new(user_rights.about(&command)));
-        Stamped {
+        Proposal {
             command,
             actor: ctx.actor.clone(),
             request_id: ctx.request_id.clone(),

@@ -18,7 +18,7 @@ use std::sync::Arc;
 ///
 /// All random and time-dependent values are chosen before a command is proposed.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Stamped<C> {
+pub struct Proposal<C> {
     pub command: C,
     /// The actor that issued the command.
     pub actor: Actor,
@@ -169,7 +169,7 @@ impl Command {
     }
 }
 
-impl<C> Stamped<C> {
+impl<C> Proposal<C> {
     /// The principal: the actor with the rights of the request.
     pub fn principal(&self) -> Principal<'_> {
         Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }

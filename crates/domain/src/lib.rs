@@ -46,7 +46,7 @@ pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
 pub use change_action::ChangeAction;
 pub use command::{
-    BindingChange, Command, NewApiKey, Operation, Precondition, Provenance, PruneRange, Stamped,
+    BindingChange, Command, NewApiKey, Operation, Precondition, Proposal, Provenance, PruneRange,
 };
 pub use digest::Digest;
 pub use document::{Content, ContentError};

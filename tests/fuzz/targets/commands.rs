@@ -2,7 +2,7 @@
 //! and applying a command never panics and changes nothing if it is refused.
 
 use adapter_raft::codec::command::{decode_command, decode_outcome, encode_command, encode_outcome};
-use domain::{Actor, Command, ConfigWrite, Outcome, Precondition, Row, Stamped, State};
+use domain::{Actor, Command, ConfigWrite, Outcome, Precondition, Proposal, Row, State};
 use fuzz::Target;
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
@@ -12,16 +12,16 @@ fn fixtures() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/adapters/raft/fixtures/commands")
 }
 
-fn fixture(name: &str) -> Stamped<Command> {
+fn fixture(name: &str) -> Proposal<Command> {
     let path = fixtures().join(format!("{name}.bin"));
     let bytes = std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     decode_command(&bytes).expect("a fixture is a command")
 }
 
 /// The commands that create a state in which the fixtures have an effect.
-pub fn settled_commands() -> Vec<Stamped<Command>> {
+pub fn settled_commands() -> Vec<Proposal<Command>> {
     let names = ["bootstrap", "create_project", "create_environment", "create_schema", "create_api_key"];
-    let by_the_cluster = |name: &str| Stamped { actor: Actor::System, ..fixture(name) };
+    let by_the_cluster = |name: &str| Proposal { actor: Actor::System, ..fixture(name) };
     let mut put = by_the_cluster("put_unbound");
     if let Command::PutConfig { write: ConfigWrite { expected, checked, .. }, .. } = &mut put.command {
         (*expected, *checked) = (Precondition::Absent, None);
@@ -43,7 +43,7 @@ fn rows(state: &State) -> Vec<Row> {
 }
 
 /// Applies a command, and checks the invariants that hold for every outcome.
-fn apply(state: &mut State, command: &Stamped<Command>) {
+fn apply(state: &mut State, command: &Proposal<Command>) {
     let (before, revision) = (rows(state), state.revision());
     let applied = state.apply(command);
     match &applied.outcome {

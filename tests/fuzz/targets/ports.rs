@@ -9,8 +9,8 @@ use application::ports::{
 };
 use async_trait::async_trait;
 use domain::{
-    ApiKeyId, Content, Digest, EnvironmentId, MemberId, Outcome, RequestId, SchemaId, SchemaVersion, Stamped,
-    Timestamp,
+    ApiKeyId, Content, Digest, EnvironmentId, MemberId, Outcome, Proposal, RequestId, SchemaId,
+    SchemaVersion, Timestamp,
 };
 use std::sync::{Arc, PoisonError, RwLock};
 
@@ -48,7 +48,7 @@ impl ReplaceablePorts {
 
 #[async_trait]
 impl Consensus for ReplaceablePorts {
-    async fn propose(&self, command: Stamped<domain::Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, command: Proposal<domain::Command>) -> Result<Outcome, ConsensusError> {
         self.now().consensus.propose(command).await
     }
 }
@@ -73,7 +73,7 @@ impl ClusterView for ReplaceablePorts {
 
 #[async_trait]
 impl Membership for ReplaceablePorts {
-    async fn change(&self, command: Stamped<domain::Command>) -> Result<MembershipOutcome, MembershipError> {
+    async fn change(&self, command: Proposal<domain::Command>) -> Result<MembershipOutcome, MembershipError> {
         self.now().membership.change(command).await
     }
 

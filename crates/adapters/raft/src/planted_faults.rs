@@ -4,13 +4,13 @@ use crate::store::marker::Marker;
 use crate::type_config::{LogId, TypeConfig};
 use domain::{
     BindingChange, Command, ConfigDeletion, ConfigId, ConfigWrite, EnvironmentId, LayerMode, Operation,
-    Precondition, Revision, Stamped, State,
+    Precondition, Proposal, Revision, State,
 };
 use openraft::raft::VoteRequest;
 pub(crate) use planted::{Fault, is};
 
 /// Checks the expected version against this node's state only, and removes it from the command.
-pub(crate) fn compared_here(state: &State, mut command: Stamped<Command>) -> Stamped<Command> {
+pub(crate) fn compared_here(state: &State, mut command: Proposal<Command>) -> Proposal<Command> {
     if let Command::PutConfig { write: ConfigWrite { id, expected, .. }, .. } = &mut command.command
         && let Precondition::Version(version) = *expected
         && state.config(id).is_some_and(|config| config.version == version)
@@ -24,7 +24,7 @@ pub(crate) fn compared_here(state: &State, mut command: Stamped<Command>) -> Sta
 const HALVED_EVERY: u64 = 7;
 
 /// Alters a committed command.
-pub(crate) fn altered(state: &State, mut command: Stamped<Command>) -> Stamped<Command> {
+pub(crate) fn altered(state: &State, mut command: Proposal<Command>) -> Proposal<Command> {
     if let Command::Layered { checked, command } = &mut command.command
         && is_unnoticed(state, *checked, command)
     {
@@ -95,7 +95,7 @@ fn is_overlooked(state: &State, own: &EnvironmentId, near: &ConfigId) -> bool {
 }
 
 /// Treats the document as checked against the schema version in force.
-fn repinned(state: &State, mut command: Stamped<Command>) -> Stamped<Command> {
+fn repinned(state: &State, mut command: Proposal<Command>) -> Proposal<Command> {
     if let Command::PutConfig { write: ConfigWrite { id, binding, checked, .. }, .. } = &mut command.command {
         let binding = match binding {
             BindingChange::Keep => state.config(id).and_then(|config| config.binding.clone()),

@@ -9,7 +9,7 @@ use crate::state_machine::{BUILDING, CURRENT, StateMachine};
 use crate::store::{DiskEngine, Store, snapshot};
 use crate::type_config::{LeaderId, LogEntry, LogId, Payload, RaftSnapshot, TypeConfig};
 use bytes::Bytes;
-use domain::{Actor, Command, DisplayName, ProjectName, Provenance, RequestId, Stamped, Timestamp};
+use domain::{Actor, Command, DisplayName, ProjectName, Proposal, Provenance, RequestId, Timestamp};
 use openraft::storage::{RaftSnapshotBuilder as _, RaftStateMachine as _};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::vote::RaftLeaderId as _;
@@ -117,9 +117,9 @@ impl Disk for FreeBytes {
     }
 }
 
-fn new_project() -> Stamped<Command> {
+fn new_project() -> Proposal<Command> {
     let name = ProjectName::parse("p").expect("a name");
-    Stamped {
+    Proposal {
         command: Command::CreateProject { name, display_name: DisplayName::default() },
         actor: Actor::System,
         request_id: RequestId::parse("r").expect("an id"),

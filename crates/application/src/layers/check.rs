@@ -59,7 +59,7 @@ impl LayerChecks {
         let command = Command::Layered { checked: view.state.revision(), command: Box::new(command) };
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let mut state = State::clone(&view.state);
-        let applied = state.apply(&self.core.env.stamp(&alone, command.clone()));
+        let applied = state.apply(&self.core.env.proposal(&alone, command.clone()));
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.core.refusal(ctx, rejection).await);
         }

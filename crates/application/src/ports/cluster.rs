@@ -2,7 +2,7 @@
 
 use super::ConsensusError;
 use async_trait::async_trait;
-use domain::{ClusterId, Command, MemberId, Rejection, Revision, Stamped};
+use domain::{ClusterId, Command, MemberId, Proposal, Rejection, Revision};
 
 /// The role of a member in consensus.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -131,7 +131,7 @@ pub trait Membership: Send + Sync {
     /// - When it returns, this node knows the new membership.
     /// - Admitting an existing member changes nothing; an interrupted admission is completed.
     /// - Other commands fail.
-    async fn change(&self, command: Stamped<Command>) -> Result<MembershipOutcome, MembershipError>;
+    async fn change(&self, command: Proposal<Command>) -> Result<MembershipOutcome, MembershipError>;
 
     /// Transfers leadership to the member `to`, or to the most up-to-date member. Returns the new leader.
     async fn transfer(&self, to: Option<MemberId>) -> Result<MemberId, MembershipError>;

@@ -1,7 +1,7 @@
 //! Committing commands to the replicated state.
 
 use async_trait::async_trait;
-use domain::{Command, Outcome, Stamped};
+use domain::{Command, Outcome, Proposal};
 
 /// The reason why a command or a read has no result.
 #[derive(Debug, thiserror::Error)]
@@ -40,5 +40,5 @@ pub trait Consensus: Send + Sync {
     /// - The outcome is durable on a majority of the members.
     /// - After an error, the command was not accepted and never will be. The exceptions are
     ///   [`ConsensusError::OutcomeUnknown`], and `Failed` after shutdown began.
-    async fn propose(&self, command: Stamped<Command>) -> Result<Outcome, ConsensusError>;
+    async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError>;
 }

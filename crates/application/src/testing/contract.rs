@@ -10,8 +10,8 @@ use crate::ports::{
 };
 use domain::{
     Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigWrite, Content, Dialect,
-    DisplayName, Message, Outcome, Precondition, Rejection, RequestId, Revision, Row, SchemaCreation,
-    SchemaId, SchemaMode, SchemaUpdate, SchemaVersion, Stamped, Timestamp, Version,
+    DisplayName, Message, Outcome, Precondition, Proposal, Rejection, RequestId, Revision, Row,
+    SchemaCreation, SchemaId, SchemaMode, SchemaUpdate, SchemaVersion, Timestamp, Version,
 };
 
 /// Runs all checks.
@@ -33,7 +33,7 @@ struct Both<'a> {
 
 impl Both<'_> {
     async fn propose(&self, command: Command) -> Outcome {
-        let stamped = Stamped {
+        let proposal = Proposal {
             command,
             actor: Actor::System,
             request_id: RequestId::parse("req-contract").expect("a constant"),
@@ -42,7 +42,7 @@ impl Both<'_> {
             user_rights: None,
             provenance: domain::Provenance::default(),
         };
-        self.consensus.propose(stamped).await.expect("a healthy cluster accepts proposals")
+        self.consensus.propose(proposal).await.expect("a healthy cluster accepts proposals")
     }
 
     async fn accept(&self, command: Command) -> Revision {

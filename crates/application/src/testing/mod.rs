@@ -25,7 +25,7 @@ use crate::ports::{Clock, KeyMint};
 use crate::{Application, Env, Ports, RequestContext};
 use domain::{
     Actor, ApiKeyId, ClusterBootstrap, ClusterId, Command, FORMAT_VERSION_MAX, KeyLabel, KeyRef, NewApiKey,
-    Permission, RequestId, Stamped,
+    Permission, Proposal, RequestId,
 };
 use std::sync::Arc;
 
@@ -89,7 +89,7 @@ fn bootstrap(node: &SingleNode, clock: &dyn Clock, keys: &dyn KeyMint) -> (Strin
         expires_at: None,
     };
     let cluster_id = ClusterId::parse("test").expect("the constant is an id");
-    node.apply(&Stamped {
+    node.apply(&Proposal {
         command: Command::Bootstrap(ClusterBootstrap {
             cluster_id,
             admin_key,

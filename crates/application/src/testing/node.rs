@@ -10,7 +10,7 @@ use async_trait::async_trait;
 use domain::state::Header;
 use domain::{
     AdmissionRequest, ClusterId, Command, EnvironmentId, FORMAT_VERSION_MAX, FORMAT_VERSION_MIN, MemberId,
-    NewMember, Outcome, Restore, Row, Stamped, State, Timestamp,
+    NewMember, Outcome, Proposal, Restore, Row, State, Timestamp,
 };
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -44,7 +44,7 @@ struct Inner {
     /// The state for stale views, if it is not the newest.
     stale: Option<State>,
     fault: Option<InjectedFault>,
-    injected: VecDeque<Stamped<Command>>,
+    injected: VecDeque<Proposal<Command>>,
     proposals: u64,
     /// Further members, which exist only in the membership.
     others: Vec<NewMember>,
@@ -65,7 +65,7 @@ impl SingleNode {
     }
 
     /// Applies a command regardless of faults, as if another node had proposed it.
-    pub fn apply(&self, command: &Stamped<Command>) -> Outcome {
+    pub fn apply(&self, command: &Proposal<Command>) -> Outcome {
         self.apply_locked(&mut self.inner(), command)
     }
 
@@ -92,7 +92,7 @@ impl SingleNode {
 
     /// Applies `command` directly before the next proposal. If several commands are injected, one is applied before
     /// each proposal.
-    pub fn inject_before_next_proposal(&self, command: Stamped<Command>) {
+    pub fn inject_before_next_proposal(&self, command: Proposal<Command>) {
         self.inner().injected.push_back(command);
     }
 
@@ -130,7 +130,7 @@ impl SingleNode {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn apply_locked(&self, inner: &mut Inner, command: &Stamped<Command>) -> Outcome {
+    fn apply_locked(&self, inner: &mut Inner, command: &Proposal<Command>) -> Outcome {
         let applied = inner.state.apply(command);
         if let Some(entry) = applied.audit {
             self.archive.record_audit(entry);
@@ -145,7 +145,7 @@ impl SingleNode {
 
 #[async_trait]
 impl Consensus for SingleNode {
-    async fn propose(&self, command: Stamped<Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let mut inner = self.inner();
         inner.proposals += 1;
         if let Some(earlier) = inner.injected.pop_front() {
@@ -258,7 +258,7 @@ impl ClusterView for SingleNode {
 
 #[async_trait]
 impl Membership for SingleNode {
-    async fn change(&self, command: Stamped<Command>) -> Result<MembershipOutcome, MembershipError> {
+    async fn change(&self, command: Proposal<Command>) -> Result<MembershipOutcome, MembershipError> {
         if let Some(fault) = self.inner().refusal {
             return Err(refusal(fault));
         }

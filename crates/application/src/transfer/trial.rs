@@ -12,8 +12,8 @@ use crate::trial_archive::{PlannedSchemas, TrialArchive};
 use crate::{Core, Schemas};
 use async_trait::async_trait;
 use domain::{
-    Command, Content, EnvironmentId, Event, NewSchemaVersion, Outcome, SchemaId, SchemaRevision,
-    SchemaVersion, Stamped, State,
+    Command, Content, EnvironmentId, Event, NewSchemaVersion, Outcome, Proposal, SchemaId, SchemaRevision,
+    SchemaVersion, State,
 };
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -62,9 +62,9 @@ impl Trial {
 
 #[async_trait]
 impl Consensus for Trial {
-    async fn propose(&self, stamped: Stamped<Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, proposal: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let mut planned = self.planned();
-        let applied = planned.0.apply(&stamped);
+        let applied = planned.0.apply(&proposal);
         for event in applied.committed.iter().flat_map(|committed| &committed.events) {
             if let Event::SchemaRegistered(NewSchemaVersion { id, version, schema, dialect, uses, .. }) =
                 event
@@ -75,8 +75,8 @@ impl Consensus for Trial {
                     revision: planned.0.revision(),
                     schema: schema.clone(),
                     dialect: *dialect,
-                    at: stamped.at,
-                    by: stamped.actor.clone(),
+                    at: proposal.at,
+                    by: proposal.actor.clone(),
                     uses: uses.clone(),
                 };
                 Arc::make_mut(&mut planned.1).insert((id.clone(), *version), revision);

@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;
-use domain::{Command, DisplayName, ProjectChange, Revision, Stamped};
+use domain::{Command, DisplayName, ProjectChange, Proposal, Revision};
 
 /// The records projected from the replicated state, by revision and index.
 fn projected(world: &World) -> Vec<AuditRecord> {
@@ -24,7 +24,7 @@ fn change(world: &World, count: usize) {
 }
 
 fn commit(world: &World, command: Command) {
-    let outcome = world.test.node.apply(&Stamped {
+    let outcome = world.test.node.apply(&Proposal {
         command,
         actor: world.test.admin.actor.clone(),
         request_id: request_id(),

@@ -233,7 +233,7 @@ async fn a_key_revoked_before_the_commit_changes_nothing() {
     let world = World::new().await;
     let ctx = world.key(&[Permission::DocumentWrite]).await;
     let Actor::ApiKey(key) = ctx.actor.clone() else { panic!("a key") };
-    let revoke = world.test.ports.env.stamp(&world.test.admin, domain::Command::RevokeApiKey { key });
+    let revoke = world.test.ports.env.proposal(&world.test.admin, domain::Command::RevokeApiKey { key });
     world.test.node.inject_before_next_proposal(revoke);
     let request = put_request("a", "1", BindingChange::Keep, Precondition::Absent);
     let refused = world.test.application.configs.put(&ctx, request).await;

@@ -11,7 +11,7 @@ use application::{
 use async_trait::async_trait;
 use domain::{
     BindingChange, Command, Description, Digest, EnvironmentDefinition, EnvironmentId, Idempotency,
-    LayerMode, Message, Permission, Precondition, Rejection, Revision, SchemaMode, Stamped, Version,
+    LayerMode, Message, Permission, Precondition, Proposal, Rejection, Revision, SchemaMode, Version,
 };
 use std::sync::{Arc, Mutex};
 
@@ -139,7 +139,7 @@ async fn a_base_does_not_bypass_read_permissions() {
 
 impl World {
     /// A write of the config `a` through another node.
-    fn rival_layer(&self, name: &str, text: &str) -> Stamped<Command> {
+    fn rival_layer(&self, name: &str, text: &str) -> Proposal<Command> {
         self.rival_write(of(name, "a"), text)
     }
 
@@ -178,7 +178,7 @@ async fn concurrent_changes_of_an_environment_are_combined() {
             is_abstract: false,
             description: description.clone(),
         };
-        let rival = world.test.ports.env.stamp(&world.test.admin, Command::DefineEnvironment(rival));
+        let rival = world.test.ports.env.proposal(&world.test.admin, Command::DefineEnvironment(rival));
         world.test.node.inject_before_next_proposal(rival);
         let base = BaseChange::Set(None);
         let request = UpdateEnvironment { id, expected, base, is_abstract: None, description: None };
@@ -284,7 +284,7 @@ async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
 /// A node that commits a concurrent change right after the next view is taken.
 struct Overtaken {
     node: Arc<SingleNode>,
-    rival: Mutex<Option<Stamped<Command>>>,
+    rival: Mutex<Option<Proposal<Command>>>,
 }
 
 #[async_trait]
@@ -305,7 +305,7 @@ impl StateReader for Overtaken {
 
 impl World {
     /// The application on a node that commits `rival` right after the first view is taken.
-    fn overtaken_by(&self, rival: Stamped<Command>) -> Application {
+    fn overtaken_by(&self, rival: Proposal<Command>) -> Application {
         let mut ports = self.test.ports.clone();
         ports.state = Arc::new(Overtaken { node: self.test.node.clone(), rival: Mutex::new(Some(rival)) });
         Application::new(&ports)
@@ -313,7 +313,7 @@ impl World {
 
     /// Patches a config while another request adds a member to it. `later` is committed between that change and the
     /// patch. Returns the document.
-    async fn patch_overtaken(&self, name: &str, later: Option<Stamped<Command>>) -> Option<String> {
+    async fn patch_overtaken(&self, name: &str, later: Option<Proposal<Command>>) -> Option<String> {
         self.layer(name, "a", LayerMode::Replace, r#"{"x":1}"#).await.expect("accepted");
         if let Some(command) = later {
             self.test.node.inject_before_next_proposal(command);
@@ -337,7 +337,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     let alone = EnvironmentDefinition { id, expected, base: None, is_abstract: false, description };
     let command = Box::new(Command::DefineEnvironment(alone));
     let alone = Command::Layered { checked: Revision(u64::MAX), command };
-    let removal = world.test.ports.env.stamp(&world.test.admin, alone);
+    let removal = world.test.ports.env.proposal(&world.test.admin, alone);
     assert_eq!(world.patch_overtaken("eu", Some(removal)).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
 }
 
@@ -347,7 +347,7 @@ async fn a_concurrent_retry_is_a_replay() {
     let world = World::layered().await;
     let idempotency = Some(Idempotency::new(&world.test.admin.actor, "one", Digest::of(&[b"one"])));
     let ctx = RequestContext { idempotency, ..world.test.admin.clone() };
-    let first = Stamped { idempotency, ..world.rival_layer("prod", "1") };
+    let first = Proposal { idempotency, ..world.rival_layer("prod", "1") };
     let request = PutConfig {
         id: of("prod", "a"),
         content: content("1"),

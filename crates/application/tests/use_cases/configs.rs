@@ -9,7 +9,7 @@ use domain::{
 };
 
 /// A concurrent update of schema `s` by another node.
-fn rival_update(world: &World, text: &str) -> domain::Stamped<Command> {
+fn rival_update(world: &World, text: &str) -> domain::Proposal<Command> {
     let schema_text = Content::from_compact(text).expect("small");
     let command = Command::UpdateSchema(SchemaUpdate {
         id: schema("s"),
@@ -20,7 +20,7 @@ fn rival_update(world: &World, text: &str) -> domain::Stamped<Command> {
         checked: world.test.node.state().revision(),
         uses: Vec::new(),
     });
-    world.test.ports.env.stamp(&world.test.admin, command)
+    world.test.ports.env.proposal(&world.test.admin, command)
 }
 
 #[tokio::test]

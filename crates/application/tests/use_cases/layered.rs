@@ -9,7 +9,7 @@ use application::{
 };
 use domain::{
     BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Description, EnvironmentName,
-    LayerMode, Message, Precondition, RequestId, Revision, Stamped,
+    LayerMode, Message, Precondition, Proposal, RequestId, Revision,
 };
 
 pub const FRESH: Freshness = Freshness::LINEARIZABLE;
@@ -91,7 +91,7 @@ impl World {
     }
 
     /// A write of a whole document through another node, checked on the current state.
-    pub fn rival_write(&self, id: ConfigId, text: &str) -> Stamped<Command> {
+    pub fn rival_write(&self, id: ConfigId, text: &str) -> Proposal<Command> {
         let write = ConfigWrite {
             id,
             content: content(text),
@@ -106,10 +106,10 @@ impl World {
     }
 
     /// A command through another node, checked on the current state.
-    pub fn rival_checked(&self, command: Command) -> Stamped<Command> {
+    pub fn rival_checked(&self, command: Command) -> Proposal<Command> {
         let command = Command::Layered { checked: Revision(u64::MAX), command: Box::new(command) };
         let request_id = RequestId::parse("rival").expect("an id");
-        self.test.ports.env.stamp(&RequestContext { request_id, ..self.test.admin.clone() }, command)
+        self.test.ports.env.proposal(&RequestContext { request_id, ..self.test.admin.clone() }, command)
     }
 
     pub async fn patch_layer(&self, name: &str, key: &str, patch: &str) -> Result<WrittenConfig, Error> {

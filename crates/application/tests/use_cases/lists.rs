@@ -150,7 +150,7 @@ async fn projects_environments_and_schemas_are_listed_in_pages() {
         app.projects.create(&world.test.admin, project(name), DisplayName::default()).await.expect("created");
         world.create_schema(name, "{}").await.expect("created");
         let create = Command::CreateEnvironment { id: environment(name) };
-        world.test.node.apply(&world.test.ports.env.stamp(&world.test.admin, create));
+        world.test.node.apply(&world.test.ports.env.proposal(&world.test.admin, create));
         world.key(&[Permission::KeyRead]).await;
     }
     let admin = &world.test.admin;

@@ -3,12 +3,12 @@
 use crate::world::*;
 use application::Error;
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigWrite, Message, Precondition, Revision, SchemaRef,
-    SchemaUpdate, SchemaVersion, Stamped,
+    BindingChange, ChangeKind, Command, ConfigWrite, Message, Precondition, Proposal, Revision, SchemaRef,
+    SchemaUpdate, SchemaVersion,
 };
 
 impl World {
-    fn rival_put(&self, expected: Precondition) -> Stamped<Command> {
+    fn rival_put(&self, expected: Precondition) -> Proposal<Command> {
         let command = Command::PutConfig {
             write: ConfigWrite {
                 id: config("busy"),
@@ -22,7 +22,7 @@ impl World {
             },
             message: Message::default(),
         };
-        self.test.ports.env.stamp(&self.test.admin, command)
+        self.test.ports.env.proposal(&self.test.admin, command)
     }
 }
 
@@ -73,7 +73,7 @@ async fn a_writer_waits_for_the_end_of_a_hold() {
     world.create_schema("s", "{}").await.expect("created");
     world.test.node.apply(&world.rival_put(Precondition::Absent));
     let hold = Command::HoldSchema { id: schema("s"), hold: true };
-    world.test.node.inject_before_next_proposal(world.test.ports.env.stamp(&world.test.admin, hold));
+    world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, hold));
     let update = Command::UpdateSchema(SchemaUpdate {
         id: schema("s"),
         schema: content("{\"required\":[\"x\"]}"),
@@ -83,7 +83,7 @@ async fn a_writer_waits_for_the_end_of_a_hold() {
         checked: Revision(u64::MAX),
         uses: Vec::new(),
     });
-    world.test.node.inject_before_next_proposal(world.test.ports.env.stamp(&world.test.admin, update));
+    world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, update));
     let refused = world.put_with("busy", "{}", BindingChange::Keep, at(1)).await;
     assert!(
         matches!(refused, Err(Error::ValidationFailed { .. })),

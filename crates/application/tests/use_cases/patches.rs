@@ -4,7 +4,7 @@ use crate::world::*;
 use application::testing::InjectedFault;
 use application::{Error, Patch, PatchConfig, ResourceKind, WrittenConfig};
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigWrite, Message, Permission, Precondition, Rejection, Stamped,
+    BindingChange, ChangeKind, Command, ConfigWrite, Message, Permission, Precondition, Proposal, Rejection,
     Version,
 };
 
@@ -25,7 +25,7 @@ impl World {
     }
 
     /// A concurrent write of the config by another node.
-    fn rival_text(&self, text: &str) -> Stamped<Command> {
+    fn rival_text(&self, text: &str) -> Proposal<Command> {
         let command = Command::PutConfig {
             write: ConfigWrite {
                 id: config("a"),
@@ -39,7 +39,7 @@ impl World {
             },
             message: Message::default(),
         };
-        self.test.ports.env.stamp(&self.test.admin, command)
+        self.test.ports.env.proposal(&self.test.admin, command)
     }
 }
 

@@ -12,7 +12,7 @@ use application::{
 use async_trait::async_trait;
 use domain::{
     Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigRevision, Content, Description,
-    EnvironmentId, EnvironmentName, LayerMode, Message, Outcome, Precondition, Revision, Stamped, State,
+    EnvironmentId, EnvironmentName, LayerMode, Message, Outcome, Precondition, Proposal, Revision, State,
     Version,
 };
 use proptest::prelude::*;
@@ -178,7 +178,7 @@ struct Recorder {
 
 #[async_trait]
 impl Consensus for Recorder {
-    async fn propose(&self, command: Stamped<Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         // Other requests may be committed between a check and its commit.
         let delay = self.states.lock().expect("no panic").len() * 7 % 5;
         for _ in 0..delay {

@@ -116,7 +116,7 @@ async fn a_concurrent_change_to_strict_applies() {
         checked: world.test.node.state().revision(),
         uses: Vec::new(),
     });
-    world.test.node.inject_before_next_proposal(world.test.ports.env.stamp(&world.test.admin, command));
+    world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, command));
     let refusal = world.change("{\"required\":[\"y\"]}", None, false).await;
     assert!(matches!(refusal, Err(Error::SchemaBreaksDocuments(_))), "{refusal:?}");
 }

@@ -32,7 +32,7 @@ fn next_version_of_base(world: &World, text: &str) -> Command {
 
 impl World {
     fn rival(&self, command: Command) {
-        self.test.node.inject_before_next_proposal(self.test.ports.env.stamp(&self.test.admin, command));
+        self.test.node.inject_before_next_proposal(self.test.ports.env.proposal(&self.test.admin, command));
     }
 }
 

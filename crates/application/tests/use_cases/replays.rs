@@ -39,7 +39,7 @@ async fn a_version_pruned_during_a_read_is_reported_as_pruned() {
     world.put("a", "4").await;
     let pruned = vec![PruneRange { id: config("a"), oldest: Version(4), from: Version(0), bytes: None }];
     let ctx = RequestContext::new(Actor::System, world.test.admin.request_id.clone());
-    world.test.node.apply(&world.test.ports.env.stamp(&ctx, Command::PruneHistory { pruned }));
+    world.test.node.apply(&world.test.ports.env.proposal(&ctx, Command::PruneHistory { pruned }));
     let configs = &world.test.application.configs;
     let stale = application::ports::Freshness::STALE;
     for revision in [first, second] {

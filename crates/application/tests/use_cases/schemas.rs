@@ -73,7 +73,10 @@ async fn documents_bound_during_the_check_are_checked_too() {
             },
             message: Message::default(),
         };
-        world.test.node.inject_before_next_proposal(world.test.ports.env.stamp(&world.test.admin, command));
+        world
+            .test
+            .node
+            .inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, command));
     };
     rival("bad", "{}");
     let refused = world.update_schema("s", "{\"required\":[\"x\"]}").await;

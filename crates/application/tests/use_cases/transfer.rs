@@ -57,7 +57,7 @@ fn rival(world: &World) {
         },
         message: Message::default(),
     };
-    world.test.node.inject_before_next_proposal(world.test.ports.env.stamp(&world.test.admin, command));
+    world.test.node.inject_before_next_proposal(world.test.ports.env.proposal(&world.test.admin, command));
 }
 
 #[tokio::test]

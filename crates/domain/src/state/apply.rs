@@ -6,8 +6,8 @@ use crate::limits::{ANSWERS_CLEARED_MAX, ANSWERS_MAX, ANSWERS_PER_PROJECT_MAX};
 use crate::{
     AuditEntry, Command, Commit, ConfigId, ConfigRevision, ConfigTombstone, Digest, Environment, Event,
     LayerMode, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt, NewSchemaVersion, Outcome,
-    ProjectBounds, PrunedVersions, Receipt, Rejection, SchemaId, SchemaRef, SchemaRevision, SchemaVersion,
-    Stamped, Timestamp, Version, WriteReceipt,
+    ProjectBounds, Proposal, PrunedVersions, Receipt, Rejection, SchemaId, SchemaRef, SchemaRevision,
+    SchemaVersion, Timestamp, Version, WriteReceipt,
 };
 use std::collections::BTreeSet;
 
@@ -24,10 +24,10 @@ pub struct ApplyResult {
 
 impl State {
     /// Applies one command. Deterministic and infallible; a rejected command changes nothing.
-    pub fn apply(&mut self, stamped: &Stamped<Command>) -> ApplyResult {
-        let replay = stamped.idempotency.and_then(|own| Some((own, self.answer(&own.key, stamped.at)?)));
+    pub fn apply(&mut self, proposal: &Proposal<Command>) -> ApplyResult {
+        let replay = proposal.idempotency.and_then(|own| Some((own, self.answer(&own.key, proposal.at)?)));
         if let Some((own, answer)) = replay {
-            let outcome = if let Err(denied) = identify(self, stamped.principal(), stamped.at) {
+            let outcome = if let Err(denied) = identify(self, proposal.principal(), proposal.at) {
                 Outcome::Rejected { revision: self.revision(), rejection: Rejection::Denied(denied) }
             } else if own.request == answer.request {
                 Outcome::Replayed { revision: answer.revision, receipt: answer.receipt.clone() }
@@ -37,14 +37,14 @@ impl State {
             };
             return ApplyResult { outcome, committed: None, audit: None };
         }
-        match decide(self, stamped) {
+        match decide(self, proposal) {
             Err(rejection) => {
                 let outcome = Outcome::Rejected { revision: self.revision(), rejection };
                 ApplyResult { outcome, committed: None, audit: None }
             }
             // Nothing changed, and there is no idempotency key to store a receipt for.
             Ok(events)
-                if stamped.idempotency.is_none()
+                if proposal.idempotency.is_none()
                     && !events.is_empty()
                     && events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. })) =>
             {
@@ -53,22 +53,22 @@ impl State {
                 ApplyResult { outcome, committed: None, audit: None }
             }
             Ok(mut events) => {
-                events.extend(self.expired_answers(stamped));
-                events.extend(stamped.idempotency.map(|own| {
+                events.extend(self.expired_answers(proposal));
+                events.extend(proposal.idempotency.map(|own| {
                     Event::ReceiptStored(NewReceipt {
                         key: own.key,
                         request: own.request,
-                        project: stamped.command.project().cloned(),
+                        project: proposal.command.project().cloned(),
                     })
                 }));
-                let at = self.time_of(stamped.at);
+                let at = self.time_of(proposal.at);
                 let is_recovery = matches!(events.first(), Some(Event::ClusterRestored { .. }));
                 let committed = Commit {
                     revision: if is_recovery { self.revision_after_loss(at) } else { self.revision().next() },
                     at,
-                    actor: stamped.actor.clone(),
-                    request_id: stamped.request_id.clone(),
-                    provenance: stamped.provenance.clone(),
+                    actor: proposal.actor.clone(),
+                    request_id: proposal.request_id.clone(),
+                    provenance: proposal.provenance.clone(),
                     events,
                 };
                 let audit = evolve(self, &committed);
@@ -80,12 +80,12 @@ impl State {
     }
 
     /// Fails with the rejection that the command would get if it were applied now, with its own timestamp.
-    pub fn would_accept(&self, stamped: &Stamped<Command>) -> Result<(), Rejection> {
-        let replayed = stamped.idempotency.is_some_and(|own| self.answer(&own.key, stamped.at).is_some());
-        if replayed { Ok(()) } else { decide(self, stamped).map(drop) }
+    pub fn would_accept(&self, proposal: &Proposal<Command>) -> Result<(), Rejection> {
+        let replayed = proposal.idempotency.is_some_and(|own| self.answer(&own.key, proposal.at).is_some());
+        if replayed { Ok(()) } else { decide(self, proposal).map(drop) }
     }
 
-    /// The time to record for a command stamped `at`. It is never earlier than the previous command's time, even if a
+    /// The time to record for a command with the time `at`. It is never earlier than the previous command's time, even if a
     /// new leader's clock is behind, because reads by time rely on this order. Expiry uses the leader's clock instead
     /// of the recorded time, so one wrong clock cannot expire anything permanently.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
@@ -94,15 +94,15 @@ impl State {
 
     /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. A project
     /// never causes evictions in a project that has fewer receipts.
-    fn expired_answers(&self, stamped: &Stamped<Command>) -> Vec<Event> {
-        if stamped.idempotency.is_none() {
+    fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
+        if proposal.idempotency.is_none() {
             return Vec::new();
         }
-        let expired = |key: &&Digest| self.answer(key, stamped.at).is_none();
+        let expired = |key: &&Digest| self.answer(key, proposal.at).is_none();
         let oldest = self.answers_by_age.values().take_while(expired).take(ANSWERS_CLEARED_MAX);
         let mut gone: BTreeSet<Digest> = oldest.copied().collect();
         let excess = |answers: usize, max: usize| (answers + 1).saturating_sub(max).min(ANSWERS_CLEARED_MAX);
-        let project = stamped.command.project().cloned();
+        let project = proposal.command.project().cloned();
         if let Some(own) = self.answers_by_project.get(&project) {
             gone.extend(own.values().take(excess(own.len(), ANSWERS_PER_PROJECT_MAX)));
         }

@@ -19,8 +19,8 @@ use super::{Row, RowKey, State};
 use crate::{
     Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content,
     Dialect, DisplayName, EnvironmentId, EnvironmentName, Message, Outcome, Precondition, ProjectName,
-    Rejection, RequestId, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef,
-    SchemaUpdate, SchemaVersion, Stamped, Timestamp,
+    Proposal, Rejection, RequestId, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef,
+    SchemaUpdate, SchemaVersion, Timestamp,
 };
 use std::collections::BTreeMap;
 
@@ -45,8 +45,8 @@ fn content(text: &str) -> Content {
     Content::from_compact(text).expect("small")
 }
 
-fn by(actor: Actor, command: Command, at: i64) -> Stamped<Command> {
-    Stamped {
+fn by(actor: Actor, command: Command, at: i64) -> Proposal<Command> {
+    Proposal {
         command,
         actor,
         request_id: RequestId::parse("req").expect("an id"),
@@ -57,7 +57,7 @@ fn by(actor: Actor, command: Command, at: i64) -> Stamped<Command> {
     }
 }
 
-fn by_system(command: Command) -> Stamped<Command> {
+fn by_system(command: Command) -> Proposal<Command> {
     by(Actor::System, command, 1000)
 }
 

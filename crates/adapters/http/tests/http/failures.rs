@@ -5,7 +5,7 @@ use application::ports::{ChangeSignal, Consensus, ConsensusError, Freshness, Sta
 use application::testing::InjectedFault;
 use async_trait::async_trait;
 use axum::body::Body;
-use domain::{Command, EnvironmentId, Outcome, Stamped};
+use domain::{Command, EnvironmentId, Outcome, Proposal};
 use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;
@@ -64,7 +64,7 @@ struct BrokenStore {
 
 #[async_trait]
 impl Consensus for BrokenStore {
-    async fn propose(&self, _: Stamped<Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, _: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         if self.stuck {
             std::future::pending::<()>().await;
         }

@@ -13,8 +13,8 @@ use application::{Application, Ports};
 use axum::Router;
 use axum::body::Body;
 use domain::{
-    Actor, ApiKeyId, Command, Digest, KeyLabel, NewApiKey, Outcome, Permission, Provenance, RequestId,
-    Stamped,
+    Actor, ApiKeyId, Command, Digest, KeyLabel, NewApiKey, Outcome, Permission, Proposal, Provenance,
+    RequestId,
 };
 use http::{HeaderMap, Request, StatusCode};
 use http_body_util::BodyExt;
@@ -265,7 +265,7 @@ impl Server {
             key_prefixes: None,
             expires_at: None,
         };
-        let made = self.test.node.apply(&Stamped {
+        let made = self.test.node.apply(&Proposal {
             command: Command::CreateApiKey { project: None, key },
             actor: Actor::System,
             request_id: RequestId::parse("req-key").expect("an id"),

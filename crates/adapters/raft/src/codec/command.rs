@@ -5,7 +5,7 @@
 
 use super::row;
 use bytes::Bytes;
-use domain::{ClusterBootstrap, Command, FORMAT_VERSION_MAX, Outcome, Stamped, Timestamp};
+use domain::{ClusterBootstrap, Command, FORMAT_VERSION_MAX, Outcome, Proposal, Timestamp};
 use std::io;
 
 /// The newest command version that this release can apply.
@@ -15,7 +15,7 @@ pub const COMMAND_VERSION_MAX: u32 = 2;
 const TAKEN_VERSION: u8 = 2;
 
 /// Encodes a command for the log.
-pub fn encode_command(command: &Stamped<Command>) -> io::Result<Vec<u8>> {
+pub fn encode_command(command: &Proposal<Command>) -> io::Result<Vec<u8>> {
     row::encode(command)
 }
 
@@ -29,27 +29,27 @@ pub fn taken(command: &[u8], at: Timestamp) -> Bytes {
     bytes.into()
 }
 
-fn decode(bytes: &[u8]) -> io::Result<Stamped<Command>> {
+fn decode(bytes: &[u8]) -> io::Result<Proposal<Command>> {
     let Some((&TAKEN_VERSION, rest)) = bytes.split_first() else { return row::decode(bytes) };
     let (at, command) = rest.split_first_chunk::<8>().ok_or(io::ErrorKind::UnexpectedEof)?;
-    let mut stamped: Stamped<Command> = row::decode(command)?;
-    stamped.at = Timestamp(i64::from_be_bytes(*at));
-    Ok(stamped)
+    let mut proposal: Proposal<Command> = row::decode(command)?;
+    proposal.at = Timestamp(i64::from_be_bytes(*at));
+    Ok(proposal)
 }
 
 /// Decodes a command from the log. A failure means that the release is older than the cluster or that the log
 /// is damaged; the node must stop.
-pub fn decode_command(bytes: &[u8]) -> io::Result<Stamped<Command>> {
-    let stamped = decode(bytes).map_err(|error| {
+pub fn decode_command(bytes: &[u8]) -> io::Result<Proposal<Command>> {
+    let proposal = decode(bytes).map_err(|error| {
         let message = format!("this program cannot decode a committed command ({error}) and must stop");
         io::Error::new(io::ErrorKind::InvalidData, message)
     })?;
     if let Command::ActivateVersion { version }
-    | Command::Bootstrap(ClusterBootstrap { active_version: version, .. }) = stamped.command
+    | Command::Bootstrap(ClusterBootstrap { active_version: version, .. }) = proposal.command
     {
         check_supported(version)?;
     }
-    Ok(stamped)
+    Ok(proposal)
 }
 
 /// Fails if the cluster uses a format version that this release does not support; the node must stop.

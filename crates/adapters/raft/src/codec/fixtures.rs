@@ -9,9 +9,9 @@ use domain::{
     Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content, Dialect, Digest, DisplayName,
     EnvironmentId, EnvironmentName, Epoch, Grant, Idempotency, KeyLabel, KeyRef, KeyRotation, MemberAddress,
     MemberId, MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectChange,
-    ProjectName, Provenance, PruneRange, Quotas, RequestId, Retention, Revision, RoleName, SchemaCreation,
-    SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse, SchemaVersion, Stamped, Timestamp,
-    TraceId, UserId, UserRights, Version,
+    ProjectName, Proposal, Provenance, PruneRange, Quotas, RequestId, Retention, Revision, RoleName,
+    SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse, SchemaVersion,
+    Timestamp, TraceId, UserId, UserRights, Version,
 };
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -319,7 +319,7 @@ fn anchor_audit() -> Command {
 fn every_command_ever_written_still_decodes() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/commands");
     for (n, (name, command)) in commands().into_iter().chain(layers::commands()).enumerate() {
-        let stamped = Stamped {
+        let proposal = Proposal {
             command,
             actor: match (n, name) {
                 (0, _) => Actor::System,
@@ -346,13 +346,13 @@ fn every_command_ever_written_still_decodes() {
         };
         let path = dir.join(format!("{name}.bin"));
         if std::env::var_os("NEW_FIXTURES").is_some() && !path.exists() {
-            std::fs::write(&path, encode_command(&stamped).expect("encodes")).expect("writes");
+            std::fs::write(&path, encode_command(&proposal).expect("encodes")).expect("writes");
         }
         let bytes = std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-        assert_eq!(decode_command(&bytes).expect(name), stamped, "{name}");
+        assert_eq!(decode_command(&bytes).expect(name), proposal, "{name}");
         // Members that run an older release must decode the commands that this release writes.
-        assert_eq!(encode_command(&stamped).expect("encodes"), bytes, "{name} is encoded in another way");
-        assert_eq!(stamped.command.format_version() > 1, OF_VERSION_2.contains(&name), "{name}");
+        assert_eq!(encode_command(&proposal).expect("encodes"), bytes, "{name} is encoded in another way");
+        assert_eq!(proposal.command.format_version() > 1, OF_VERSION_2.contains(&name), "{name}");
     }
 }
 
@@ -368,7 +368,7 @@ fn a_command_in_the_log_has_the_time_of_the_leader() {
     }
     let bytes = std::fs::read(&path).expect("a fixture");
     assert_eq!(taken(&asked, at), bytes);
-    let expected = Stamped { at, ..decode_command(&asked).expect("a command") };
+    let expected = Proposal { at, ..decode_command(&asked).expect("a command") };
     assert_eq!(decode_command(&bytes).expect("an accepted command"), expected);
     for end in 0..bytes.len() {
         assert!(decode_command(&bytes[..end]).is_err(), "cut at {end}");

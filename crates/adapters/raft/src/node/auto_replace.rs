@@ -9,7 +9,7 @@ use super::by_name::add;
 use super::{NodeState, RaftNode};
 use crate::network::ANY_NODE;
 use crate::type_config::{NodeId, PeerInfo};
-use domain::{Actor, Command, MemberId, Provenance, RequestId, Stamped};
+use domain::{Actor, Command, MemberId, Proposal, Provenance, RequestId};
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver as _;
 use std::collections::BTreeMap;
@@ -143,7 +143,7 @@ async fn remove(
     lost: NodeId,
     name: &str,
 ) -> Result<(), Box<dyn Error + Send + Sync>> {
-    let command = Stamped {
+    let command = Proposal {
         command: Command::RetireMember { id: MemberId::new(lost)? },
         actor: Actor::System,
         request_id: RequestId::parse(REQUEST)?,

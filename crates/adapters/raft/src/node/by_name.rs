@@ -15,8 +15,8 @@ use super::join::{JoinReply, wait_to_join};
 use crate::network::{ANY_NODE, NodeStatus};
 use crate::type_config::{NodeId, PeerInfo, StoredMembership};
 use domain::{
-    Actor, AdmissionRequest, Command, MemberAddress, MemberId, MemberName, NewMember, Provenance, RequestId,
-    Stamped,
+    Actor, AdmissionRequest, Command, MemberAddress, MemberId, MemberName, NewMember, Proposal, Provenance,
+    RequestId,
 };
 use futures::future::join_all;
 use serde_json::json;
@@ -123,7 +123,7 @@ pub(super) async fn add(
         peer_addr: MemberAddress::parse(&info.peer_addr)?,
         api_url: MemberAddress::parse(&info.api_url)?,
     };
-    let command = Stamped {
+    let command = Proposal {
         command: Command::AdmitMember(AdmissionRequest { member, learner, replaces: None }),
         actor: Actor::System,
         request_id: RequestId::parse(request)?,

@@ -18,7 +18,7 @@ use crate::network::NodeStatus;
 use crate::space::MEASURE_INTERVAL;
 use crate::type_config::{NodeId, Payload};
 use bytes::Bytes;
-use domain::{Actor, ClusterBootstrap, Command, NewApiKey, RequestId, Stamped, Timestamp};
+use domain::{Actor, ClusterBootstrap, Command, NewApiKey, Proposal, RequestId, Timestamp};
 use futures::TryFutureExt as _;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
@@ -216,7 +216,7 @@ async fn name_cluster(shared: &NodeState, admin_key: NewApiKey) -> io::Result<()
 }
 
 fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> io::Result<Payload> {
-    let command = Stamped {
+    let command = Proposal {
         command: Command::Bootstrap(ClusterBootstrap {
             cluster_id: shared.cluster_id.clone(),
             admin_key,

@@ -110,12 +110,12 @@ struct MembershipChange<'a> {
 
 impl MembershipChange<'_> {
     async fn run(&self) -> Result<MembershipReceipt, ChangeError> {
-        let stamped =
+        let proposal =
             decode_command(&self.payload).map_err(|error| ChangeError::NotDone(error.to_string()))?;
         let _turn = self.turn().await?;
         self.confirm().await?;
         self.settle().await?;
-        match stamped.command {
+        match proposal.command {
             Command::AdmitMember(AdmissionRequest { member, learner, replaces }) => {
                 self.admit(&Admission { member, learner }, replaces).await
             }

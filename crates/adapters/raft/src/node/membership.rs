@@ -9,7 +9,7 @@ use crate::type_config::NodeId;
 use application::ports::{ConsensusError, Membership, MembershipError, MembershipOutcome};
 use async_trait::async_trait;
 use bytes::Bytes;
-use domain::{Command, MemberId, Outcome, Revision, Stamped};
+use domain::{Command, MemberId, Outcome, Proposal, Revision};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,7 +32,7 @@ enum Question {
 
 #[async_trait]
 impl Membership for RaftNode {
-    async fn change(&self, command: Stamped<Command>) -> Result<MembershipOutcome, MembershipError> {
+    async fn change(&self, command: Proposal<Command>) -> Result<MembershipOutcome, MembershipError> {
         let done = self.shared.change_members(&command).await?;
         self.shared.hear(done.index).await;
         Ok(MembershipOutcome { revision: Revision(done.revision), changed: done.changed })
@@ -64,7 +64,7 @@ impl NodeState {
     /// Changes the membership through the leader.
     pub(super) async fn change_members(
         self: &Arc<Self>,
-        command: &Stamped<Command>,
+        command: &Proposal<Command>,
     ) -> Result<MembershipReceipt, MembershipError> {
         let payload = encode_command(command).map_err(|error| ConsensusError::Failed(error.into()))?;
         self.ask_leader(&Question::MembershipChange(payload.into())).await

@@ -14,7 +14,7 @@ use crate::type_config::{NodeId, Payload};
 use application::ports::{Consensus, ConsensusError};
 use async_trait::async_trait;
 use bytes::Bytes;
-use domain::{Command, Outcome, Stamped};
+use domain::{Command, Outcome, Proposal};
 use openraft::async_runtime::WatchReceiver as _;
 use std::sync::atomic::Ordering;
 use tokio::time::{Instant, timeout_at};
@@ -38,7 +38,7 @@ pub(super) async fn propose_here(
 
 #[async_trait]
 impl Consensus for RaftNode {
-    async fn propose(&self, command: Stamped<Command>) -> Result<Outcome, ConsensusError> {
+    async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let shared = &*self.shared;
         #[cfg(feature = "simulation")]
         let command = if is(Fault::VersionInHandler) {

@@ -14,7 +14,7 @@ use crate::state_machine::{CURRENT, item};
 use crate::store::{DiskEngine, Store, snapshot};
 use crate::type_config::{LogEntry, LogId, NodeId, Payload, PeerInfo, RaftMembership};
 use domain::{
-    Actor, ClusterId, Command, MemberId, Provenance, RequestId, Revision, Stamped, State, Timestamp,
+    Actor, ClusterId, Command, MemberId, Proposal, Provenance, RequestId, Revision, State, Timestamp,
 };
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _};
@@ -207,7 +207,7 @@ fn on_fatal() -> OnFatal {
 }
 
 fn payload(command: Command, now: Timestamp) -> io::Result<Payload> {
-    let command = Stamped {
+    let command = Proposal {
         command,
         actor: Actor::System,
         request_id: RequestId::parse("recover").map_err(io::Error::other)?,

@@ -13,7 +13,7 @@ use crate::{NodeConfig, NodeMember};
 use application::ports::{ClusterView as _, Consensus as _, Freshness, StateReader as _};
 use domain::{
     Actor, ClusterId, Command, Content, Dialect, Digest, DisplayName, KeyLabel, NewApiKey, Outcome,
-    ProjectName, RequestId, SchemaCreation, SchemaId, SchemaMode, SchemaName, Stamped, Timestamp,
+    ProjectName, Proposal, RequestId, SchemaCreation, SchemaId, SchemaMode, SchemaName, Timestamp,
 };
 use openraft::async_runtime::WatchReceiver as _;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
@@ -185,11 +185,11 @@ async fn create(node: &RaftNode, name: &str) -> Outcome {
 }
 
 async fn propose(node: &RaftNode, command: Command) -> Outcome {
-    node.propose(stamped(command)).await.expect("an outcome")
+    node.propose(proposal(command)).await.expect("an outcome")
 }
 
-fn stamped(command: Command) -> Stamped<Command> {
-    Stamped {
+fn proposal(command: Command) -> Proposal<Command> {
+    Proposal {
         command,
         actor: Actor::System,
         request_id: RequestId::parse("r").expect("an id"),

@@ -136,10 +136,10 @@ impl Space {
         let level = self.cluster_level();
         // A malformed command is refused elsewhere.
         level != Level::Ample
-            && decode_command(command).is_ok_and(|stamped| match level {
+            && decode_command(command).is_ok_and(|proposal| match level {
                 Level::Ample => false,
-                Level::Low => stamped.command.grows(),
-                Level::Full => !stamped.command.is_upkeep(),
+                Level::Low => proposal.command.grows(),
+                Level::Full => !proposal.command.is_upkeep(),
             })
     }
 

@@ -4,7 +4,7 @@ use super::*;
 use crate::codec::command::encode_command;
 use domain::{
     Actor, Command, ConfigDeletion, ConfigId, ConfigKey, EnvironmentName, Message, Precondition, ProjectName,
-    Provenance, RequestId, Stamped, Timestamp,
+    Proposal, Provenance, RequestId, Timestamp,
 };
 use std::time::Duration;
 
@@ -48,7 +48,7 @@ impl World {
 }
 
 fn encoded(command: Command) -> Vec<u8> {
-    let stamped = Stamped {
+    let proposal = Proposal {
         command,
         actor: Actor::System,
         request_id: RequestId::parse("r").expect("an id"),
@@ -57,7 +57,7 @@ fn encoded(command: Command) -> Vec<u8> {
         user_rights: None,
         provenance: Provenance::default(),
     };
-    encode_command(&stamped).expect("bytes")
+    encode_command(&proposal).expect("bytes")
 }
 
 fn project() -> ProjectName {

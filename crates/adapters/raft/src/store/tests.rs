@@ -13,8 +13,8 @@ use application::ports::Archive as _;
 use domain::{
     Actor, BindingChange, ChangeKind, ClusterBootstrap, ClusterId, Command, ConfigDeletion, ConfigId,
     ConfigKey, ConfigWrite, Content, Digest, DisplayName, EnvironmentId, EnvironmentName, FORMAT_VERSION_MAX,
-    KeyLabel, Message, NewApiKey, Precondition, ProjectName, RequestId, SchemaCreation, SchemaId, SchemaName,
-    SchemaRef, SchemaUpdate, SchemaVersion, Stamped, Timestamp, Version,
+    KeyLabel, Message, NewApiKey, Precondition, ProjectName, Proposal, RequestId, SchemaCreation, SchemaId,
+    SchemaName, SchemaRef, SchemaUpdate, SchemaVersion, Timestamp, Version,
 };
 use futures::FutureExt as _;
 use openraft::vote::RaftLeaderId as _;
@@ -140,8 +140,8 @@ fn command() -> impl Strategy<Value = Command> {
     ]
 }
 
-fn stamped(command: Command, at: i64) -> Stamped<Command> {
-    Stamped {
+fn proposal(command: Command, at: i64) -> Proposal<Command> {
+    Proposal {
         command,
         actor: Actor::System,
         request_id: RequestId::parse("r-1").expect("an id"),
@@ -156,7 +156,7 @@ fn items(commands: &[Command], from: u64) -> Vec<ApplyItem> {
     let numbered = commands.iter().zip(from..);
     numbered
         .map(|(command, index)| {
-            let bytes = encode_command(&stamped(command.clone(), i64::try_from(index).expect("small")));
+            let bytes = encode_command(&proposal(command.clone(), i64::try_from(index).expect("small")));
             ApplyItem { log_id: log_id(index), content: LogContent::Command(bytes.expect("encodes").into()) }
         })
         .collect()
@@ -325,7 +325,7 @@ fn a_damaged_snapshot_changes_nothing() {
 fn a_command_of_a_newer_release_fails_and_changes_nothing() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());
-    let newer = stamped(Command::ActivateVersion { version: FORMAT_VERSION_MAX + 1 }, 1);
+    let newer = proposal(Command::ActivateVersion { version: FORMAT_VERSION_MAX + 1 }, 1);
     let newer = encode_command(&newer).expect("encodes");
     for bytes in [&[9_u8, 1, 2][..], &[1, 0xff], &[], &newer] {
         let item = ApplyItem {

@@ -4,8 +4,8 @@ use super::*;
 use application::ports::View;
 use application::testing::EPOCH_MS;
 use domain::{
-    Actor, Command, DisplayName, Outcome, RequestId, Revision, SchemaCreation, SchemaMode, SchemaUpdate,
-    SchemaUse, SchemaVersion, Stamped, Timestamp,
+    Actor, Command, DisplayName, Outcome, Proposal, RequestId, Revision, SchemaCreation, SchemaMode,
+    SchemaUpdate, SchemaUse, SchemaVersion, Timestamp,
 };
 
 /// A project that registers its schemas in the same way as the use cases do.
@@ -23,7 +23,7 @@ impl Registry {
     }
 
     fn apply(&self, command: Command) {
-        let outcome = self.node.apply(&Stamped {
+        let outcome = self.node.apply(&Proposal {
             command,
             actor: Actor::System,
             request_id: RequestId::parse("req").expect("an id"),

@@ -65,13 +65,13 @@ impl Decision<'_> {
             return Err(Rejection::LimitReached { limit, max });
         }
         let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
-        let previous_until = overlap.map(|overlap| Timestamp(self.stamped.at.0.saturating_add(overlap)));
+        let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
         let (key, prefix) = (key.clone(), prefix.clone());
         Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
     }
 
     fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
-        let may = may_grant(self.state, self.stamped.principal(), key, self.stamped.at);
+        let may = may_grant(self.state, self.proposal.principal(), key, self.proposal.at);
         if may.map_err(Rejection::Denied)? { Ok(()) } else { Err(Rejection::GrantExceedsOwn) }
     }
 
@@ -98,8 +98,8 @@ impl Decision<'_> {
             environments: new.environments.clone(),
             key_prefixes: new.key_prefixes.clone(),
             expires_at: new.expires_at,
-            created_at: self.stamped.at,
-            created_by: self.stamped.actor.clone(),
+            created_at: self.proposal.at,
+            created_by: self.proposal.actor.clone(),
             revision: self.state.revision().next(),
             previous: None,
         }

@@ -109,7 +109,7 @@ impl Decision<'_> {
             content: write.content.clone(),
             digest,
             created_at: current
-                .map_or_else(|| self.state.time_of(self.stamped.at), |config| config.created_at),
+                .map_or_else(|| self.state.time_of(self.proposal.at), |config| config.created_at),
             message: message.clone(),
             mode: write.mode,
             inherits_binding,
@@ -129,7 +129,7 @@ impl Decision<'_> {
         }
         let followed = binding.filter(|binding| binding.pinned.is_none());
         let series = followed.and_then(|binding| self.state.schema(&write.id.schema_id(&binding.schema)));
-        match series.filter(|schema| schema.is_held(self.stamped.at)) {
+        match series.filter(|schema| schema.is_held(self.proposal.at)) {
             Some(schema) => Err(Rejection::SchemaHeld(schema.id.clone())),
             None => Ok(()),
         }

@@ -141,7 +141,7 @@ impl Decision<'_> {
     /// Every caller that may change a document of the project may block layer changes by other requests.
     pub(super) fn hold_layers(&self, project: &ProjectName, hold: bool) -> Result<Vec<Event>, Rejection> {
         let writes = [Permission::DocumentWrite, Permission::EnvironmentWrite];
-        let (who, at) = (self.stamped.principal(), self.stamped.at);
+        let (who, at) = (self.proposal.principal(), self.proposal.at);
         crate::access::authorize_somewhere(self.state, who, &writes, project, at)
             .map_err(Rejection::Denied)?;
         self.existing_project(project)?;

@@ -58,7 +58,7 @@ impl Decision<'_> {
     /// Rejects the change while another request blocks changes to configs in the project.
     pub(super) fn not_held(&self, project: &ProjectName) -> Result<(), Rejection> {
         let hold = self.state.project(project).and_then(|project| project.layers_hold.as_ref());
-        match hold.filter(|hold| hold.holds(&self.stamped.request_id, self.stamped.at)) {
+        match hold.filter(|hold| hold.holds(&self.proposal.request_id, self.proposal.at)) {
             Some(_) => Err(Rejection::LayersHeld(project.clone())),
             None => Ok(()),
         }
@@ -85,7 +85,7 @@ impl Decision<'_> {
             );
         }
         for schema in near.iter().filter_map(|name| self.state.schema(&id.schema_id(name))) {
-            if schema.is_held(self.stamped.at) {
+            if schema.is_held(self.proposal.at) {
                 return Err(Rejection::SchemaHeld(schema.id.clone()));
             }
             if schema.revision > checked {

@@ -13,15 +13,21 @@ mod schema;
 use super::State;
 use crate::access::{Permission, Resource, authorize};
 use crate::limits::{EPOCHS_MAX, EPOCHS_RAISED_MAX};
-use crate::{Actor, AuditAnchor, AuditPosition, Command, Event, Limit, Rejection, Revision, Stamped, UserId};
+use crate::{
+    Actor, AuditAnchor, AuditPosition, Command, Event, Limit, Proposal, Rejection, Revision, UserId,
+};
 use std::collections::BTreeSet;
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
 /// have been revoked since the request was admitted.
-pub fn decide(state: &State, stamped: &Stamped<Command>) -> Result<Vec<Event>, Rejection> {
-    let events = Decision { state, stamped, checked: None }.events(&stamped.command)?;
+pub fn decide(state: &State, proposal: &Proposal<Command>) -> Result<Vec<Event>, Rejection> {
+    let events = Decision { state, proposal, checked: None }.events(&proposal.command)?;
     // This check comes last, so that callers without a permission learn nothing.
-    if state.header.read_only && !stamped.command.is_upkeep() { Err(Rejection::ReadOnly) } else { Ok(events) }
+    if state.header.read_only && !proposal.command.is_upkeep() {
+        Err(Rejection::ReadOnly)
+    } else {
+        Ok(events)
+    }
 }
 
 impl Decision<'_> {
@@ -64,14 +70,14 @@ impl Decision<'_> {
 /// The inputs of one decision.
 struct Decision<'a> {
     state: &'a State,
-    stamped: &'a Stamped<Command>,
+    proposal: &'a Proposal<Command>,
     /// The revision at which the effects on layered environments were checked; `None` if they were not.
     checked: Option<Revision>,
 }
 
 impl Decision<'_> {
     fn require(&self, permission: Permission, resource: Resource<'_>) -> Result<(), Rejection> {
-        authorize(self.state, self.stamped.principal(), permission, resource, self.stamped.at)
+        authorize(self.state, self.proposal.principal(), permission, resource, self.proposal.at)
             .map_err(Rejection::Denied)
     }
 
@@ -96,7 +102,7 @@ impl Decision<'_> {
         self.require_system()?;
         let late = |last: &AuditAnchor| cut.number < last.cut.number || end.number < last.end.number;
         let replaced = self.state.header.audit_anchor.as_ref().is_some_and(late);
-        let anchor = AuditAnchor { cut, end, at: self.stamped.at };
+        let anchor = AuditAnchor { cut, end, at: self.proposal.at };
         Ok(if replaced { Vec::new() } else { vec![Event::AuditAnchored { anchor }] })
     }
 
@@ -111,7 +117,7 @@ impl Decision<'_> {
     }
 
     fn require_system(&self) -> Result<(), Rejection> {
-        match self.stamped.actor {
+        match self.proposal.actor {
             Actor::System => Ok(()),
             Actor::ApiKey(_) | Actor::User(_) => Err(Rejection::Denied(crate::access::Denial::OutOfScope)),
         }

@@ -262,7 +262,7 @@ fn rights_from_before_the_current_epoch_are_refused() {
     // Only the system actor raises epochs.
     let user_rights =
         UserRights { epoch: Epoch(1), grants: vec![grant(None, BuiltInRole::PlatformAdmin)], as_of: None };
-    let asked = Stamped {
+    let asked = Proposal {
         user_rights: Some(user_rights.into()),
         provenance: crate::Provenance::default(),
         ..by(actor.clone(), Command::RaiseEpochs { users: vec![ann()] }, 1)

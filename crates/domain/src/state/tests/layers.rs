@@ -236,11 +236,11 @@ fn a_schema_is_checked_against_inherited_documents() {
 fn a_hold_lets_only_its_request_change_layers() {
     let mut state = tree();
     let held = by(Actor::System, Command::HoldLayers { project: project("p"), hold: true }, 1000);
-    let holder = Stamped { request_id: RequestId::parse("holder").expect("an id"), ..held };
+    let holder = Proposal { request_id: RequestId::parse("holder").expect("an id"), ..held };
     assert!(matches!(state.apply(&holder).outcome, Outcome::Accepted { .. }));
     let command = layer(&state, "prod", LayerMode::Replace, Precondition::Any);
     assert_eq!(reject(&mut state, command.clone()), Rejection::LayersHeld(project("p")));
-    let own = Stamped { command: command.clone(), ..holder };
+    let own = Proposal { command: command.clone(), ..holder };
     assert!(matches!(state.clone().apply(&own).outcome, Outcome::Accepted { .. }));
     let later = by(Actor::System, command, 1000 + crate::limits::SCHEMA_HOLD_MS);
     assert!(matches!(state.apply(&later).outcome, Outcome::Accepted { .. }), "a hold expires");
@@ -286,12 +286,12 @@ fn naive(state: &State, id: &ConfigId) -> Vec<ConfigId> {
     }
 }
 
-fn run(steps: &[CommandRecipe], mut check: impl FnMut(&State, &Stamped<Command>, &State, bool)) -> State {
+fn run(steps: &[CommandRecipe], mut check: impl FnMut(&State, &Proposal<Command>, &State, bool)) -> State {
     let mut state = State::default();
     for (number, step) in steps.iter().enumerate() {
-        let (before, stamped) = (state.clone(), step.stamped(&state, number));
-        let accepted = state.apply(&stamped).committed.is_some();
-        check(&before, &stamped, &state, accepted);
+        let (before, proposal) = (state.clone(), step.proposal(&state, number));
+        let accepted = state.apply(&proposal).committed.is_some();
+        check(&before, &proposal, &state, accepted);
     }
     state
 }
@@ -342,7 +342,7 @@ proptest! {
     /// The tag of an effective document changes whenever its layers do.
     #[test]
     fn a_tag_identifies_one_document(steps in layered_steps()) {
-        run(&steps, |before, stamped, after, _| {
+        run(&steps, |before, proposal, after, _| {
             for environment in ["default", "prod", "top"] {
                 let id = config("p0", environment, "a");
                 let versions = |state: &State| -> Vec<_> {
@@ -350,7 +350,7 @@ proptest! {
                 };
                 let same = versions(before) == versions(after);
                 let tags = (before.layer_tag(&id), after.layer_tag(&id));
-                assert!(same || tags.0 != tags.1, "{stamped:?}: {tags:?}");
+                assert!(same || tags.0 != tags.1, "{proposal:?}: {tags:?}");
             }
         });
     }
@@ -358,8 +358,8 @@ proptest! {
     /// A change in a layered environment is accepted only if nothing above or below it has changed since its check.
     #[test]
     fn accepted_layers_were_checked_on_fresh_data(steps in layered_steps()) {
-        run(&steps, |before, stamped, _, accepted| {
-            let (checked, command) = match &stamped.command {
+        run(&steps, |before, proposal, _, accepted| {
+            let (checked, command) = match &proposal.command {
                 Command::Layered { checked, command } => (Some(*checked), &**command),
                 command => (None, command),
             };

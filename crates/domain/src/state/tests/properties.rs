@@ -19,8 +19,8 @@ fn run(
     let mut state = State::default();
     for (number, step) in steps.iter().enumerate() {
         let before = state.clone();
-        let stamped = step.stamped(&state, number);
-        let applied = state.apply(&stamped);
+        let proposal = step.proposal(&state, number);
+        let applied = state.apply(&proposal);
         check(&before, &applied, &state)?;
     }
     Ok(state)
@@ -150,9 +150,9 @@ proptest! {
         let mut other = State::default();
         let mut number = 0;
         let state = run(&steps, |before, applied, _| {
-            let stamped = steps[number].stamped(before, number);
+            let proposal = steps[number].proposal(before, number);
             number += 1;
-            prop_assert_eq!(&other.apply(&stamped).outcome, &applied.outcome);
+            prop_assert_eq!(&other.apply(&proposal).outcome, &applied.outcome);
             Ok(())
         })?;
         assert_same(&state, &other)?;
@@ -234,7 +234,7 @@ proptest! {
     fn accepted_checks_are_fresh(steps in steps()) {
         let mut number = 0;
         run(&steps, |before, applied, after| {
-            let stamped = steps[number].stamped(before, number);
+            let proposal = steps[number].proposal(before, number);
             number += 1;
             for event in applied.committed.iter().flat_map(|committed| &committed.events) {
                 if let Event::ConfigPut(NewConfigVersion { id, binding: Some(binding), schema, .. }) = event {
@@ -242,10 +242,10 @@ proptest! {
                     let version = binding.pinned.unwrap_or(series.latest);
                     prop_assert!((series.first..=series.latest).contains(&version));
                     prop_assert_eq!(schema.as_ref().map(|schema| schema.version), Some(version));
-                    let crate::Command::PutConfig { write: ConfigWrite { checked, .. }, .. } = &stamped.command else { continue };
+                    let crate::Command::PutConfig { write: ConfigWrite { checked, .. }, .. } = &proposal.command else { continue };
                     prop_assert_eq!(checked, schema);
                 }
-                if let crate::Command::UpdateSchema(SchemaUpdate { id, checked, .. }) = &stamped.command {
+                if let crate::Command::UpdateSchema(SchemaUpdate { id, checked, .. }) = &proposal.command {
                     let strict = after.schema(id).is_some_and(|s| s.mode == crate::SchemaMode::Strict);
                     let late = after.followers_after(id, None).any(|c| c.revision > *checked);
                     prop_assert!(!strict || !late, "a document put after the check follows the schema");

@@ -77,13 +77,13 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     let actor = ann();
     let who = Principal { actor: &actor, user_rights: Some(&member) };
     let make = Command::CreateApiKey { project: Some(here.clone()), key: new_key("k", 1, None) };
-    let mut stamped = by(ann(), make, 1000);
-    stamped.user_rights = Some(member.clone().into());
-    let outcome = state.apply(&stamped).outcome;
+    let mut proposal = by(ann(), make, 1000);
+    proposal.user_rights = Some(member.clone().into());
+    let outcome = state.apply(&proposal).outcome;
     let denied = Rejection::Denied(Denial::OutOfScope);
     assert!(matches!(&outcome, Outcome::Rejected { rejection, .. } if *rejection == denied), "{outcome:?}");
-    stamped.user_rights = Some(admin(Some(again), None).into());
-    assert!(matches!(state.apply(&stamped).outcome, Outcome::Accepted { .. }));
+    proposal.user_rights = Some(admin(Some(again), None).into());
+    assert!(matches!(state.apply(&proposal).outcome, Outcome::Accepted { .. }));
     let created = state.api_key(&key_ref("k")).cloned().expect("a key");
     assert_eq!(may_grant(&state, who, &created, Timestamp(0)), Ok(false));
     let permissions = BTreeSet::from([READ]);
@@ -186,9 +186,9 @@ fn api_keys_made_by_includes_keys_that_a_users_keys_created() {
             permissions: BTreeSet::from([READ, Permission::KeyWrite]),
             ..new_key(id, secret, None)
         };
-        let mut stamped = by(actor, Command::CreateApiKey { project: Some(project("p")), key }, 1000);
-        stamped.user_rights = Some(admin(None, None).into());
-        assert!(matches!(state.apply(&stamped).outcome, Outcome::Accepted { .. }));
+        let mut proposal = by(actor, Command::CreateApiKey { project: Some(project("p")), key }, 1000);
+        proposal.user_rights = Some(admin(None, None).into());
+        assert!(matches!(state.apply(&proposal).outcome, Outcome::Accepted { .. }));
     };
     maker(&mut state, ann(), "one", 1);
     maker(&mut state, Actor::ApiKey(key_ref("one")), "two", 2);

@@ -7,9 +7,9 @@ use crate::{
     Actor, AdmissionRequest, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterBootstrap, ClusterId,
     Command, ConfigDeletion, ConfigWrite, Digest, DisplayName, EnvironmentDefinition, Idempotency, KeyLabel,
     KeyRef, KeyRotation, LayerMode, MemberAddress, MemberId, MemberName, Message, NewApiKey, NewMember,
-    Operation, Permission, Precondition, ProjectChange, ProjectName, PruneRange, Quotas, RequestId,
+    Operation, Permission, Precondition, ProjectChange, ProjectName, Proposal, PruneRange, Quotas, RequestId,
     Retention, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
-    SchemaVersion, Stamped, Timestamp, UserId, Version,
+    SchemaVersion, Timestamp, UserId, Version,
 };
 use proptest::prelude::*;
 
@@ -82,10 +82,10 @@ impl CommandRecipe {
         Self { what, project, environment, name, secret, detail, binding, aimed: true, actor }
     }
 
-    pub fn stamped(&self, state: &State, number: usize) -> Stamped<Command> {
+    pub fn proposal(&self, state: &State, number: usize) -> Proposal<Command> {
         let owner = self.actor.is_multiple_of(2).then(|| self.project());
         let key = KeyRef { project: owner, id: self.key_id() };
-        Stamped {
+        Proposal {
             command: self.checked(state, self.command(state)),
             actor: if self.actor < 6 { Actor::System } else { Actor::ApiKey(key) },
             request_id: RequestId::parse(&format!("req-{number}")).expect("an id"),

@@ -26,9 +26,9 @@ fn transact(operations: Vec<Operation>) -> Command {
     Command::Transact { operations, message: Message::default() }
 }
 
-fn keyed(command: Command, key: &str, request: &str, at: i64) -> Stamped<Command> {
+fn keyed(command: Command, key: &str, request: &str, at: i64) -> Proposal<Command> {
     let idempotency = Idempotency::new(&Actor::System, key, Digest::of(&[request.as_bytes()]));
-    Stamped { idempotency: Some(idempotency), ..by(Actor::System, command, at) }
+    Proposal { idempotency: Some(idempotency), ..by(Actor::System, command, at) }
 }
 
 fn with_project() -> State {
@@ -117,7 +117,7 @@ fn a_retry_with_a_revoked_key_is_denied() {
         expires_at: Some(Timestamp(100)),
     };
     accept(&mut state, Command::CreateApiKey { project: key.project.clone(), key: new });
-    let request = |at| Stamped {
+    let request = |at| Proposal {
         actor: Actor::ApiKey(key.clone()),
         ..keyed(put(&id("a"), BindingChange::Keep, None, Precondition::Absent), "k", "r", at)
     };

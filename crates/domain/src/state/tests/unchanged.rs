@@ -102,7 +102,7 @@ fn the_receipt_of_an_unchanged_put_is_stored() {
     let mut state = with_project();
     accept(&mut state, quiet("a", Precondition::Absent));
     let idempotency = Idempotency::new(&Actor::System, "key", Digest::of(&[b"request"]));
-    let keyed = Stamped { idempotency: Some(idempotency), ..by_system(quiet("a", Precondition::Any)) };
+    let keyed = Proposal { idempotency: Some(idempotency), ..by_system(quiet("a", Precondition::Any)) };
     let applied = state.apply(&keyed);
     let events = applied.committed.expect("a stored receipt").events;
     assert!(matches!(events[..], [Event::ConfigUnchanged { .. }, Event::ReceiptStored(_)]), "{events:?}");

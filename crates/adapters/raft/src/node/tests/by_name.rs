@@ -11,7 +11,7 @@ async fn change(node: &RaftNode, command: Command, expected: &[(u64, bool)]) {
     let deadline = Instant::now() + DEADLINE;
     loop {
         // An attempt without a response may have succeeded.
-        let _ = node.change(stamped(command.clone())).await;
+        let _ = node.change(proposal(command.clone())).await;
         let members = members(node).await;
         if members == expected {
             return;
@@ -76,14 +76,14 @@ async fn one_request_replaces_a_member_and_a_refused_one_removes_none() {
         (replace(member.clone(), 99), MemberFault::NotFound),
         (replace(member.clone(), 44), MemberFault::Exists),
     ] {
-        let refused = trio.node(leader).change(stamped(command)).await;
+        let refused = trio.node(leader).change(proposal(command)).await;
         assert_eq!(fault(refused), Some(expected));
     }
     assert_eq!(members(trio.node(leader)).await, [(11, true), (22, true), (33, true)]);
     change(trio.node(1), replace(member.clone(), 11), &[(22, true), (33, true), (44, true)]).await;
-    let voter_for_voter = trio.node(1).change(stamped(replace(member.clone(), 33))).await;
+    let voter_for_voter = trio.node(1).change(proposal(replace(member.clone(), 33))).await;
     assert_eq!(fault(voter_for_voter), Some(MemberFault::Exists));
-    let repeated = trio.node(2).change(stamped(replace(member, 11))).await;
+    let repeated = trio.node(2).change(proposal(replace(member, 11))).await;
     assert!(!repeated.expect("a retry is safe").changed);
     for n in 0..3 {
         trio.stop(n).await;
@@ -105,8 +105,8 @@ async fn an_unfinished_admission_blocks_the_next_one_until_it_is_cancelled() {
     .await;
     let replace =
         Command::AdmitMember(AdmissionRequest { member, learner: false, replaces: MemberId::new(11).ok() });
-    assert_eq!(fault(leader.change(stamped(replace.clone())).await), Some(MemberFault::Busy));
-    leader.change(stamped(Command::RetireMember { id })).await.expect("cancelled");
+    assert_eq!(fault(leader.change(proposal(replace.clone())).await), Some(MemberFault::Busy));
+    leader.change(proposal(Command::RetireMember { id })).await.expect("cancelled");
     change(leader, replace, &[(22, true), (33, true), (44, true)]).await;
     for n in 0..3 {
         trio.stop(n).await;
@@ -124,7 +124,7 @@ async fn the_next_leader_finishes_an_interrupted_replacement() {
         // The lock is never released, so this process cannot change the membership.
         std::mem::forget(trio.node(n).shared.changing.lock().await);
     }
-    let outcome = trio.node(1).propose(stamped(replace)).await;
+    let outcome = trio.node(1).propose(proposal(replace)).await;
     assert!(matches!(outcome, Ok(Outcome::Accepted { .. })), "{outcome:?}");
     assert_eq!(members(trio.node(1)).await, [(11, true), (22, true), (33, true)]);
     for n in 1..3 {
