@@ -39,7 +39,7 @@ impl Moment {
             Self::Now => Ok(Instant { revision: newest, time: None }),
             // The revision may exist on another node.
             Self::Revision(wanted) if wanted > newest && view.stale_for_ms.is_some() => {
-                Err(Error::Behind { at: newest.0, wanted: wanted.0 })
+                Err(Error::Behind { at: newest, wanted })
             }
             Self::Revision(wanted) if wanted > newest => Err(Error::FutureRevision { wanted, newest }),
             Self::Revision(revision) => {

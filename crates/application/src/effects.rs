@@ -42,9 +42,9 @@ pub struct Effect {
     /// The name of the entity with its owners, such as `demo/default/checkout.limits`.
     pub name: String,
     /// The version before; 0 if the entity does not exist, `None` if it has no versions.
-    pub from_version: Option<u64>,
+    pub from_version: Option<Version>,
     /// The version afterwards.
-    pub to_version: Option<u64>,
+    pub to_version: Option<Version>,
     /// The content before, if any.
     pub before: Option<Content>,
     /// The content afterwards, if any.
@@ -107,9 +107,9 @@ fn compared(effect: &Effect) -> Result<Option<Difference>, Error> {
         return Ok(None);
     }
     let versions = Versions {
-        from: Version(effect.from_version.unwrap_or_default()),
+        from: effect.from_version.unwrap_or_default(),
         from_content: effect.before.clone(),
-        to: Version(effect.to_version.unwrap_or_default()),
+        to: effect.to_version.unwrap_or_default(),
         to_content: effect.after.clone(),
     };
     difference(&versions).map(Some)
@@ -132,16 +132,16 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
             let current = view.state.config(id).map(|config| config.version);
             let action = if current.is_some() { EffectAction::Update } else { EffectAction::Create };
             Effect {
-                from_version: Some(current.unwrap_or_default().0),
-                to_version: Some(version.0),
+                from_version: Some(current.unwrap_or_default()),
+                to_version: Some(*version),
                 before: document(view, id)?,
                 after: Some(content.clone()).filter(|_| *mode != LayerMode::Hide),
                 ..plain(action, ResourceKind::Config, id.to_string())
             }
         }
         Event::ConfigDeleted(ConfigTombstone { id, version, .. }) => Effect {
-            from_version: view.state.config(id).map(|config| config.version.0),
-            to_version: Some(version.0),
+            from_version: view.state.config(id).map(|config| config.version),
+            to_version: Some(*version),
             before: document(view, id)?,
             ..plain(EffectAction::Delete, ResourceKind::Config, id.to_string())
         },
@@ -153,15 +153,15 @@ fn effect(view: &View, event: &Event) -> Result<Option<Effect>, Error> {
             };
             let action = if latest.is_some() { EffectAction::Update } else { EffectAction::Create };
             Effect {
-                from_version: Some(latest.unwrap_or_default().0),
-                to_version: Some(version.0),
+                from_version: Some(Version(latest.unwrap_or_default().0)),
+                to_version: Some(Version(version.0)),
                 before,
                 after: Some(schema.clone()),
                 ..plain(action, ResourceKind::Schema, id.to_string())
             }
         }
         Event::SchemaDeleted { id, version } => Effect {
-            from_version: Some(version.0),
+            from_version: Some(Version(version.0)),
             ..plain(EffectAction::Delete, ResourceKind::Schema, id.to_string())
         },
         Event::ProjectCreated { name, .. } => {

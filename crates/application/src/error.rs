@@ -234,9 +234,9 @@ pub enum Error {
     #[error("this node is at revision {at}, behind the requested {wanted}")]
     Behind {
         /// The revision of this node.
-        at: u64,
+        at: Revision,
         /// The requested revision.
-        wanted: u64,
+        wanted: Revision,
     },
     /// The change may or may not have been committed.
     #[error("the outcome of the change is unknown")]

@@ -242,7 +242,7 @@ impl<'a> Comparison<'a> {
         let (mut effects, mut bytes) = (Vec::new(), 0);
         for id in &self.changed {
             yield_now().await;
-            let version = |view: &View| view.state.config(id).map_or(0, |layer| layer.version.0);
+            let version = |view: &View| view.state.config(id).map(|layer| layer.version).unwrap_or_default();
             let content = |side: Option<ResolvedConfig>| side.and_then(|side| side.config.content);
             let before = content(present(self.before, id, &self.core.merged)?);
             let after = content(present(&self.after, id, &self.cache)?);

@@ -1,7 +1,7 @@
 //! Committing commands to the replicated state.
 
 use async_trait::async_trait;
-use domain::{Command, Outcome, Proposal};
+use domain::{Command, Outcome, Proposal, Revision};
 
 /// The reason why a command or a read has no result.
 #[derive(Debug, thiserror::Error)]
@@ -13,9 +13,9 @@ pub enum ConsensusError {
     #[error("this node is at revision {at}, behind the requested {wanted}")]
     Behind {
         /// The revision of this node.
-        at: u64,
+        at: Revision,
         /// The requested revision.
-        wanted: u64,
+        wanted: Revision,
     },
     /// The queue of proposals is full. Nothing was proposed; retry later.
     #[error("too many proposals are waiting")]

@@ -159,9 +159,9 @@ async fn check_min_revision(both: &Both<'_>) {
     assert!(view.state.config(&id).is_some(), "a stale read sees min_revision");
     assert!(view.stale_for_ms.is_some(), "a stale view has its age");
     assert_eq!(both.view().await.stale_for_ms, None, "a linearizable view has no age");
-    let wanted = view.state.revision().0 + 1_000_000;
+    let wanted = Revision(view.state.revision().0 + 1_000_000);
     for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
-        let future = Freshness { min_revision: Some(Revision(wanted)), ..freshness };
+        let future = Freshness { min_revision: Some(wanted), ..freshness };
         match both.reader.view(future).await {
             Err(ConsensusError::Behind { at, wanted: reported }) => {
                 assert!(reported == wanted && at < wanted);

@@ -35,7 +35,7 @@ async fn each_failure_of_a_read_has_its_own_error() {
     };
     assert!(get(Consistency::Stale, Some(revision.0)).await.is_ok());
     let behind = get(Consistency::Stale, Some(revision.0 + 5)).await;
-    assert!(matches!(behind, Err(Error::Behind { at, wanted }) if at == revision.0 && wanted == at + 5));
+    assert!(matches!(behind, Err(Error::Behind { at, wanted }) if at == revision && wanted.0 == at.0 + 5));
     world.test.node.set_fault(Some(InjectedFault::NoLeader));
     assert!(matches!(get(Consistency::Linearizable, None).await, Err(Error::NoLeader)));
     let stale = get(Consistency::Stale, None).await.expect("stale reads still work");

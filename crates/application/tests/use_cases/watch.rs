@@ -183,7 +183,7 @@ async fn a_node_that_is_behind_refuses_to_resume_a_watch() {
     let world = World::new().await;
     let at = world.put("a", "1").await.0;
     let refused = try_open(&world, &world.test.admin, "", Some(at + 1)).await;
-    assert!(matches!(refused, Err(Error::Behind { at: now, wanted }) if now == at && wanted == at + 1));
+    assert!(matches!(refused, Err(Error::Behind { at: now, wanted }) if now.0 == at && wanted.0 == at + 1));
 }
 
 async fn key(world: &World, prefixes: Option<&[&str]>, expires_at: Option<Timestamp>) -> RequestContext {

@@ -108,7 +108,7 @@ impl From<Error> for Problem {
             Error::DiskFull => Self::new(Code::DiskFull, detail),
             Error::Overloaded => Self::new(Code::Overloaded, detail),
             Error::Behind { at, wanted } => {
-                Self::new(Code::Behind, detail).with("revision", at).with("min_revision", wanted)
+                Self::new(Code::Behind, detail).with("revision", at.0).with("min_revision", wanted.0)
             }
             Error::OutcomeUnknown => Self::new(Code::OutcomeUnknown, detail),
             Error::SignInFailed => Self::new(Code::SignInFailed, detail),

@@ -7,6 +7,7 @@ use crate::store::LiveArchive;
 use application::ports::{ChangeSignal, ConsensusError, Consistency, Freshness, StateReader, View};
 use async_trait::async_trait;
 use domain::EnvironmentId;
+use domain::Revision;
 use std::sync::Arc;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
@@ -26,7 +27,7 @@ impl StateReader for RaftNode {
             self.shared.observer.read_confirmed(began.elapsed().as_secs_f64());
         }
         if let Some(wanted) = freshness.min_revision {
-            self.wait_for_revision(wanted.0).await?;
+            self.wait_for_revision(wanted).await?;
         }
         let published = self.shared.store.published();
         let stale_for_ms = match freshness.consistency {
@@ -90,13 +91,13 @@ impl RaftNode {
         }
     }
 
-    async fn wait_for_revision(&self, wanted: u64) -> Result<(), ConsensusError> {
+    async fn wait_for_revision(&self, wanted: Revision) -> Result<(), ConsensusError> {
         let mut progress = self.shared.store.progress();
         let deadline = Instant::now() + READ_TIMEOUT;
-        let arrived = timeout_at(deadline, progress.wait_for(|now| now.revision >= wanted)).await;
+        let arrived = timeout_at(deadline, progress.wait_for(|now| now.revision >= wanted.0)).await;
         if matches!(arrived, Ok(Ok(_))) {
             return Ok(());
         }
-        Err(ConsensusError::Behind { at: self.shared.store.published().state.revision().0, wanted })
+        Err(ConsensusError::Behind { at: self.shared.store.published().state.revision(), wanted })
     }
 }
