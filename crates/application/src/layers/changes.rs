@@ -1,6 +1,6 @@
 //! Changes to effective documents, derived from the changes to layers when they are read.
 
-use super::derived::{Derivation, DerivedChange, PendingChange};
+use super::derived::{ChangeKey, Derivation, DerivedChange, PendingChange};
 use super::{MergeCache, ResolvedConfig, past};
 use crate::history::Instant;
 use crate::ports::{ChangePosition, ChangeQuery, Changes, ConfigChange, View};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 const WAITS_MAX: usize = 64;
 
 /// The changed configs by revision, each with the newest changed layer.
-type ChangedLayers = BTreeMap<(Revision, ConfigId), Arc<ConfigRevision>>;
+type ChangedLayers = BTreeMap<ChangeKey, Arc<ConfigRevision>>;
 
 /// Whether the base of an environment in the chain changed after the revision. Any document may then have changed.
 pub(crate) fn is_relinked(view: &View, id: &EnvironmentId, since: Revision) -> bool {
@@ -44,7 +44,7 @@ pub(crate) async fn layered_changes(
             Ok(Some(config)) => config,
             Err(error) => return Err(error),
         };
-        let (revision, _) = key;
+        let revision = key.revision;
         let index = match changes.last_mut().filter(|last| last.place.revision == revision) {
             Some(last) => {
                 last.last_of_revision = false;
@@ -71,14 +71,14 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
             for change in changes {
                 let id =
                     ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
-                found.entry((change.place.revision, id)).or_insert(change.config);
+                found.entry(ChangeKey { revision: change.place.revision, id }).or_insert(change.config);
             }
             // A truncated read continues only to the end of its last revision, so the result must end there too.
             end = end.min(up_to.revision);
             after = up_to;
         }
     }
-    found.retain(|(revision, _), _| *revision <= end);
+    found.retain(|key, _| key.revision <= end);
     Ok(Some((found, end)))
 }
 
@@ -86,7 +86,7 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
 /// one of them derives it.
 async fn change(
     view: &View,
-    key: &(Revision, ConfigId),
+    key: &ChangeKey,
     layer: &ConfigRevision,
     cache: &MergeCache,
 ) -> Result<DerivedChange, Error> {
@@ -105,7 +105,7 @@ async fn change(
 
 async fn derive(
     view: &View,
-    (revision, id): &(Revision, ConfigId),
+    ChangeKey { revision, id }: &ChangeKey,
     layer: &ConfigRevision,
     cache: &MergeCache,
 ) -> Result<DerivedChange, Error> {

@@ -10,6 +10,13 @@ const CHANGES_MAX: usize = 8192;
 /// Maximum size of the cached documents, in bytes. The newest change is always kept, regardless of its size.
 const BYTES_MAX: usize = 16 * 1024 * 1024;
 
+/// Identifies a change to an effective document. Ordered by revision first.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(super) struct ChangeKey {
+    pub(super) revision: Revision,
+    pub(super) id: ConfigId,
+}
+
 /// The config at the revision of a change to one of its layers; `None` if its document did not change.
 pub(super) type DerivedChange = Option<Arc<ConfigRevision>>;
 
@@ -31,13 +38,13 @@ pub(super) struct DerivedChanges(Mutex<Newest>);
 #[derive(Debug, Default)]
 struct Newest {
     /// `None` while a watcher derives the change.
-    changes: BTreeMap<(Revision, ConfigId), Option<DerivedChange>>,
+    changes: BTreeMap<ChangeKey, Option<DerivedChange>>,
     bytes: usize,
 }
 
 impl DerivedChanges {
     /// Looks for a change, and marks it as pending if it is not there.
-    pub(super) fn begin(&self, key: &(Revision, ConfigId)) -> Derivation {
+    pub(super) fn begin(&self, key: &ChangeKey) -> Derivation {
         let mut newest = self.lock();
         match newest.changes.get(key) {
             Some(Some(change)) => Derivation::Done(change.clone()),
@@ -51,7 +58,7 @@ impl DerivedChanges {
     }
 
     /// Stores a derived change.
-    pub(super) fn finish(&self, key: &(Revision, ConfigId), change: DerivedChange) {
+    pub(super) fn finish(&self, key: &ChangeKey, change: DerivedChange) {
         let mut newest = self.lock();
         newest.bytes += bytes(&change);
         if let Some(Some(replaced)) = newest.changes.insert(key.clone(), Some(change)) {
@@ -61,7 +68,7 @@ impl DerivedChanges {
     }
 
     /// Forgets a change that is still pending.
-    fn cancel(&self, key: &(Revision, ConfigId)) {
+    fn cancel(&self, key: &ChangeKey) {
         let mut newest = self.lock();
         if matches!(newest.changes.get(key), Some(None)) {
             newest.changes.remove(key);
@@ -76,7 +83,7 @@ impl DerivedChanges {
 /// A change that a watcher is deriving. If that watcher fails or is cancelled, another watcher derives the change.
 pub(super) struct PendingChange<'a> {
     pub(super) changes: &'a DerivedChanges,
-    pub(super) key: &'a (Revision, ConfigId),
+    pub(super) key: &'a ChangeKey,
 }
 
 impl Drop for PendingChange<'_> {
@@ -112,7 +119,7 @@ mod tests {
             environment: EnvironmentName::min(),
             key: ConfigKey::min(),
         };
-        let key = |revision: u64| (Revision(revision), id.clone());
+        let key = |revision: u64| ChangeKey { revision: Revision(revision), id: id.clone() };
         assert!(matches!(changes.begin(&key(1)), Derivation::Begun));
         assert!(matches!(changes.begin(&key(1)), Derivation::Pending));
         drop(PendingChange { changes: &changes, key: &key(1) });
