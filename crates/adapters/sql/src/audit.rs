@@ -7,8 +7,8 @@ use crate::statement::{for_update, int, values};
 use crate::{Database, audit_search};
 use application::identity::next_head;
 use application::ports::identity::{
-    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, IdentityError,
-    NewAuditRecord, ProjectionProgress,
+    ActionName, ActorName, AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition,
+    DeletedResource, IdentityError, NewAuditRecord, ProjectionProgress,
 };
 use async_trait::async_trait;
 use domain::{Digest, Revision};
@@ -39,10 +39,10 @@ fn replace_nul(text: &str) -> String {
 fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
     NewAuditRecord {
         at: record.at,
-        actor: replace_nul(&record.actor),
+        actor: ActorName::stored(replace_nul(&record.actor)),
         address: replace_nul(&record.address),
         user_agent: replace_nul(&record.user_agent),
-        action: replace_nul(&record.action),
+        action: ActionName::stored(replace_nul(&record.action)),
         resource: replace_nul(&record.resource),
         project: record.project.as_deref().map(replace_nul),
         outcome: record.outcome,
@@ -68,10 +68,10 @@ async fn write(
             rows.push(values![
                 int(chain.number),
                 record.at,
-                record.actor,
+                record.actor.to_string(),
                 record.address,
                 record.user_agent,
-                record.action,
+                record.action.to_string(),
                 record.resource,
                 record.project,
                 record.outcome.as_str(),

@@ -5,8 +5,8 @@ use crate::error::SqlError;
 use crate::row::Row;
 use crate::statement::{int, values};
 use application::ports::identity::{
-    AuditCursor, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource,
-    IdentityError, NewAuditRecord,
+    ActionName, ActorName, AuditCursor, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition,
+    DeletedResource, IdentityError, NewAuditRecord,
 };
 use domain::{ChangeAction, Revision, Timestamp};
 
@@ -32,10 +32,10 @@ fn record(row: &Row) -> Result<AuditRecord, SqlError> {
         number: row.count("number")?,
         record: NewAuditRecord {
             at: row.time("at")?,
-            actor: row.text("actor")?,
+            actor: ActorName::stored(row.text("actor")?),
             address: row.text("address")?,
             user_agent: row.text("user_agent")?,
-            action: row.text("action")?,
+            action: ActionName::stored(row.text("action")?),
             resource: row.text("resource")?,
             project: row.get("project")?,
             outcome: AuditOutcome::parse(&outcome).ok_or_else(|| SqlError::corrupt("outcome"))?,

@@ -1,5 +1,6 @@
 //! The audited actions that are not changes to the replicated state.
 
+use crate::ports::identity::ActionName;
 use domain::ChangeAction;
 
 /// Declares the actions, sorted by their string form.
@@ -70,6 +71,12 @@ audit_actions! {
     UserPassword = "user.password",
     UserResetPassword = "user.reset_password",
     UserUninvite = "user.uninvite",
+}
+
+impl From<AuditAction> for ActionName {
+    fn from(action: AuditAction) -> Self {
+        Self::stored(action.as_str())
+    }
 }
 
 /// Whether the text names an action that audit records can have. A trailing `*` matches any suffix.

@@ -4,7 +4,9 @@ use super::AuditAction;
 use super::epochs::Epochs;
 use super::queue::AuditQueue;
 use super::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX, debug_by_name};
-use crate::ports::identity::{AuditLog, AuditOutcome, IdentityObserver, NewAuditRecord, Observation};
+use crate::ports::identity::{
+    ActorName, AuditLog, AuditOutcome, IdentityObserver, NewAuditRecord, Observation,
+};
 use crate::{Env, Error, RequestContext};
 use domain::{Actor, ProjectName, UserId};
 use serde_json::{Map, Value};
@@ -99,10 +101,10 @@ impl AuditTrail {
             act.detail.into_iter().map(|(name, value)| (name.to_owned(), Value::String(value))).collect();
         NewAuditRecord {
             at: self.env.clock.now(),
-            actor: actor.map_or_else(|| "anonymous".to_owned(), Actor::to_string),
+            actor: ActorName::of(actor),
             address: cut(&caller.origin.address).to_owned(),
             user_agent: cut(&caller.origin.user_agent).to_owned(),
-            action: act.action.as_str().to_owned(),
+            action: act.action.into(),
             resource: act.resource,
             project: act.project,
             outcome: act.outcome,

@@ -19,29 +19,25 @@ pub struct Emails {
 debug_by_name!(Emails);
 
 impl Emails {
-    /// The visible e-mail addresses of actors in a response for `project`, or for the platform if `project` is `None`.
-    /// The keys are the given actor names (`user:<id>`).
+    /// The e-mail addresses of those `users` that the caller may see in a response for `project`, or for the platform
+    /// if `project` is `None`.
     ///
-    /// - `actors` is at most one page.
+    /// - `users` is at most one page.
     /// - Never fails: addresses that cannot be read are left out.
     /// - Reads the database once, and not at all if the caller may see none of the addresses.
-    pub async fn of_actors(
+    pub async fn of_users(
         &self,
         ctx: &RequestContext,
         project: Option<&ProjectName>,
-        actors: BTreeSet<&str>,
-    ) -> BTreeMap<String, Email> {
-        let users = actors.into_iter().filter_map(|actor| UserId::parse(actor.strip_prefix("user:")?).ok());
-        match self.of_users(ctx, project, users.collect()).await {
-            Ok(found) => found.into_iter().map(|(id, email)| (Actor::User(id).to_string(), email)).collect(),
-            Err(error) => {
-                tracing::debug!(%error, "e-mail addresses of actors not available: left out of the response");
-                BTreeMap::new()
-            }
-        }
+        users: BTreeSet<UserId>,
+    ) -> BTreeMap<UserId, Email> {
+        self.read(ctx, project, users).await.unwrap_or_else(|error| {
+            tracing::debug!(%error, "e-mail addresses of actors not available: left out of the response");
+            BTreeMap::new()
+        })
     }
 
-    async fn of_users(
+    async fn read(
         &self,
         ctx: &RequestContext,
         project: Option<&ProjectName>,

@@ -7,7 +7,9 @@ use super::callers::AuthorizedCaller;
 use super::debug_by_name;
 use super::epochs::Epochs;
 use crate::ResourceKind;
-use crate::ports::identity::{AuditLog, AuditOutcome, DeletedResource, NewAuditRecord, OrganisationStore};
+use crate::ports::identity::{
+    ActionName, ActorName, AuditLog, AuditOutcome, DeletedResource, NewAuditRecord, OrganisationStore,
+};
 use crate::{Core, Error};
 use domain::{AuditEntry, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, Revision, Timestamp};
 use serde::Deserialize;
@@ -186,11 +188,11 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
         }
         NewAuditRecord {
             at: Timestamp(record.at),
-            actor: record.actor.clone(),
+            actor: ActorName::stored(&record.actor),
             address: record.address.clone(),
             user_agent: String::new(),
             project: ChangeAction::parse(&action).and_then(|action| project(action, &resource)),
-            action,
+            action: ActionName::stored(action),
             resource,
             outcome: AuditOutcome::Success,
             request_id: record.request_id.clone(),

@@ -147,15 +147,15 @@ fn counted(mut record: NewAuditRecord, count: u64) -> NewAuditRecord {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ports::identity::AuditOutcome;
+    use crate::ports::identity::{ActorName, AuditOutcome};
 
     fn record(at: i64) -> NewAuditRecord {
         NewAuditRecord {
             at: Timestamp(at),
-            actor: "anonymous".to_owned(),
+            actor: ActorName::of(None),
             address: String::new(),
             user_agent: String::new(),
-            action: "request.refused".to_owned(),
+            action: crate::identity::AuditAction::RequestRefused.into(),
             resource: format!("/path/{at}"),
             project: None,
             outcome: AuditOutcome::Denied,

@@ -85,9 +85,12 @@ async fn an_invitation_is_valid_once_and_for_its_address() {
     assert_eq!(grants[0].project, Some(project("a")));
     let back = CreateInvitation { email: email("ann"), role: None };
     assert_eq!(refused(world.identity().invitations.create(&root, back).await), "Taken");
-    assert_eq!(world.audited("user.invite").await[0].record.actor, format!("user:{}", root_id(&world).await));
-    assert_eq!(world.audited("auth.register").await[0].record.actor, "anonymous");
-    assert_eq!(world.audited("auth.register").await[1].record.actor, format!("user:{}", ann.id));
+    assert_eq!(
+        &*world.audited("user.invite").await[0].record.actor,
+        format!("user:{}", root_id(&world).await)
+    );
+    assert_eq!(&*world.audited("auth.register").await[0].record.actor, "anonymous");
+    assert_eq!(&*world.audited("auth.register").await[1].record.actor, format!("user:{}", ann.id));
 }
 
 async fn root_id(world: &World) -> String {

@@ -4,8 +4,8 @@ use crate::world::*;
 use application::Error;
 use application::identity::*;
 use application::ports::identity::{
-    AuditOutcome, AuditQuery, ChainPosition, Observation, RoleScope, ThrottleRule, ThrottledAttempt,
-    UserChange, UserStatus,
+    ActorName, AuditOutcome, AuditQuery, ChainPosition, Observation, RoleScope, ThrottleRule,
+    ThrottledAttempt, UserChange, UserStatus,
 };
 use domain::{ApiKeyId, DisplayName, KeyRef, Permission};
 
@@ -32,8 +32,8 @@ async fn refusals_are_queued_and_written_by_the_next_flush() {
     assert_eq!(audit.flush().await.expect("written"), 2);
     assert_eq!(audit.flush().await.expect("nothing left"), 0);
     let records = world.audited("request.refused").await;
-    assert_eq!(records[1].record.actor, format!("user:{}", ann.id));
-    assert_eq!(records[0].record.actor, "anonymous");
+    assert_eq!(&*records[1].record.actor, format!("user:{}", ann.id));
+    assert_eq!(&*records[0].record.actor, "anonymous");
     assert!(records.iter().all(|one| one.record.outcome == AuditOutcome::Denied));
     assert_eq!(records[0].record.project.as_deref(), Some("a"));
     assert_eq!(records[0].record.detail, "{\"code\":\"forbidden\",\"operation\":\"putConfig\"}");
@@ -69,7 +69,7 @@ async fn a_record_that_cannot_be_written_is_written_later() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
     let record = &world.audited("user.create").await[0].record;
-    assert_eq!(record.actor, "api-key:ak-admin");
+    assert_eq!(&*record.actor, "api-key:ak-admin");
     assert_eq!(record.resource, ann.id.to_string());
     assert_eq!(record.request_id, "req-admin");
     world.id.store.set_audit_away(true);
@@ -132,7 +132,7 @@ async fn records_of_an_earlier_project_of_the_same_name_are_hidden() {
     let created = world.now();
     let (_, bob) = world.member("bob", "admin", in_project("a")).await;
     let his = audit.search(&bob, of_a.clone(), None, 100).await.expect("the user's project").items;
-    assert!(his.iter().any(|one| one.record.action == "project.create"), "{his:?}");
+    assert!(his.iter().any(|one| &*one.record.action == "project.create"), "{his:?}");
     assert!(his.iter().all(|one| one.record.at >= created), "{his:?}");
     let all = audit
         .search(&world.test.admin, of_a, None, 100)
@@ -153,7 +153,7 @@ async fn verification_names_the_first_invalid_record() {
     let count = world.id.store.audited().len() as u64;
     assert_eq!((whole.records, whole.first_bad), (count, None));
     assert_eq!(Some(whole.last.head), world.id.store.audited().last().map(|last| last.head));
-    world.id.store.tamper(|records| records[16].record.actor = "user:somebody-else".to_owned());
+    world.id.store.tamper(|records| records[16].record.actor = ActorName::stored("user:somebody-else"));
     let bad = audit.verify(&world.test.admin).await.expect("permitted");
     assert_eq!((bad.records, bad.first_bad), (16, Some(17)));
     world.id.store.tamper(|records| {
@@ -223,7 +223,7 @@ async fn failed_proofs_of_the_password_are_audited() {
         let records = world.audited(action).await;
         let failed = records.iter().filter(|one| one.record.outcome == AuditOutcome::Failure);
         let failed: Vec<_> =
-            failed.map(|one| (one.record.actor.clone(), one.record.resource.clone())).collect();
+            failed.map(|one| (one.record.actor.to_string(), one.record.resource.clone())).collect();
         assert_eq!(failed, [(format!("user:{}", ann.id), ann.id.to_string())], "{action}");
     }
 }
@@ -337,13 +337,13 @@ async fn an_altered_audit_log_is_not_pruned() {
     world.new_user("bob").await;
     world.identity().pruner.prune().await.expect("prunes");
     world.test.clock.advance(11 * DAY_MS);
-    world.id.store.tamper(|records| records[0].record.actor = "user:somebody-else".to_owned());
+    world.id.store.tamper(|records| records[0].record.actor = ActorName::stored("user:somebody-else"));
     assert_eq!(
         refused(world.identity().pruner.prune().await),
         "Internal",
         "the altered record is not pruned"
     );
-    world.id.store.tamper(|records| records[0].record.actor = "anonymous".to_owned());
+    world.id.store.tamper(|records| records[0].record.actor = ActorName::stored("anonymous"));
     let audit = &world.identity().audit;
     let broken = audit.verify(&world.test.admin).await.expect("permitted").first_bad;
     assert_eq!(broken, Some(1), "the actor was altered");

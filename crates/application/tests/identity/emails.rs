@@ -37,7 +37,7 @@ struct Office {
     world: World,
     counted: Arc<CountingStore>,
     identity: Box<Identity>,
-    names: BTreeMap<String, &'static str>,
+    names: BTreeMap<UserId, &'static str>,
     callers: AtomicU64,
 }
 
@@ -62,7 +62,7 @@ impl Office {
             if let Some(scope) = scope {
                 world.give(&world.test.admin, &user.id, role, scope).await.expect("permitted");
             }
-            names.insert(format!("user:{}", user.id), name);
+            names.insert(user.id.clone(), name);
         }
         let counted = Arc::new(CountingStore { store: world.id.store.clone(), ..CountingStore::default() });
         let ports = IdentityPorts { emails: counted.clone(), ..world.id.ports.clone() };
@@ -73,11 +73,10 @@ impl Office {
     /// The users whose addresses the caller sees in a response for a project, and the number of reads of the store.
     /// Without a project, the response is for the platform.
     async fn shown(&self, ctx: &RequestContext, project_name: Option<&str>) -> (Vec<&'static str>, u64) {
-        let actors =
-            self.names.keys().map(String::as_str).chain(["system", "api-key:k", "anonymous", "user:"]);
         let project = project_name.map(project);
         let before = self.counted.reads.load(Ordering::SeqCst);
-        let found = self.identity.emails.of_actors(ctx, project.as_ref(), actors.collect()).await;
+        let found =
+            self.identity.emails.of_users(ctx, project.as_ref(), self.names.keys().cloned().collect()).await;
         let mut names = Vec::new();
         for (actor, address) in found {
             assert_eq!(address, email(self.names[&actor]), "{actor}");

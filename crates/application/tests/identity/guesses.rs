@@ -47,7 +47,10 @@ async fn a_sign_in_opens_a_session_and_is_audited() {
     assert_eq!(listed[0].client.address, "192.0.2.7");
     assert_eq!((listed[0].client.device.as_str(), listed[0].method.as_str()), ("laptop", "password"));
     let record = &world.audited("auth.login").await[0].record;
-    assert_eq!((record.actor.clone(), record.outcome), (format!("user:{}", ann.id), AuditOutcome::Success));
+    assert_eq!(
+        (record.actor.to_string(), record.outcome),
+        (format!("user:{}", ann.id), AuditOutcome::Success)
+    );
     assert_eq!((record.address.as_str(), record.user_agent.as_str()), ("192.0.2.7", "curl/8"));
     assert_eq!(record.trace_id, caller().origin.trace_id);
     assert!(!format!("{:?}", world.id.store.audited()).contains(PASSWORD));

@@ -52,7 +52,7 @@ async fn an_invitation_is_valid_while_its_issuer_may_grant_the_role() {
     for (name, token) in [("cid", &bare), ("dan", &into)] {
         assert_eq!(refused(register(&world, name, token).await), "RegistrationClosed", "{name}");
     }
-    assert_eq!(world.audited("auth.register").await[0].record.actor, "anonymous");
+    assert_eq!(&*world.audited("auth.register").await[0].record.actor, "anonymous");
 }
 
 #[tokio::test]

@@ -58,8 +58,8 @@ async fn every_change_is_copied_once() {
     assert!(places.is_sorted());
     assert_eq!(places.last().map(|place| place.0), Some(revision));
     let last = &records.last().expect("a record").record;
-    assert_eq!((last.action.as_str(), last.project.as_deref()), ("project.update", Some("a")));
-    assert_eq!((last.actor.as_str(), last.request_id.as_str()), ("api-key:ak-admin", "req-test"));
+    assert_eq!((&*last.action, last.project.as_deref()), ("project.update", Some("a")));
+    assert_eq!((&*last.actor, last.request_id.as_str()), ("api-key:ak-admin", "req-test"));
     assert_eq!(last.detail, "{\"display_name\":\"number 1099\"}");
     assert_eq!(world.identity().audit.verify(&world.test.admin).await.expect("permitted").first_bad, None);
 }
@@ -114,7 +114,7 @@ async fn records_of_each_kind_of_change_name_their_project() {
     world.identity().projector.run().await.expect("runs");
     let records = projected(&world);
     let projects = |action: &str| {
-        let found = records.iter().filter(|one| one.record.action == action);
+        let found = records.iter().filter(|one| &*one.record.action == action);
         found.map(|one| one.record.project.as_deref().unwrap_or("none")).collect::<Vec<_>>()
     };
     assert_eq!(projects("cluster.name"), ["none"]);

@@ -1,10 +1,17 @@
 //! The actors in the items of responses.
 
+use application::ports::identity::ActorName;
+use domain::UserId;
 use guardian_api::{AuditRecordBody, HistoryItem, SchemaItem};
 
 /// A response item that has an actor.
 pub(crate) trait NamesActor {
     fn actor(&self) -> &str;
+
+    /// The actor's id if the actor is a user.
+    fn user(&self) -> Option<UserId> {
+        ActorName::stored(self.actor()).user()
+    }
 
     /// Sets the e-mail address of the actor.
     fn set_email(&mut self, email: String);

@@ -10,11 +10,11 @@ pub(crate) fn audit_record_body(one: &AuditRecord) -> AuditRecordBody {
     AuditRecordBody {
         number: one.number,
         created_at: rfc3339(record.at),
-        actor: record.actor.clone(),
+        actor: record.actor.to_string(),
         actor_email: None,
         address: record.address.clone(),
         user_agent: record.user_agent.clone(),
-        action: record.action.clone(),
+        action: record.action.to_string(),
         resource: record.resource.clone(),
         project: record.project.clone(),
         outcome: record.outcome.as_str().to_owned(),

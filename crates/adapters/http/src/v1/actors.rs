@@ -22,11 +22,11 @@ pub(super) async fn add_emails(
     if freshness.consistency != Consistency::Linearizable {
         return;
     }
-    let actors = items.iter().map(NamesActor::actor).collect();
-    let emails = identity.emails.of_actors(ctx, project, actors);
+    let users = items.iter().filter_map(NamesActor::user).collect();
+    let emails = identity.emails.of_users(ctx, project, users);
     let Some(emails) = optional(emails).await else { return };
     for item in items {
-        if let Some(email) = emails.get(item.actor()) {
+        if let Some(email) = item.user().and_then(|user| emails.get(&user)) {
             item.set_email(email.to_string());
         }
     }

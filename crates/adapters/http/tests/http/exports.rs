@@ -2,7 +2,7 @@
 
 use crate::support::{PROJECT, Server};
 use application::ports::Clock;
-use application::ports::identity::{AuditOutcome, NewAuditRecord};
+use application::ports::identity::{ActionName, ActorName, AuditOutcome, NewAuditRecord};
 use axum::body::Body;
 use futures::StreamExt;
 use http::{Request, StatusCode};
@@ -116,10 +116,10 @@ async fn audit_files_have_the_same_limits() {
     server.unchecked = true;
     let record = NewAuditRecord {
         at: server.test.clock.now(),
-        actor: "system".to_owned(),
+        actor: ActorName::stored("system"),
         address: String::new(),
         user_agent: "x".repeat(200),
-        action: "test.fill".to_owned(),
+        action: ActionName::stored("test.fill"),
         resource: "r".to_owned(),
         project: None,
         outcome: AuditOutcome::Success,

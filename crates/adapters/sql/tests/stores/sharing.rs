@@ -3,7 +3,7 @@
 use crate::databases::{DatabaseKind, TestDatabases, stores};
 use adapter_sql::Database;
 use application::identity::verify_audit;
-use application::ports::identity::{AuditLog, AuditOutcome, NewAuditRecord};
+use application::ports::identity::{ActionName, ActorName, AuditLog, AuditOutcome, NewAuditRecord};
 use domain::Timestamp;
 use futures::future::join_all;
 use std::time::Duration;
@@ -11,10 +11,10 @@ use std::time::Duration;
 pub fn record(action: &str) -> NewAuditRecord {
     NewAuditRecord {
         at: Timestamp(1),
-        actor: "system".into(),
+        actor: ActorName::stored("system"),
         address: String::new(),
         user_agent: String::new(),
-        action: action.into(),
+        action: ActionName::stored(action),
         resource: String::new(),
         project: None,
         outcome: AuditOutcome::Success,

@@ -4,7 +4,7 @@
 //! changes to users are recorded where they happen. All records form one hash chain in the order of their
 //! insertion.
 
-use super::{DeletedResource, IdentityError};
+use super::{ActionName, ActorName, DeletedResource, IdentityError};
 use async_trait::async_trait;
 use domain::{AuditPosition, Digest, Revision, Timestamp};
 
@@ -19,20 +19,18 @@ pub enum AuditOutcome {
     Failure,
 }
 
-/// An audit record before it has a number. Its fields are plain strings, because the chain hashes them exactly as
+/// An audit record before it has a number. Its fields are text, because the chain hashes them exactly as
 /// written, and because a record must stay readable after the rules for ids or actions have changed.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct NewAuditRecord {
     /// The time of the action.
     pub at: Timestamp,
-    /// The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
-    pub actor: String,
+    pub actor: ActorName,
     /// The client's address, as reported by the trusted proxies; may be empty.
     pub address: String,
     /// The user agent, at most 256 bytes; may be empty.
     pub user_agent: String,
-    /// The action, such as `auth.login`, `config.put` or `role.bind`.
-    pub action: String,
+    pub action: ActionName,
     /// The resource that the action concerned.
     pub resource: String,
     /// The project that the action concerned, if any.

@@ -2,6 +2,7 @@
 //! configs without these stores. It uses them only to look up the e-mail addresses of actors that the key may see.
 
 mod audit;
+mod audit_names;
 mod directory;
 mod emails;
 mod factors;
@@ -22,6 +23,7 @@ pub use audit::{
     AuditCursor, AuditLog, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, NewAuditRecord,
     ProjectionProgress,
 };
+pub use audit_names::{ActionName, ActorName};
 pub use directory::{AdmissionStore, EpochOutbox, Invitation, NewInvitation, PendingEpoch, RegisterBy};
 pub use emails::{EmailStore, VisibleEmails};
 pub use factors::{SecondFactor, SecondFactorStore, Totp, TotpSecret};

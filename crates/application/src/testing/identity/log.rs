@@ -181,7 +181,7 @@ fn matches(wanted: Option<&String>, text: &str) -> bool {
 }
 
 fn found(query: &AuditQuery, record: &NewAuditRecord) -> bool {
-    query.actor.as_ref().is_none_or(|actor| *actor == record.actor)
+    query.actor.as_ref().is_none_or(|actor| *actor == *record.actor)
         && matches(query.action.as_ref(), &record.action)
         && matches(query.resource.as_ref(), &record.resource)
         && query.project.as_ref().is_none_or(|project| Some(project) == record.project.as_ref())

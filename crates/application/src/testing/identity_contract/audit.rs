@@ -3,7 +3,8 @@
 use super::{Stores, at, digest, together};
 use crate::identity::verify_audit;
 use crate::ports::identity::{
-    AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, NewAuditRecord,
+    ActionName, ActorName, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource,
+    NewAuditRecord,
 };
 use domain::{ChangeAction, Revision};
 
@@ -22,10 +23,10 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 fn record(action: &str, ms: i64) -> NewAuditRecord {
     NewAuditRecord {
         at: at(ms),
-        actor: "user:ada".into(),
+        actor: ActorName::stored("user:ada"),
         address: "192.0.2.1".into(),
         user_agent: "test \u{1f980}".into(),
-        action: action.into(),
+        action: ActionName::stored(action),
         resource: "config:shop/default/app".into(),
         project: Some("shop".into()),
         outcome: AuditOutcome::Success,
@@ -114,7 +115,7 @@ async fn check_one_projector_writes(stores: &Stores) {
 
 async fn check_created_or_deleted(stores: &Stores) {
     let change = |revision: u64, action: ChangeAction, resource: &str| NewAuditRecord {
-        action: action.as_str().into(),
+        action: ActionName::stored(action.as_str()),
         resource: resource.into(),
         ..of_revision(revision, 0)
     };
@@ -144,7 +145,7 @@ async fn found(stores: &Stores, query: &AuditQuery, before: Option<u64>, limit: 
 async fn check_search(stores: &Stores) {
     let denied = NewAuditRecord {
         outcome: AuditOutcome::Denied,
-        actor: "api-key:ak".into(),
+        actor: ActorName::stored("api-key:ak"),
         project: None,
         resource: "user:bob".into(),
         ..record("auth.logout", 20)
