@@ -72,8 +72,8 @@ pub use restore_check::{IdentityMismatch, compare_with_backup};
 pub use roles::{PutRole, Roles};
 pub use rules::{IdentityRules, RegistrationMode};
 pub use sign_in::{
-    AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, Login, Refresh, Register,
-    SessionTokens, SignIn, SignInResult,
+    AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, Login, PendingLogin, Refresh,
+    Register, SessionTokens, SignIn, SignInResult,
 };
 pub use users::{ChangedUser, CreateUser, PasswordReset, Users};
 

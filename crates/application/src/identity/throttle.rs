@@ -121,20 +121,20 @@ debug_by_name!(Throttling);
 
 impl Throttling {
     /// A password sign-in attempt. The account may not exist.
-    pub(super) async fn sign_in_attempt(
+    pub(super) fn sign_in_attempt(
         &self,
         account: &str,
-        user: Option<&UserId>,
+        recent_network: Option<&str>,
         address: &str,
-    ) -> Result<ThrottledAttempt, Error> {
-        if let Some(network) = self.recent_network(user, address).await? {
-            return Ok(self.attempt(key("sign-in", &[account, &network]), ACCOUNT_FROM_NETWORK));
+    ) -> ThrottledAttempt {
+        if let Some(network) = recent_network {
+            return self.attempt(key("sign-in", &[account, network]), ACCOUNT_FROM_NETWORK);
         }
         let network = network(address);
         let mut attempt = self.attempt(key("sign-in", &[account, &network]), ACCOUNT_FROM_NETWORK);
         attempt.keys.push((key("sign-in-account", &[account]), ACCOUNT));
         attempt.keys.push((key("sign-in-network", &[&network]), NETWORK));
-        Ok(attempt)
+        attempt
     }
 
     /// An attempt with the bootstrap token, whose strength is unknown.

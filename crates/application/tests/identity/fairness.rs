@@ -63,10 +63,13 @@ async fn a_network_is_recent_for_thirty_days() {
     world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
-    let known = async || sign_in.signed_in_from(&email("ann"), &caller()).await.expect("a result");
+    let is_recent = async |name: &str, caller| {
+        sign_in.look_up(&caller, login(name, "unused")).await.expect("a result").is_from_recent_network()
+    };
+    let known = async || is_recent("ann", caller()).await;
     assert!(known().await);
-    assert!(!sign_in.signed_in_from(&email("nobody"), &caller()).await.expect("a result"));
-    assert!(!sign_in.signed_in_from(&email("ann"), &from("198.51.100.1")).await.expect("a result"));
+    assert!(!is_recent("nobody", caller()).await);
+    assert!(!is_recent("ann", from("198.51.100.1")).await);
     world.test.clock.advance(30 * DAY_MS);
     assert!(known().await);
     world.test.clock.advance(1);

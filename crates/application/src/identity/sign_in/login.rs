@@ -8,25 +8,54 @@ use crate::identity::audit_trail::{AuditedAction, cut};
 use crate::identity::challenge::{CHALLENGE_VALIDITY, FirstStep, PendingChallenge};
 use crate::identity::throttle::TokenGuess;
 use crate::ports::identity::{PasswordHash, PasswordVerdict, PresentedCredentials, User, UserStatus};
-use domain::{Digest, Email};
+use domain::Digest;
 use secrecy::ExposeSecret;
 
-impl SignIn {
+/// A sign-in whose account was looked up, and whose password is not checked yet.
+#[derive(Debug)]
+pub struct PendingLogin {
+    request: Login,
+    /// The user and the password hash; `None` for an unknown account.
+    found: Option<(User, Option<PasswordHash>)>,
+    recent_network: Option<String>,
+}
+
+impl PendingLogin {
     /// Whether the account has recently signed in from the address of the request or its network.
-    pub async fn signed_in_from(&self, email: &Email, caller: &AnonymousCaller) -> Result<bool, Error> {
-        let found = self.passwords.users.by_email(email).await?;
-        let user = found.as_ref().map(|(user, _)| &user.id);
-        Ok(self.guard.throttling.recent_network(user, &caller.origin.address).await?.is_some())
+    pub fn is_from_recent_network(&self) -> bool {
+        self.recent_network.is_some()
+    }
+}
+
+impl SignIn {
+    /// The first step of a sign-in: [`Self::look_up`], then [`Self::check_password`].
+    pub async fn login(&self, caller: &AnonymousCaller, request: Login) -> Result<SignInResult, Error> {
+        let pending = self.look_up(caller, request).await?;
+        self.check_password(caller, pending).await
     }
 
-    /// The first step: the password. Neither the response nor its timing reveals whether the user is unknown or
-    /// deactivated, or the password is wrong.
-    pub async fn login(&self, caller: &AnonymousCaller, request: Login) -> Result<SignInResult, Error> {
-        let throttling = &self.guard.throttling;
+    /// Looks up the account and the networks that it has recently signed in from. Does not count as an attempt.
+    pub async fn look_up(&self, caller: &AnonymousCaller, request: Login) -> Result<PendingLogin, Error> {
         let found = self.passwords.users.by_email(&request.email).await?;
         let user = found.as_ref().map(|(user, _)| &user.id);
-        let attempt =
-            throttling.sign_in_attempt(request.email.as_str(), user, &caller.origin.address).await?;
+        let recent_network = self.guard.throttling.recent_network(user, &caller.origin.address).await?;
+        Ok(PendingLogin { request, found, recent_network })
+    }
+
+    /// Checks the password. Neither the response nor its timing reveals whether the user is unknown or deactivated, or
+    /// the password is wrong.
+    pub async fn check_password(
+        &self,
+        caller: &AnonymousCaller,
+        pending: PendingLogin,
+    ) -> Result<SignInResult, Error> {
+        let PendingLogin { request, found, recent_network } = pending;
+        let throttling = &self.guard.throttling;
+        let attempt = throttling.sign_in_attempt(
+            request.email.as_str(),
+            recent_network.as_deref(),
+            &caller.origin.address,
+        );
         throttling.begin_attempt(&attempt).await?;
         let stored_hash = found.as_ref().and_then(|(_, stored_hash)| stored_hash.as_ref());
         let verdict = match self.passwords.check(&request.password, stored_hash).await {

@@ -6,6 +6,7 @@ mod registration;
 mod requests;
 mod sessions;
 
+pub use login::PendingLogin;
 pub use requests::{
     AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, Login, Refresh, Register,
     SessionTokens, SignInResult,

@@ -103,12 +103,13 @@ async fn login(
     }
     let request = login_request(bytes.parse()?)?;
     let sign_in = &api.app.identity()?.sign_in;
+    let pending = sign_in.look_up(&caller, request).await?;
     if let Some(over_limit) = info.over_limit.get()
-        && !sign_in.signed_in_from(&request.email, &caller).await?
+        && !pending.is_from_recent_network()
     {
         return Err(over_limit.clone());
     }
-    let signed = sign_in.login(&caller, request).await?;
+    let signed = sign_in.check_password(&caller, pending).await?;
     signed_in(&signed, mode.browser())
 }
 
