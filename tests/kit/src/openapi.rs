@@ -301,6 +301,8 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             // A server may have no limits, and a request that is refused before authentication is not
             // counted.
             "idempotent-replayed" | "guardian-dry-run" | "ratelimit" | "ratelimit-policy" => false,
+            // Only traced requests have it.
+            "traceresponse" => false,
             "etag" | "location" => answer.header("guardian-dry-run").is_none(),
             "guardian-stale-for-ms" => answer.header("guardian-consistency") == Some("stale"),
             _ => true,

@@ -17,8 +17,9 @@ const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
 /// Headers that follow a general rule. The API description states the rule; `components` defines the headers.
-const EVERYWHERE: [&str; 8] = [
+const EVERYWHERE: [&str; 9] = [
     "X-Request-ID",
+    "traceresponse",
     "RateLimit",
     "RateLimit-Policy",
     "Guardian-Cluster-Id",
@@ -132,8 +133,9 @@ pub(crate) fn compact(document: &mut Document) {
 /// Extends the description of the document with the information that the compact form omits.
 fn describe(description: &mut String) {
     description.push_str(
-        "\n\nEvery response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit` and\n\
-         `RateLimit-Policy`. Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads among them have\n\
+        "\n\nEvery response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,\n\
+         `RateLimit-Policy` and `traceresponse`.\n\
+         Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads among them have\n\
          `Guardian-Consistency`, and stale ones `Guardian-Stale-For-Ms`. Changes among them may have\n\
          `Guardian-Dry-Run` and `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
          the codes of the operation by status.\n`/problems/<code>` explains a code. General codes are listed only \

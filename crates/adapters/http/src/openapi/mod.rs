@@ -120,6 +120,7 @@ pub(crate) fn complete(document: &mut Document) {
                         Type::String,
                     );
                     add("RateLimit", "What remains of the rate limit: `\"read\";r=42;t=12`", Type::String);
+                    add("traceresponse", "The id of the trace, if the request was traced", Type::String);
                 }
                 if success && replicated {
                     add("Guardian-Revision", "The revision of the state in the response", Type::Integer);

@@ -38,8 +38,9 @@ fn every_body_has_a_valid_example() {
 }
 
 /// Headers that the introduction of the compact document describes for all operations.
-const GENERAL_HEADERS: [&str; 8] = [
+const GENERAL_HEADERS: [&str; 9] = [
     "X-Request-ID",
+    "traceresponse",
     "RateLimit",
     "RateLimit-Policy",
     "Guardian-Cluster-Id",
