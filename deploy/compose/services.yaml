@@ -1,4 +1,4 @@
-# PostgreSQL for users and Prometheus for metrics, beside the nodes of ../compose.yaml. See README.md.
+# PostgreSQL for users and Prometheus for metrics, in addition to the nodes of ../compose.yaml. See README.md.
 #
 #   docker compose --file deploy/compose.yaml --file deploy/compose/services.yaml up --detach
 

@@ -224,7 +224,7 @@ spec:
   replicas: 3
   # The nodes form the cluster together, so none is ready before all have started.
   podManagementPolicy: Parallel
-  # The partition must be written out: without it, Kubernetes 1.37 creates an unavailable pod again at the old revision.
+  # Set the partition explicitly. Without it, Kubernetes 1.37 recreates an unavailable pod at the old revision.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -351,7 +351,7 @@ spec:
             - name: secrets
               mountPath: /etc/guardian/secrets
               readOnly: true
-            # No subPath: such files would not follow the Secret.
+            # No subPath: files mounted that way are not updated when the Secret changes.
             - name: peer-tls
               mountPath: /etc/guardian/peer-tls
               readOnly: true
@@ -377,7 +377,7 @@ spec:
             storage: 10Gi
 ---
 # Source: guardian/templates/secrets-job.yaml
-# Jobs cannot be changed, so another version of it has another name.
+# Jobs are immutable, so the name contains a hash of the pod: a changed pod creates a new Job.
 apiVersion: batch/v1
 kind: Job
 metadata:

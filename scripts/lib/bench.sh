@@ -43,7 +43,7 @@ free_port() {
 start_guardian() {
     local base dev
     base=$(free_port 24000 0 1 2 1000 1001 1002)
-    # All clients have one address and one API key, which may use a quarter of the watchers.
+    # All clients share one address and one API key. One key may use only a quarter of `http.watchers_max`.
     GUARDIAN__HTTP__CONNECTIONS_PER_ADDRESS=0 GUARDIAN__HTTP__WATCHERS_MAX=40000 GUARDIAN__LOG__ACCESS_EVERY=0 \
     "$program" dev --nodes 3 --data-dir "$root/guardian" --port "$base" >"$root/guardian.log" 2>&1 &
     dev=$!

@@ -9,7 +9,7 @@ import sys
 import kubernetes_validate
 import yaml
 
-# Their schemas are not part of Kubernetes.
+# API groups that are not validated, because their schemas are not part of Kubernetes.
 FOREIGN = ("cert-manager.io/", "monitoring.coreos.com/", "gateway.networking.k8s.io/")
 
 

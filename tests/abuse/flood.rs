@@ -22,12 +22,12 @@ const CONNECTED_WITHIN: Duration = Duration::from_secs(2);
 pub const H2_PREFACE: &[u8] =
     b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x00\x00\x00\x00\x00\x00\x00\x04\x01\x00\x00\x00\x00";
 
-/// A loopback address; all of them are in one /24 network.
+/// The loopback address that ends in `last` (at least 2). All these addresses are in one /24 network.
 pub fn source(last: u8) -> IpAddr {
     IpAddr::V4(Ipv4Addr::new(127, 0, 0, last.max(2)))
 }
 
-/// A client with this source address, different from the neighbour's.
+/// A client that connects from `source(last)`, an address that the well-behaved tenant does not use.
 pub fn client(last: u8) -> reqwest::Client {
     let built =
         reqwest::Client::builder().no_proxy().local_address(source(last)).timeout(ANSWER_WITHIN).build();
@@ -43,7 +43,7 @@ pub fn over(stop: &Stop) -> bool {
 pub async fn until_over(stop: &Stop) {
     let mut stop = stop.clone();
     while !over(&stop) {
-        // The sender is dropped: the attack is over too.
+        // A dropped sender also ends the attack.
         if stop.changed().await.is_err() {
             return;
         }

@@ -39,7 +39,7 @@ pub struct TestBed {
     pub hostile: Project,
     /// A read-only key of the attacker.
     pub viewer: String,
-    /// Whether this is the short form.
+    /// Whether the run was started with `--short`.
     pub short: bool,
     // Held until the nodes have exited.
     _database: Server,
@@ -98,7 +98,7 @@ impl TestBed {
         project.key_with(OWN).await
     }
 
-    /// The maximum memory use of a node, in MiB.
+    /// The resident memory of the node that currently uses the most, in MiB.
     pub fn memory_mib(&self) -> u64 {
         let nodes = (0..self.cluster.size()).filter_map(|at| self.cluster.node(at).pid().ok());
         nodes.filter_map(resident_kib).max().unwrap_or_default() / 1024

@@ -68,7 +68,7 @@ async fn imports_and_exports_need_their_permissions() {
     let reader =
         source.key_with(&["config:document:read", "config:schema:read", "project:environment:read"]).await;
     assert_eq!(rest(&export(&reader).await), rest(&file));
-    // A read-only key occupies no import slot.
+    // A read-only key is refused before its import takes a slot.
     send(&reader, "?mode=replace", file.clone()).await.refused(403, "forbidden");
     assert_eq!(rest(&export(&source).await), rest(&file));
 }

@@ -59,7 +59,7 @@ async fn the_list_of_members_equals_that_of_the_cluster_state() {
 
 #[tokio::test]
 async fn a_node_writes_a_snapshot_on_request() {
-    // The state is not empty.
+    // Create a project, so that the state is not empty.
     let client = project().await.client;
     let written = async || {
         let metrics = client.get("/metrics").send().await.is(200);

@@ -39,7 +39,7 @@ fn queries() -> Vec<String> {
 
 async fn has_data(client: &reqwest::Client, url: &str, query: &str) -> bool {
     let asked = client.get(format!("{url}/api/v1/query")).query(&[("query", query)]).send().await;
-    // Prometheus is still starting.
+    // The request fails while Prometheus is still starting.
     let Ok(answer) = asked else { return false };
     let Ok(answer) = answer.json::<Value>().await else { return false };
     answer["data"]["result"].as_array().is_some_and(|rows| !rows.is_empty())

@@ -2,7 +2,7 @@
 
 use crate::fixture::{cluster, project};
 
-/// Writes the document; reads it from every node, current and from history.
+/// Writes the document, and reads it from every node, both as the current version and from the history.
 async fn check(document: &str) {
     let project = project().await;
     let body = format!("{{\"content\": {document} }}");

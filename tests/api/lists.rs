@@ -8,7 +8,7 @@ fn keys(items: &[Value]) -> Vec<&str> {
     items.iter().map(|item| item["key"].as_str().expect("a key")).collect()
 }
 
-/// Lists four keys with the prefix.
+/// Creates four configs, and asserts which keys a list with this prefix returns.
 async fn check_prefix(prefix: &str, expected: &[&str]) {
     let project = project().await;
     for key in ["a", "a.b", "ab", "b"] {

@@ -3,7 +3,7 @@
 use crate::fixture::project;
 use serde_json::json;
 
-/// Sends a PUT with the headers on a config at version 2; returns status and code.
+/// Sends a PUT with these headers to a config at version 2, and asserts the status and code of the response.
 async fn check(headers: &[(&str, &str)], status: u16, code: &str) {
     let project = project().await;
     project.create_config("a", &json!({ "n": 1 })).await;

@@ -97,7 +97,7 @@ async fn references_survive_an_export_and_an_import() {
     }
     let file = export(&source).await;
     assert_eq!(file.matches("\"newest\":false").count(), 1, "{file}");
-    // No config is bound to the referenced schema directly, but the environment needs it.
+    // No config is bound to the referenced schema directly, but the export of the environment must include it.
     let part = source.client.get(&source.path("/environments/default/export")).send().await.is(200);
     assert!(part.text().contains("\"name\":\"z-port\""), "{}", part.text());
     let target = project().await;

@@ -111,7 +111,7 @@ async fn a_key_of_another_project_is_refused() {
     assert_eq!(names.iter().map(|one| &one["name"]).collect::<Vec<_>>(), [&json!(own.name)]);
 }
 
-/// Creates a key using another key that has permission to do so; asserts the status.
+/// Creates an API key, authenticated with an API key that may create keys; asserts the status.
 async fn check_grant(extra: Value, asked: Value, status: u16) {
     let mut parent =
         json!({ "name": "parent", "permissions": ["project:key:write", "config:document:read"] });
@@ -131,7 +131,8 @@ async fn an_api_key_cannot_grant_more_than_it_has() {
     let read = ["config:document:read"];
     check_grant(json!({}), json!({ "name": "k", "permissions": read }), 201).await;
     check_grant(json!({}), json!({ "name": "k", "permissions": ["config:document:write"] }), 403).await;
-    // A scoped key may not change shared resources, and API keys are shared, even those within its scope.
+    // A scoped key may not change resources that the whole project shares. API keys are such resources, so a scoped key
+    // cannot create one, even within its own scope.
     for scope in [json!({ "environments": ["prod"] }), json!({ "key_prefixes": ["a."] })] {
         let mut within = json!({ "name": "k", "permissions": read });
         for (name, value) in scope.as_object().expect("members") {

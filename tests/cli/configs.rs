@@ -96,7 +96,7 @@ async fn an_environment_is_rolled_back_to_a_revision_or_a_time() {
     shell.run(&["rollback", "--all", "--to", &revision, "--yes"]).ok();
     assert_eq!(shell.run(&["list", "-o", "name"]).ok(), "a");
     assert_eq!(shell.run(&["get", "a"]).ok(), "1");
-    // The time at which `a` had its first version.
+    // Roll back to a time: that of the first version of `a`.
     shell.run(&["set", "a", "3"]).ok();
     let time = before["updated_at"].as_str().expect("a time");
     shell.run(&["rollback", "--all", "--to", time, "--yes"]).ok();

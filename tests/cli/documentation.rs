@@ -1,6 +1,6 @@
-//! The pages about commands are correct: their sessions run and print the documented output. `docs/cli.md` contains every
-//! command. Together with a sign-in with a second factor, its commands call every operation of the API, except those
-//! in a list with reasons.
+//! Runs the shell sessions in the documentation, and compares their output with the documented output. `docs/cli.md`
+//! must contain every command. Its commands, plus a sign-in with a second factor, must call every API operation that is
+//! not in `EXCEPTIONS`.
 
 use crate::dev_cluster::cluster;
 use crate::operators::add_and_remove_member;

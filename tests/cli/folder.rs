@@ -213,7 +213,7 @@ async fn interrupted_apply() -> Option<Shell> {
     until("a first part is applied", Duration::from_secs(30), async || (count() > 0).then_some(())).await;
     child.kill().expect("the process can be killed");
     child.wait().expect("it exits");
-    // One more transaction may be in progress.
+    // One more transaction of 128 configs may still be committed after the kill.
     (count() < 1000 - 128).then_some(shell)
 }
 

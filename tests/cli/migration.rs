@@ -145,7 +145,7 @@ async fn spring_profiles_inherit_from_the_environment_of_the_command() {
     shell.write("spring/hosts-prod.yml", "b: 1\n");
     let import = |base: &str| shell.run(&["import", "--from", "spring", "spring", "--yes", "-e", base]);
     let get = |key: &str, environment: &str| shell.run(&["get", key, "-e", environment]).ok();
-    // The base is new, and its name sorts after those of the profiles.
+    // The base environment is new, and its name sorts after the names of the Spring profiles.
     assert_eq!(import("shared").ok(), "Imported: 8 created.");
     assert_eq!(get("web", "prod"), r#"{"db":{"pool":5,"url":"b"}}"#);
     assert_eq!(get("web", "qa"), r#"{"db":{"pool":5,"url":"a"}}"#);

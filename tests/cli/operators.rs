@@ -34,7 +34,7 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
         (promoted.status == 0).then_some(promoted.out)
     });
     assert_eq!(promoted.await, "node5 has a vote.\n");
-    // As after a replacement that was repeated. The new member may have the name of the old one.
+    // Repeating a finished `cluster replace` removes no member, even if the old and the new member have the same name.
     for old in ["node9", "node5"] {
         let repeated = shell.run(&["cluster", "replace", old, &body]).ok();
         assert_eq!(repeated, "node5 is already a member. No member was removed.");

@@ -1,5 +1,5 @@
-//! The commands against a node with TLS: its own authority, a client certificate in place of an API key, and a renewed
-//! certificate.
+//! The commands against a node with TLS: a private certificate authority, a client certificate in place of an API key,
+//! and a renewed certificate.
 
 use crate::shell::Shell;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
@@ -114,12 +114,12 @@ async fn commands_use_tls_and_a_client_certificate() {
     .await;
     shell.run(&["project", "list", "--context", "first"]).fails(7);
 
-    // A certificate without an API key is anonymous.
+    // A client certificate that is not mapped to an API key counts as anonymous.
     shell.run(&["get", "checkout.limits", "--context", "certificate"]).fails(6);
     let made = ["api-key", "create", "checkout", "--permission", "config:document:read"];
     let id = shell.run(&[&made[..], &["-o", "name", "--context", "second"]].concat()).ok();
     server.kill().expect("it runs");
-    // Lists can only be set in the file.
+    // A setting with a list value can only be set in the settings file.
     let settings = file("cluster").join("n1/guardian.toml");
     let lines = std::fs::read_to_string(&settings).expect("readable");
     let changed = lines.replace("client_keys = []", &format!("client_keys = [\"checkout=demo/{id}\"]"));

@@ -101,7 +101,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     let written = project.write("kept", &json!({ "max": 4 })).await;
     assert!(written.etag() > 3 && written.revision() > lost, "numbers of the old cluster are not used again");
     new.agreed_audit_head(written.revision()).await;
-    // The copies are complete: the cluster works without the member that had the backup.
+    // The other members have the whole state: the cluster works without the member on which the backup was restored.
     new.kill(0);
     let found = until("the others serve reads", Duration::from_mins(1), async || {
         let answer = client.get(&project.config("kept")).try_send().await.ok()?;

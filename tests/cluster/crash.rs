@@ -1,5 +1,5 @@
-//! The followers elect another leader as soon as the leader's process has exited, but not because the leader
-//! is slow.
+//! The followers elect another leader as soon as the leader's process has exited. A leader that is only slow does not
+//! trigger this early election.
 
 use serde_json::json;
 use std::time::Duration;
@@ -41,7 +41,7 @@ async fn a_killed_leader_is_replaced_at_once() {
     until("a write", DEADLINE, async || {
         let call = cluster.client(survivor).put(&config).if_match(1).json(&json!({ "content": 1 }));
         let answer = call.send().await;
-        // After a write without an answer, the config may have version 2 already.
+        // 412: an earlier attempt with an unknown outcome has already created version 2.
         matches!(answer.status, 200 | 412).then_some(())
     })
     .await;

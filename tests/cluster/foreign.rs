@@ -1,4 +1,4 @@
-//! Nodes with a foreign disk or certificate are refused, with an explanation in the log.
+//! Nodes with a disk or a certificate that is not their own are refused, with an explanation in the log.
 
 use domain::{ClusterId, Timestamp};
 use guardian::pki::ClusterCa;

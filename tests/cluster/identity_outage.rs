@@ -45,7 +45,7 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
         ("identity.bootstrap_token_sha256", Digest::of(&[TOKEN.as_bytes()]).to_string()),
     ];
     let settings = settings.map(|(key, value)| (key.to_owned(), value)).to_vec();
-    // This test mostly waits, so it runs beside other clusters.
+    // This test mostly waits, so it may run at the same time as other test clusters.
     let options = Options { settings, database: Some(database.empty()), alone: false, ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let nodes = cluster.clients();

@@ -10,7 +10,6 @@ use testkit::Project;
 /// The record of one config, whose documents contain unique serial numbers.
 #[derive(Debug)]
 pub struct Ledger {
-    /// The config key.
     pub key: String,
     newest: AtomicU64,
     seen: Mutex<Observations>,
@@ -88,7 +87,7 @@ impl Ledger {
         )
     }
 
-    /// Compares the record with the history at the node behind `project`.
+    /// Compares the record with the history at the node that `project` sends its requests to.
     pub async fn check(&self, project: &Project) {
         let history = self.history(project).await;
         let seen = self.seen();

@@ -1,5 +1,5 @@
 //! A node without a majority refuses writes and linearizable reads, and reports the age of stale reads. These tests
-//! mostly wait, so they run beside other clusters.
+//! mostly wait, so they may run at the same time as other test clusters.
 
 use serde_json::json;
 use std::time::{Duration, Instant};
@@ -35,7 +35,8 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
         });
         no_leader(refused.await);
     } else {
-        // The node still considers itself the leader, so a later leader may keep the write.
+        // The node still considers itself the leader, and may append the write to its log. A later leader could commit
+        // that entry, so the outcome may be unknown.
         let answer = write().await;
         assert!(matches!(answer.code().as_str(), "no_leader" | "outcome_unknown"), "{}", answer.text());
     }

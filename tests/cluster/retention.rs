@@ -19,7 +19,8 @@ const VERSIONS: usize = 30;
 const KEPT: usize = 2;
 /// The log is pruned in files of 16 MiB, once a snapshot covers a file.
 const LOG_BYTES_MAX: u64 = 4 * 16 * 1024 * 1024;
-/// The size of the audit chain, and of pruned versions that are too few for a compaction.
+/// Allowance for the audit chain, and for pruned versions that stay on disk because they are too few to trigger a
+/// compaction.
 const OTHER_BYTES_MAX: u64 = 3 * 1024 * 1024;
 const DOCUMENT_BYTES: usize = 32 * 1024;
 /// Pruned versions are removed from the disk by a checkpoint after housekeeping, which runs every 5 s.

@@ -23,8 +23,9 @@ const PACE: Duration = Duration::from_millis(10);
 const KEYS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 /// The two maximum values between which a schema alternates.
 const LIMITS: [u64; 2] = [50, 100];
-/// Documents that are bound to these schemas follow the newest version. `strict` keeps its mode, and `mixed` changes
-/// its mode. A third schema, `pins`, has a version for each limit, and documents are pinned to those versions.
+/// Documents that are bound to these schemas follow the newest version. Versions of `strict` always have the mode
+/// `strict`; versions of `mixed` have `strict` or `ratchet` at random. A third schema, `pins`, has a version for each
+/// limit, and documents are pinned to those versions.
 const FOLLOWED: [&str; 2] = ["strict", "mixed"];
 
 fn schema(limit: u64) -> Value {

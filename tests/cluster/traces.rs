@@ -18,7 +18,7 @@ use tokio::net::TcpListener;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 
-/// The traces of the client.
+/// The trace ids that the client sends.
 const CHANGE: u128 = 0x0af7_6519_16cd_43dd_8448_eb21_1c80_319c;
 const READ: u128 = 0x4bf9_2f35_77b3_4da6_a3ce_929d_0e0e_4736;
 const EXPORTED_WITHIN: Duration = Duration::from_secs(30);

@@ -145,8 +145,8 @@ async fn history(project: &Project, start: u64) -> Vec<u64> {
 /// Number of watchers that never read; `WRITTEN_MB` megabytes are written meanwhile.
 const SLOW: usize = 40;
 const WRITTEN_MB: u64 = 32;
-/// Maximum memory growth of a node, in bytes. It is far below the size of the unread events of all slow watchers. It is
-/// far above the size of the ring buffer, one second of writes and the cache of the state file.
+/// Maximum memory growth of a node, in bytes. Buffering the unread events for each slow watcher would need far more.
+/// Normal growth is far less: the ring buffer of events, one second of writes, and the state file's cache.
 const GROWTH_MAX: f64 = 500e6;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -152,7 +152,7 @@ class Check:
             raise Failure(f"scaling down deleted volumes: {len(claims)} are left")
 
     def rollout(self):
-        """With the strategy of older versions, pods are updated by a Job. Here it runs outside of a pod."""
+        """With the strategy for older Kubernetes versions, a Job updates the pods. Here the Job runs outside a pod."""
         self.available(3)
         before = self.pods()
         self.upgrade("updateStrategy=OnDelete,podAnnotations.try=three")

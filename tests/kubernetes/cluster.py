@@ -50,7 +50,7 @@ def within(seconds, what, condition):
 
 
 class Cluster:
-    """Programs of the folder `tools`, whose files and logs are in the folder `work`."""
+    """The control plane. Its programs are in the folder `tools`, and its files and logs in `work`."""
 
     def __init__(self, tools, work):
         self.tools, self.work = tools, work

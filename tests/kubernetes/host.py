@@ -91,7 +91,7 @@ class Host(Cluster):
             "kubectl", "get", "node", NAME, "-o", "jsonpath={.status.conditions[?(@.type=='Ready')].status}"))
 
     def add_database(self):
-        """Starts PostgreSQL beside the pods. Returns its address."""
+        """Starts PostgreSQL on the host, outside the pods. Returns its address."""
         folder, programs = f"{self.work}/postgres", max(Path("/usr/lib/postgresql").glob("*/bin"))
         os.chmod(self.work, 0o711)
         os.mkdir(folder, 0o700)

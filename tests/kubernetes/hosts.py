@@ -1,4 +1,4 @@
-"""Three hosts that run no pods, but report to Kubernetes what a test wants to see."""
+"""Three hosts that run no pods, but report to Kubernetes the pod states that a test sets."""
 
 import threading
 import time
@@ -12,7 +12,8 @@ PATCH = "application/strategic-merge-patch+json"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
 
-# Age of every condition, in seconds. It exceeds the chart's `minReadySeconds`, so that updates do not wait.
+# Reported age of every status condition, in seconds. It exceeds the chart's `minReadySeconds`, so that updates do not
+# wait.
 AGE = 10
 
 
@@ -25,7 +26,7 @@ def condition(kind, holds):
 
 
 class SimulatedHosts(threading.Thread):
-    """Starts and ends pods at once. Pods are ready, except those whose names are in `unready`. Jobs succeed."""
+    """Starts and ends pods immediately. Pods are ready, except those whose names are in `unready`. Jobs succeed."""
 
     def __init__(self, cluster):
         super().__init__(daemon=True)
@@ -79,7 +80,7 @@ class SimulatedHosts(threading.Thread):
                     "phase": "Running", "conditions": [condition("Ready", ready)]}}, PATCH)
             return ready
         except Refused as refused:
-            # Somebody else deleted the pod.
+            # Another client deleted the pod.
             if refused.status in (404, 409):
                 return False
             raise

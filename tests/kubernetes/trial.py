@@ -60,7 +60,7 @@ class Trial:
         self.measured("kill the leader's process", self.crash)
         self.measured("delete the leader's pod", self.delete)
         self.measured("update all pods", lambda: self.upgrade("image.tag=new"))
-        # As before Kubernetes 1.37. A Job restarts the pods.
+        # The update strategy for Kubernetes before 1.37: a Job restarts the pods.
         self.measured("update with a Job", lambda: self.upgrade("image.tag=old,updateStrategy=OnDelete"))
         self.measured("lose a volume", lambda: output(MEMBERS, "replace", "guardian-1"))
         self.measured("scale from 3 to 5", lambda: output(MEMBERS, "scale", "5"))
@@ -94,8 +94,8 @@ class Trial:
         self.complete()
 
     def delete(self):
-        """Deletes the leader's pod. While it stops, its DNS name may not resolve, because the new pod does not exist
-        yet."""
+        """Deletes the leader's pod. While the old pod stops, its DNS name may not resolve, because the new pod does not
+        exist yet."""
         leader = self.leader()
         old = self.host.running(leader)
         output("kubectl", "delete", "pod", leader, "--force", "--grace-period=0")

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use testkit::workspace;
 
-/// The start of the comment that permits a statement on the next line. The reason follows it.
+/// The prefix of a comment that permits a drop or a rename on the next line. The rest of the comment gives the reason.
 const MARK: &str = "-- Unused since ";
 
 /// Every migration, with its text.

@@ -25,7 +25,7 @@ fn yaml(path: &str) -> Value {
     yaml_serde::from_str(&read(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// All rules with this member: `alert`, `record`, or `expr` for both.
+/// All rules that have this field: `alert` selects alerting rules, `record` recording rules, and `expr` both.
 fn rules(member: &str) -> Vec<Value> {
     let groups = yaml(RULES)["groups"].as_array().expect("groups").clone();
     let all = groups.iter().flat_map(|group| group["rules"].as_array().expect("rules").clone());
@@ -122,7 +122,7 @@ fn the_runbooks_name_only_existing_metrics() {
     let queries: Vec<&str> =
         page.split('`').skip(1).step_by(2).filter(|code| code.contains("guardian_")).collect();
     assert!(queries.len() > 10, "{queries:?}");
-    // A runbook names a histogram without the suffix of a series.
+    // Skip histograms, which a runbook names without a series suffix such as `_count`.
     for query in queries.into_iter().filter(|query| catalogue.labels(&format!("{query}_count")).is_none()) {
         assert_eq!(catalogue.faults(query), Vec::<String>::new(), "{query}");
     }

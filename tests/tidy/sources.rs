@@ -49,7 +49,7 @@ fn too_long(files: &[(PathBuf, String)]) -> Vec<String> {
         .collect()
 }
 
-/// Domain types that would be written to clients or read from them as they are.
+/// The places where the API serializes or deserializes a domain type directly.
 fn domain_on_the_wire(files: &[(PathBuf, String)]) -> Vec<String> {
     let mut found = Vec::new();
     for (path, text) in files {

@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct GrantBody {
-    /// The role.
+    /// The role name.
     pub role: String,
     /// The project; `null` for the platform and all projects.
     #[cfg_attr(feature = "openapi", schema(required = true))]
@@ -20,7 +20,7 @@ pub struct GrantBody {
     /// The prefixes of config keys; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub key_prefixes: Option<Vec<String>>,
-    /// The permissions.
+    /// What the role allows.
     pub permissions: Vec<String>,
 }
 
@@ -40,9 +40,9 @@ pub struct GrantBody {
     }]
 })))]
 pub struct UserCallerBody {
-    /// The user.
+    /// The account.
     pub user: UserBody,
-    /// The session.
+    /// The current session's id.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub session: Option<String>,
     /// The grants of the user.
@@ -65,7 +65,7 @@ pub struct UserCallerBody {
 pub struct ApiKeyCallerBody {
     /// The API key.
     pub api_key: ApiKeyBody,
-    /// When the secret used for this request expires, due to a rotation or the key's expiry; `null` for never.
+    /// When this request's secret expires, by rotation or with the key; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub secret_expires_at: Option<String>,
 }
@@ -90,13 +90,13 @@ pub enum CallerBody {
     "expires_at": "2026-12-20T08:00:00.000Z"
 })))]
 pub struct SessionBody {
-    /// The id.
+    /// The session id.
     pub id: String,
-    /// Whether it is the session of the request.
+    /// Whether this request uses it.
     pub current: bool,
-    /// The client address of the sign-in.
+    /// The client address at sign-in.
     pub address: String,
-    /// The user agent of the sign-in.
+    /// The user agent at sign-in.
     pub user_agent: String,
     /// The name of the device.
     pub device: String,
@@ -111,7 +111,7 @@ pub struct SessionBody {
     /// When the session expires without a refresh.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub idle_expires_at: String,
-    /// When the session expires, even with refreshes.
+    /// When the session expires at the latest.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub expires_at: String,
 }

@@ -60,7 +60,7 @@ pub struct NewApiKeyBody {
     /// The display name, at most 100 bytes.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
     pub name: String,
-    /// The permissions; they cannot exceed the creator's permissions.
+    /// The permissions, at most those of the creator.
     #[cfg_attr(feature = "openapi", schema(schema_with = permission_list))]
     pub permissions: Vec<String>,
     /// The environments in scope. The default is all.
@@ -83,16 +83,16 @@ pub struct NewApiKeyBody {
     "revision": 1039
 })))]
 pub struct ApiKeyBody {
-    /// The id.
+    /// The id in URLs.
     pub id: String,
-    /// The project.
+    /// The owner; `null` for the platform.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub project: Option<String>,
     /// The display name.
     pub name: String,
     /// The first characters of the secret.
     pub prefix: String,
-    /// The permissions.
+    /// What the key may do.
     pub permissions: Vec<String>,
     /// The environments in scope; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
@@ -111,7 +111,7 @@ pub struct ApiKeyBody {
     /// When the previous secret expires; `null` if there is none.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub previous_secret_expires_at: Option<String>,
-    /// When the API key was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
+    /// When the API key was last used, to within five minutes; only in reads and lists of a project's keys.
     /// Missing after 400 days without use, and while the identity database is not available.
     #[cfg_attr(feature = "openapi", schema(format = DateTime, nullable = false))]
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -14,26 +14,26 @@ use utoipa::ToSchema;
     "head": "9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab"
 })))]
 pub struct AuditRecordBody {
-    /// The number of the record.
+    /// The position in the log.
     pub number: u64,
     /// When the action happened.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub created_at: String,
     /// The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
     pub actor: String,
-    /// The email address of the actor; only in pages, and if the caller may see it.
+    /// The actor's email; only in paged lists, if the caller may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub actor_email: Option<String>,
     /// The client address.
     pub address: String,
     /// The user agent.
     pub user_agent: String,
-    /// The action.
+    /// What was done.
     #[cfg_attr(feature = "openapi", schema(example = "auth.login"))]
     pub action: String,
-    /// The resource.
+    /// What was acted on.
     pub resource: String,
-    /// The project.
+    /// The project, if any.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub project: Option<String>,
     /// `success`, `denied` or `failure`.
@@ -48,11 +48,11 @@ pub struct AuditRecordBody {
     /// Further details.
     #[cfg_attr(feature = "openapi", schema(value_type = Object))]
     pub detail: serde_json::Value,
-    /// The SHA-256 of the previous head and this record.
+    /// SHA-256 of the previous `head` and this record.
     pub head: String,
 }
 
-/// The result of a verification of the hash chain.
+/// The result of verifying the hash chain.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "intact": true, "records": 318, "first_bad": null,
@@ -66,6 +66,6 @@ pub struct AuditVerificationBody {
     /// The number of the first invalid record.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub first_bad: Option<u64>,
-    /// The head of the last valid record.
+    /// The hash of the last valid record.
     pub head: String,
 }

@@ -71,7 +71,7 @@ pub struct SecondFactorBody {
     /// The challenge of the first step.
     #[cfg_attr(feature = "openapi", schema(value_type = String, max_length = 2048))]
     pub challenge: Secret,
-    /// The code from the device.
+    /// The authenticator's code.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, pattern = "one-time code"))]
     pub code: Option<Secret>,
     /// A recovery code, instead of `code`.
@@ -100,11 +100,11 @@ pub struct RefreshBody {
 }
 })))]
 pub struct SignInBody {
-    /// The access token, for `Authorization: Bearer <access_token>`; not with `mode=cookie`.
+    /// The access token, for `Authorization: Bearer <access_token>`; absent with `mode=cookie`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub access_token: Option<Secret>,
-    /// The refresh token, which works once; not with `mode=cookie`.
+    /// The refresh token, which works once; absent with `mode=cookie`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub refresh_token: Option<Secret>,
@@ -166,7 +166,7 @@ pub struct EnrolmentBody {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"code": "492039"})))]
 #[serde(deny_unknown_fields)]
 pub struct SecondFactorCodeBody {
-    /// The code from the device.
+    /// The authenticator's code.
     #[cfg_attr(feature = "openapi", schema(value_type = String, pattern = "one-time code"))]
     pub code: Secret,
 }
@@ -176,7 +176,7 @@ pub struct SecondFactorCodeBody {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"password": "seven quiet otters by the river"})))]
 #[serde(deny_unknown_fields)]
 pub struct EnrolmentRequestBody {
-    /// The password. Users without a password leave it out; they must have signed in at a provider within ten minutes.
+    /// The password. Users without one omit it and need a provider sign-in in the last ten minutes.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, max_length = 256, format = Password))]
     pub password: Option<Secret>,
 }
@@ -191,7 +191,7 @@ pub struct PasswordProofBody {
     pub password: Secret,
 }
 
-/// Codes that replace the second factor.
+/// Backup codes for a lost second factor.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"recovery_codes": ["7hq2-m9xd-4tkw"]})))]
 pub struct RecoveryCodesBody {
@@ -204,7 +204,7 @@ pub struct RecoveryCodesBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"name": "corporate"})))]
 pub struct ProviderBody {
-    /// The name.
+    /// The name in paths.
     pub name: String,
 }
 

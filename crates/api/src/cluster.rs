@@ -51,7 +51,7 @@ pub struct MemberBody {
     /// The id. A decimal number as a string, because it may exceed 2^53.
     #[cfg_attr(feature = "openapi", schema(example = "1"))]
     pub id: String,
-    /// The name.
+    /// Its `node.name`.
     pub name: String,
     /// The Raft role.
     pub role: RaftRoleBody,
@@ -62,7 +62,7 @@ pub struct MemberBody {
     /// The applied log index; `null` if unknown.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub applied_index: Option<u64>,
-    /// The number of log entries by which the member lags; `null` if unknown.
+    /// How many log entries the member is behind; `null` if unknown.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub lag: Option<u64>,
     /// The address for other members: host and port.
@@ -112,7 +112,7 @@ pub struct NewMemberBody {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub learner: bool,
-    /// The id of a member that is removed first. The new member may have its name and addresses.
+    /// The id of a member to remove first. Its name and addresses may be reused.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, max_length = 19, pattern = "member id"))]
     pub replaces: Option<String>,
@@ -134,7 +134,7 @@ pub struct MemberChange {
     pub api_url: Option<String>,
 }
 
-/// A transfer of the leadership.
+/// A leadership transfer.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "to": "4611686018427387904" })))]
 #[serde(deny_unknown_fields)]
@@ -189,7 +189,7 @@ pub struct DiagnosticsBody {
     /// The settings by section. Values that may contain a secret are hidden.
     #[cfg_attr(feature = "openapi", schema(value_type = Object))]
     pub settings: serde_json::Value,
-    /// The newest lines of the log, the oldest first, without the access log. At most 256 KiB.
+    /// The latest log lines, oldest first, without the access log. At most 256 KiB.
     pub log: Vec<String>,
 }
 

@@ -1,5 +1,5 @@
-//! The codes of problems with their statuses, titles and explanations. Codes are part of the API contract: they are
-//! added, never renamed.
+//! The error codes with their statuses, titles and explanations. Codes are part of the API contract: they are added,
+//! never renamed.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow;

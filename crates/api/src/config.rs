@@ -20,7 +20,7 @@ pub struct ConfigPut {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
-    /// The schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
+    /// The schema to bind to. If omitted, the binding is unchanged; `null` removes it.
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<BindingBody>))]
     pub schema: BindingField,
@@ -86,7 +86,7 @@ impl<'de> Deserialize<'de> for BindingField {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"prefixes": ["checkout."], "schema": {"name": "limits"}, "message": "hold them"})))]
 #[serde(deny_unknown_fields)]
 pub struct BindingsBody {
-    /// Keys of configs. `keys` and `prefixes` have 1 to 128 items together.
+    /// Keys of configs. `keys` and `prefixes` need 1 to 128 items in total.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_items = 128, max_length = 255, pattern = "config key"))]
     pub keys: Vec<String>,
@@ -111,7 +111,7 @@ pub struct BindingsBody {
 pub struct BoundConfigBody {
     /// The environment.
     pub environment: String,
-    /// The key.
+    /// The config key.
     pub key: String,
     /// The version.
     pub version: u64,
@@ -153,9 +153,9 @@ pub struct ConfigMeta {
     pub project: String,
     /// The environment.
     pub environment: String,
-    /// The key.
+    /// The config key.
     pub key: String,
-    /// The number of changes to this key, including deletions. In quotes, it is the entity tag.
+    /// The number of changes to this key, including deletions. The `ETag` is this number in quotes.
     pub version: u64,
     /// The revision that made the version.
     pub revision: u64,
@@ -173,9 +173,9 @@ pub struct ConfigMeta {
     /// The actor of the last change.
     #[cfg_attr(feature = "openapi", schema(example = "api-key:0198c0de"))]
     pub updated_by: String,
-    /// In an environment with a base: the layers of the document, from this environment down. `version` is then the
-    /// version of this environment's own layer, 0 without one. `message`, `updated_at` and `updated_by` are
-    /// those of the layer that changed last.
+    /// In an environment with a base: the layers of the document, from this environment down. `version` then refers to
+    /// this environment's own layer (0 if none). `message`, `updated_at` and `updated_by` come from the layer that
+    /// changed last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers: Option<Vec<LayerBody>>,
     /// `true` if this environment has no layer of its own.
@@ -201,8 +201,8 @@ pub struct ConfigBody {
     /// The document.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Document,
-    /// `true` if the document and the binding were unchanged, so no version was created. Reported only for callers that
-    /// may read the config; for others, every change makes a version.
+    /// `true` if document and binding were unchanged, so no version was created. If the caller may not read the config,
+    /// every write creates a version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unchanged: Option<bool>,
 }

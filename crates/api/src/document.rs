@@ -11,7 +11,7 @@ use std::sync::Arc;
 ///
 /// - A clone shares the text.
 /// - Documents are equal if their texts are.
-/// - Only `serde_json` can serialize or deserialize it, and not through a buffered value.
+/// - It works only with `serde_json`, and cannot be read inside `flatten` or a tagged enum.
 #[derive(Clone, Eq, PartialEq)]
 pub struct Document(Arc<str>);
 

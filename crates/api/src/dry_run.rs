@@ -40,8 +40,8 @@ pub struct DryRunBody {
     /// The effects of the change, in order. If environments inherit configs, these are the changes to their effective
     /// documents.
     pub effects: Vec<EffectBody>,
-    /// The first 100 configs in environments above that lose their schema, because the change removed their inherited
-    /// binding. Also present without a dry run.
+    /// The first 100 configs that lose their schema because the change removed the binding they inherit. Also present
+    /// without a dry run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unbound: Vec<ConfigNameBody>,
 }
@@ -52,17 +52,17 @@ pub struct DryRunBody {
 pub struct ConfigNameBody {
     /// The environment.
     pub environment: String,
-    /// The key.
+    /// The config key.
     pub key: String,
 }
 
-/// The response to a change that removed the schema of inheriting configs.
+/// The response to a change that removed an inherited binding.
 #[derive(Clone, Debug, Serialize)]
 pub struct UnboundAnswer<B> {
     /// The body; [`NoBody`] for a change without one.
     #[serde(flatten)]
     pub body: B,
-    /// The configs.
+    /// The configs that lost their schema.
     pub unbound: Vec<ConfigNameBody>,
 }
 
@@ -90,10 +90,10 @@ pub struct EffectBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub after: Option<Document>,
-    /// The differences as operations of RFC 6902; left out if the contents exceed 256 KiB together.
+    /// The diff as a JSON Patch (RFC 6902); absent if the contents exceed 256 KiB in total.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub patch: Option<Vec<DiffOperation>>,
-    /// The differences as text.
+    /// The unified diff.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
     /// `true` if the config loses its inherited schema.

@@ -13,7 +13,7 @@ pub struct NewEnvironment {
     /// The name in paths; it cannot be changed.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub name: String,
-    /// The environment whose configs are inherited. Requires the permission to read all configs of the base.
+    /// The environment whose configs are inherited. The caller must be allowed to read all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub base: Option<String>,
@@ -27,7 +27,7 @@ pub struct NewEnvironment {
     pub description: Option<String>,
 }
 
-/// A change to an environment; members that are left out do not change.
+/// A change to an environment; omitted fields do not change.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(min_properties = 1, example = json!({"base": "default"})))]
 #[serde(deny_unknown_fields)]
@@ -91,9 +91,9 @@ impl<'de> Deserialize<'de> for BaseField {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"project": "demo", "name": "staging", "created_at": "2026-11-20T08:00:00.000Z", "revision": 12})))]
 pub struct EnvironmentBody {
-    /// The project that the environment belongs to.
+    /// The owning project.
     pub project: String,
-    /// The name.
+    /// The name in paths.
     pub name: String,
     /// When the environment was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]

@@ -21,7 +21,7 @@ pub struct GroupPut {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"name": "on-call", "display_name": "On call", "parent": "engineering", "created_at": "2026-11-20T08:00:00.000Z"})))]
 pub struct GroupBody {
-    /// The name.
+    /// The name in paths.
     pub name: String,
     /// The display name.
     pub display_name: String,
@@ -60,7 +60,7 @@ pub struct OrganisationPut {
     "name": "acme", "display_name": "Acme", "second_factor_required": true, "created_at": "2026-11-20T08:00:00.000Z"
 })))]
 pub struct OrganisationBody {
-    /// The name.
+    /// The name in paths.
     pub name: String,
     /// The display name.
     pub display_name: String,

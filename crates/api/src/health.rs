@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"status": "ok", "checks": [{"name": "leader", "ok": true, "detail": "node1 leads"}]})))]
 pub struct Health {
-    /// `ok`, or `degraded` if a check failed that does not stop traffic.
+    /// `ok`, or `degraded` if a check failed but traffic is still served.
     #[cfg_attr(feature = "openapi", schema(example = "ok"))]
     pub status: String,
     /// The checks.
@@ -19,7 +19,7 @@ pub struct Health {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct HealthCheck {
-    /// The name.
+    /// What is checked.
     pub name: String,
     /// Whether the check passed.
     pub ok: bool,

@@ -48,8 +48,7 @@ pub struct HistoryItem {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
-    /// With `layer=effective`: the environment whose layer changed the document or, for the kind `base`, the
-    /// environment whose base changed.
+    /// With `layer=effective`: the environment whose layer changed. For the kind `base`: the one whose base changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
 }
@@ -60,7 +59,7 @@ pub struct HistoryItem {
 pub struct HistoryVersion {
     #[serde(flatten)]
     pub item: HistoryItem,
-    /// The document; `null` for a deletion. `kind` distinguishes it from the document `null`.
+    /// The document; `null` for a deletion. A stored `null` has another `kind`.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Option<Document>,
 }

@@ -9,13 +9,13 @@ use utoipa::ToSchema;
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "role": "editor" })))]
 #[serde(deny_unknown_fields)]
 pub struct MemberPut {
-    /// The role: `viewer`, `editor`, `admin`, on the platform `platform-admin`, or a custom role.
+    /// `viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub role: String,
-    /// The environments. The default is all.
+    /// The environments it covers. Default: all.
     #[cfg_attr(feature = "openapi", schema(schema_with = crate::api_key::environment_list))]
     pub environments: Option<Vec<String>>,
-    /// The prefixes of config keys. The default is all.
+    /// The key prefixes it covers. Default: all.
     #[cfg_attr(feature = "openapi", schema(schema_with = crate::api_key::prefix_list))]
     pub key_prefixes: Option<Vec<String>>,
 }

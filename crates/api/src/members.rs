@@ -1,4 +1,4 @@
-//! Deserializes members for which absent and `null` differ, and objects that combine two types.
+//! Deserializers for JSON members where `null` differs from absent, and for objects that combine two types.
 
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};

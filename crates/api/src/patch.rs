@@ -18,7 +18,7 @@ pub struct JsonPatch(pub Vec<PatchOperation>);
 pub enum PatchOperation {
     /// Adds an item or a member, or replaces a member.
     Add {
-        /// The target, as a JSON Pointer (RFC 6901); `-` is after the last item.
+        /// The target, as a JSON Pointer (RFC 6901); `-` appends to an array.
         #[cfg_attr(feature = "openapi", schema(pattern = "pointer"))]
         path: String,
         /// The value.
@@ -69,7 +69,7 @@ pub enum PatchOperation {
     },
 }
 
-/// An operation with the members of all kinds: a [`Document`] cannot be read from a tagged variant.
+/// The fields of all operations in one struct, because serde cannot read a [`Document`] in a tagged enum.
 #[derive(Deserialize)]
 struct FlatOperation {
     op: String,
@@ -114,10 +114,9 @@ pub struct DiffBody {
     pub from_exists: bool,
     /// Whether the second version has a document.
     pub to_exists: bool,
-    /// The operations (RFC 6902) that turn the first document into the second. A document that does not exist
-    /// counts as `null`. Values are compared as they are written, so `1.0` and `1.00` differ. The order of
-    /// members is not compared. A patch of more than 1 MiB becomes one operation that replaces the whole
-    /// document.
+    /// The JSON Patch (RFC 6902) from the first document to the second. A missing document counts as `null`. Values are
+    /// compared as text, so `1.0` and `1.00` differ. Member order is ignored. A patch of more than 1 MiB becomes one
+    /// operation that replaces the whole document.
     pub patch: Vec<DiffOperation>,
     /// A unified diff of the documents with one value per line. Empty if no line differs.
     pub text: String,

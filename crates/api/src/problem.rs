@@ -33,7 +33,7 @@ pub struct ProblemBody {
     /// The violations of a document or a schema (`validation_failed`, `invalid_schema`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub errors: Option<Vec<ViolationBody>>,
-    /// The changes that an import made before it ended (`import_refused` and other errors of imports).
+    /// The changes that an import made before it failed (`import_refused` and other errors of imports).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub report: Option<ImportReportBody>,
     /// The first 100 lines that an import refused (`import_refused`).
@@ -142,7 +142,7 @@ pub struct ProblemBody {
 pub struct DocumentFailureBody {
     /// The environment.
     pub environment: String,
-    /// The key.
+    /// The config key.
     pub key: String,
     /// The version; 0 if the document is inherited.
     pub version: u64,
@@ -165,7 +165,7 @@ pub struct ViolationBody {
     pub keyword: String,
     /// The explanation, to be shown to users.
     pub message: String,
-    /// In a transaction: the index of the operation with the document, from 0.
+    /// In a transaction: the index of the failing operation, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation: Option<u64>,
 }

@@ -18,7 +18,7 @@ pub struct NewProject {
     pub display_name: Option<String>,
 }
 
-/// A change to a project; members that are left out do not change.
+/// A change to a project; omitted fields do not change.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(min_properties = 1, example = json!({"display_name": "Demo", "retention": {"versions": 100, "age_days": 90}})))]
 #[serde(deny_unknown_fields)]
@@ -32,7 +32,7 @@ pub struct ProjectChange {
     #[serde(default, deserialize_with = "object", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = QuotasChange, required = false))]
     pub quotas: Option<QuotasChange>,
-    /// The retention of the history; a bound that is left out is removed.
+    /// The retention of the history; an omitted limit is removed.
     #[serde(default, deserialize_with = "object", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = RetentionChange, required = false))]
     pub retention: Option<RetentionChange>,
@@ -67,16 +67,16 @@ pub struct QuotasChange {
     /// Bytes of all versions of schemas.
     #[cfg_attr(feature = "openapi", schema(maximum = 9_007_199_254_740_992_i64))]
     pub schema_bytes: Option<u64>,
-    /// Effective documents: a config counts once for each environment that has or inherits it. Limits only changes to
-    /// environments that have or are a base.
+    /// Effective documents: a config counts once for each environment that has or inherits it. Enforced only in
+    /// environments that have a base or serve as one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(maximum = 9_007_199_254_740_992_i64))]
     pub effective_documents: Option<u64>,
 }
 
-/// The retention of the history of each config. The newest version is always retained; a version outside
-/// either bound is pruned within a minute. Without bounds, the newest 1000 versions of each config are
-/// retained, and fewer when 75 % of the history quota is used.
+/// The retention of the history of each config. The newest version is always retained; a version beyond either limit is
+/// pruned within a minute. Without limits, each config keeps 1000 versions, or fewer once 75 % of the history quota is
+/// used.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(as = RetentionBody))]
 #[serde(deny_unknown_fields)]
@@ -122,7 +122,7 @@ pub struct QuotasBody {
     pub schema_versions: u64,
     /// Bytes of all versions of schemas.
     pub schema_bytes: u64,
-    /// Effective documents; absent for the default.
+    /// Effective documents; absent if the default applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effective_documents: Option<u64>,
 }
@@ -177,7 +177,7 @@ pub struct ProjectBody {
     pub revision: u64,
     /// The quotas.
     pub quotas: QuotasBody,
-    /// The retention of the history of each config; empty for the default of the platform.
+    /// The retention of the history of each config; empty if the platform default applies.
     #[cfg_attr(feature = "openapi", schema(value_type = RetentionChange))]
     pub retention: RetentionBody,
     /// The usage; only when one project is read.

@@ -29,7 +29,7 @@ pub struct DifferenceList {
     "text_truncated": false
 })))]
 pub struct ConfigDifferenceBody {
-    /// The key.
+    /// The config key.
     pub key: String,
     /// Which environment has the config.
     pub state: DifferenceState,
@@ -39,8 +39,7 @@ pub struct ConfigDifferenceBody {
     /// The config in the second environment; absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<ComparedConfigBody>,
-    /// The operations (RFC 6902) that turn the first document into the second. A document that does not exist counts as
-    /// `null`.
+    /// The JSON Patch (RFC 6902) from the first document to the second. A missing document counts as `null`.
     pub patch: Vec<DiffOperation>,
     /// A unified diff of the documents with one value per line.
     pub text: String,
@@ -96,12 +95,11 @@ pub struct PromotionBody {
     /// A prefix of the keys of configs to promote; an empty prefix selects all.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "key prefix"))]
     pub prefix: Option<String>,
-    /// The revision after which changes to `from` count. Default: for each config, its last promotion from `from` to
-    /// `to`. If a config was never promoted, its whole content counts as a change.
+    /// Promote only changes made after this revision. Default: each config's last promotion from `from` to `to`. If a
+    /// config was never promoted, its whole content counts as a change.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 9_223_372_036_854_775_807_i64))]
     pub after_revision: Option<u64>,
-    /// The resolution of conflicts: values that both environments changed. Without it, a promotion with conflicts is
-    /// refused.
+    /// How to resolve conflicts (values that both environments changed). By default, a conflict fails the promotion.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = PromotionStrategyBody, required = false))]
     pub strategy: Option<PromotionStrategyBody>,
@@ -139,14 +137,14 @@ pub enum PromotionStrategyBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct PromotionConflictBody {
-    /// The key.
+    /// The config key.
     pub key: String,
     /// The position in the content, as a JSON Pointer; empty for the whole config.
     pub pointer: String,
-    /// The value in `from`; absent if it is missing or long.
+    /// The value in `from`; absent if missing or too long.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub from: Option<Value>,
-    /// The value in `to`; absent if it is missing or long.
+    /// The value in `to`; absent if missing or too long.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub to: Option<Value>,
 }

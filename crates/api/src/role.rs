@@ -28,7 +28,7 @@ pub struct AccessRolePut {
     "permissions": ["config:document:read", "config:document:write"], "built_in": false, "updated_at": "2026-11-21T09:30:00.125Z"
 })))]
 pub struct AccessRoleBody {
-    /// The name.
+    /// The name in paths.
     pub name: String,
     /// The description.
     pub description: String,

@@ -13,7 +13,7 @@ use utoipa::openapi::schema::{Object, ObjectBuilder, SchemaType, Type};
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SchemaModeBody {
-    /// Refuse the version if a document that follows the schema fails.
+    /// Refuse the version if a bound, unpinned document fails it.
     Strict,
     /// Accept the version. Failing documents are kept until they are next written; new failing documents are refused.
     Ratchet,
@@ -30,9 +30,9 @@ pub struct NewSchema {
     /// The name; unique in the project.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "schema name"))]
     pub name: String,
-    /// The JSON Schema: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 references and
-    /// 64 levels of nesting. `{"$ref": "schema:port"}` refers to the currently newest version of another schema of the
-    /// project, `schema:port@3` to version 3; both may have a fragment.
+    /// The JSON Schema: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 references and 64
+    /// levels of nesting. `{"$ref": "schema:port"}` refers to the newest version of the project's schema `port`, and
+    /// `schema:port@3` to version 3. Both may have a fragment.
     #[cfg_attr(feature = "openapi", schema(schema_with = first_schema))]
     pub schema: Document,
     /// How later versions treat failing documents. The default is `strict`.
@@ -110,7 +110,7 @@ pub struct SchemaVersionBody {
     pub schema: Document,
 }
 
-/// A new version of a schema, with the failing documents in a dry run.
+/// A new schema version. A dry run also lists the failing documents.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct UpdatedSchemaBody {
@@ -125,7 +125,7 @@ pub struct UpdatedSchemaBody {
     pub failures: Option<Vec<DocumentFailureBody>>,
 }
 
-/// The members of an [`UpdatedSchemaBody`] beside the schema.
+/// The members of an [`UpdatedSchemaBody`] other than the schema.
 #[derive(Deserialize)]
 struct Breaks {
     failing_documents: Option<u64>,
@@ -147,13 +147,13 @@ pub struct FailureListBody {
     pub items: Vec<DocumentFailureBody>,
     /// The `page_token` of the next page; empty on the last page.
     pub next_page_token: String,
-    /// The number of further failing documents in this range that the caller may not read.
+    /// Failing documents left off this page because the caller may not read them.
     pub hidden: u64,
     /// The version of the schema that the documents fail.
     pub version: u64,
 }
 
-/// The `OpenAPI` schema of the first version of a JSON Schema, which is validated separately.
+/// The `OpenAPI` type of a new schema's `schema` field. Its content is validated separately.
 #[cfg(feature = "openapi")]
 fn first_schema() -> Object {
     object_or_boolean(

@@ -54,15 +54,15 @@ pub struct TransactionOperationBody {
     /// The environment.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub environment: String,
-    /// The key.
+    /// The config key.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
     pub key: String,
-    /// The version that the config must have. 0: it must not exist; an environment with a base must have no own layer
-    /// of the config. `"any"`: no precondition, for `put` and `delete` only.
+    /// The version that the config must have. 0: it must not exist, or exist only by inheritance. `"any"`: no
+    /// precondition, for `put` and `delete` only.
     #[cfg_attr(feature = "openapi", schema(schema_with = expected_version))]
     pub expected_version: ExpectedVersion,
-    /// The `ETag` that the config must have. In an environment with a base, the `ETag` changes with every layer of the
-    /// document. `expected_version` must be `"any"` or the version in the `ETag`.
+    /// The `ETag` that the config must have. In an environment with a base, the `ETag` changes when any layer changes.
+    /// `expected_version` must be `"any"` or the version in the `ETag`.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, example = "\"7.1042\"",
         pattern = "^\"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?\"$"))]
@@ -71,7 +71,7 @@ pub struct TransactionOperationBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub content: Option<Document>,
-    /// For `put` only: the schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
+    /// For `put` only: the schema to bind to. If omitted, the binding is unchanged; `null` removes it.
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<crate::BindingBody>))]
     pub schema: BindingField,
@@ -79,7 +79,7 @@ pub struct TransactionOperationBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
-    /// For `put` only, `true`: inherit the binding of the base.
+    /// For `put` only: whether to inherit the base's binding.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub inherit_schema: bool,
@@ -173,7 +173,7 @@ pub struct TransactionOperationResultBody {
     pub op: TransactionOperationKind,
     /// The environment.
     pub environment: String,
-    /// The key.
+    /// The config key.
     pub key: String,
     /// The version after the operation; for `delete` the version of the deletion; 0 if the config does not exist.
     pub version: u64,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[cfg(feature = "openapi")]
 use utoipa::ToSchema;
 
-/// One line of an export: an object with one member, which is the kind of the line.
+/// One line of an export: an object whose only member names the kind of line.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"config": {"environment": "default", "key": "checkout.limits",
     "schema": {"name": "limits"}, "content": {"max_items": 20}}})))]
@@ -15,7 +15,7 @@ use utoipa::ToSchema;
 pub enum ExportLineBody {
     /// The header; the first line.
     Export(HeaderLine),
-    /// An environment. The line of its base comes first.
+    /// An environment, listed after its base.
     Environment(NewEnvironment),
     /// A version of a schema; the versions of a schema follow each other, oldest first.
     Schema(SchemaLine),
@@ -78,7 +78,7 @@ pub struct ConfigLine {
     /// The environment of the config.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub environment: String,
-    /// The key.
+    /// The config key.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
     pub key: String,
     /// The binding, or `null`. An import may leave it out.
@@ -154,8 +154,8 @@ pub struct ImportCountsBody {
     pub created: u64,
     /// Existing items that were changed; for schemas: versions that were added to an existing schema.
     pub updated: u64,
-    /// Existing items that were identical; also old schema versions that were not added, because the schema has a
-    /// different history in this project.
+    /// Existing items that were identical. Also counts old schema versions skipped because the schema's history differs
+    /// in this project.
     pub unchanged: u64,
     /// Existing items that were not in the file.
     pub deleted: u64,
@@ -167,7 +167,7 @@ pub struct ImportCountsBody {
 pub struct RefusedLine {
     /// The line, from 1; 0 for the end of the file.
     pub line: u64,
-    /// The code, as in problems.
+    /// The stable error code.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub code: ProblemCode,
     /// The explanation.

@@ -50,7 +50,7 @@ pub struct NewUserBody {
     pub second_factor_required: bool,
 }
 
-/// A change to a user; members that are left out do not change.
+/// A change to a user; omitted fields do not change.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "status": "deactivated" })))]
 #[serde(deny_unknown_fields)]
@@ -79,7 +79,7 @@ pub struct UserApiKeysBody {
     pub revoked: u64,
     /// The valid keys that the caller may read, at most 1000.
     pub active: Vec<ApiKeyBody>,
-    /// The number of further valid keys.
+    /// The number of valid keys not listed.
     pub more: u64,
 }
 
@@ -94,12 +94,12 @@ pub struct UpdatedUserBody {
     pub api_keys: Option<UserApiKeysBody>,
 }
 
-/// A role with its scope: a project, an organisation, or the platform if both are left out.
+/// A role in a project or an organisation. With neither, it applies to the platform.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(as = InvitationRoleBody, example = json!({ "role": "editor", "project": "demo" })))]
 #[serde(deny_unknown_fields)]
 pub struct InvitationRole {
-    /// The role: `viewer`, `editor`, `admin`, on the platform `platform-admin`, or a custom role.
+    /// `viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub role: String,
     /// The project.
@@ -115,7 +115,7 @@ pub struct InvitationRole {
 /// The [`InvitationRole`] of an invitation.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct InvitationRoleBody {
-    /// The role: `viewer`, `editor`, `admin`, on the platform `platform-admin`, or a custom role.
+    /// `viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.
     pub role: String,
     /// The project.
     #[serde(skip_serializing_if = "Option::is_none")]

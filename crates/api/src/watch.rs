@@ -17,7 +17,7 @@ pub struct WatchMeta {
     pub key: String,
     /// The version that the change made.
     pub version: u64,
-    /// The revision that the change made.
+    /// The revision of the change.
     pub revision: u64,
     /// The schema version that validated the document; `null` without a binding.
     #[cfg_attr(feature = "openapi", schema(required = true))]
@@ -50,7 +50,7 @@ pub struct WatchPut {
     pub content: Document,
 }
 
-/// The data of `delete`: a deleted config. `version` is that of the deletion.
+/// The data of `delete`: a deleted config. `version` is the deletion's version.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct WatchDelete {

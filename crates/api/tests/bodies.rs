@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::fmt::Debug;
 
-/// Reads and writes a body. Returns it with an unknown member.
+/// Checks that a body survives a round trip. Returns the parsed body, and its JSON text with an unknown member added.
 #[track_caller]
 fn round_trip<T: DeserializeOwned + Serialize + Debug + PartialEq>(body: &Value) -> (T, String) {
     let read: T = serde_json::from_str(&body.to_string()).expect("the body can be read");

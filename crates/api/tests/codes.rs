@@ -1,4 +1,4 @@
-//! The codes of problems: stable, different, and documented.
+//! Error codes are stable, unique and documented.
 
 use guardian_api::{Code, errors_markdown};
 use std::collections::BTreeSet;

@@ -29,7 +29,6 @@ debug_by_name!(Access);
 pub struct CreateApiKey {
     /// The owning project.
     pub project: ProjectName,
-    /// The label.
     pub name: KeyLabel,
     pub permissions: BTreeSet<Permission>,
     /// The environments in its scope; `None` means all.
@@ -59,8 +58,8 @@ impl Access {
         Self { core, mint }
     }
 
-    /// Authenticates a secret; returns the actor and the secret's digest. An unknown key may be newer than this node's
-    /// state, so the lookup is repeated in a linearizable view before the key is refused.
+    /// Authenticates a secret; returns the actor and the secret's digest. This node may not have applied a new key yet,
+    /// so an unknown key is looked up again with a linearizable read before it is refused.
     pub async fn identify(&self, secret: &str) -> Result<(Actor, Digest), Error> {
         let refused = || Error::Unauthenticated("the API key is unknown or revoked".to_owned());
         let hash = self.mint.digest(secret).ok_or_else(refused)?;
@@ -77,8 +76,8 @@ impl Access {
         Err(refused())
     }
 
-    /// Authenticates the owner of a certificate that maps to this API key. As in [`Self::identify`], an unknown key may
-    /// be newer than this node's state.
+    /// Authenticates the owner of a certificate that maps to this API key. As in [`Self::identify`], an unknown key is
+    /// looked up again with a linearizable read.
     pub async fn identify_key(&self, key: &KeyRef) -> Result<Actor, Error> {
         let now = self.core.env.clock.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
@@ -210,8 +209,8 @@ impl Access {
     }
 }
 
-/// Adds the secret to the result. Fails for a replay, because the secret is returned only once and is not stored. In a
-/// dry run, the secret is empty.
+/// Adds the secret to the result. Fails for a retry with the same idempotency key, because the secret is not stored. In
+/// a dry run, the secret is empty.
 fn with_secret(changed: ChangeResult<Receipt>, secret: String) -> Result<ChangeResult<CreatedApiKey>, Error> {
     let (replayed, tried) =
         (matches!(changed.mode, CommitMode::Replayed), matches!(changed.mode, CommitMode::DryRun(_)));

@@ -3,7 +3,7 @@
 use crate::ports::View;
 use domain::Revision;
 
-/// An entity read from a view.
+/// An entity read from a view, which is a snapshot of the state at one revision.
 #[derive(Clone, Debug)]
 pub struct AtRevision<T> {
     /// The entity, as of `revision`.

@@ -1,10 +1,11 @@
-//! The retry rules for changes that are prepared on a possibly outdated view.
+//! Retry rules for changes. A change is prepared on a view (a snapshot of the state) that may be outdated by the time
+//! of the commit.
 //!
-//! - The first attempt may use the state that this node has applied. A failed preparation is final only
-//!   on a linearizable view.
+//! - The first attempt may use the state that this node has applied. If its preparation fails, possibly because that
+//!   state is stale, the change is retried on a linearizable view.
 //! - If a commit is rejected because its preparation is outdated, the change is retried on a linearizable view.
-//! - While a change to a schema or to layers blocks writes, an attempt waits.
-//! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers briefly blocks other changes to layers.
+//! - An attempt waits while another change has a hold: a short lock that blocks conflicting writes.
+//! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers takes such a hold itself.
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
 
 use crate::ports::{Consistency, Freshness};
@@ -41,8 +42,9 @@ impl Attempts {
         Self { freshness: Freshness::LINEARIZABLE, ..Self::stale_first(core, ctx) }
     }
 
-    /// Prepares a command and commits it, until an attempt is not outdated. `command` returns the command of a
-    /// preparation; for `is_outdated`, see [`Self::committed`]. Returns the last preparation and the result.
+    /// Prepares a command and commits it. Retries if the preparation was outdated. `command` extracts the command from
+    /// the result of `prepare`; for `is_outdated`, see [`Self::committed`]. Returns the last preparation and the
+    /// result.
     pub(crate) async fn commit<T, F: Future<Output = Result<T, Error>>>(
         mut self,
         prepare: impl Fn(Freshness) -> F,
@@ -59,7 +61,7 @@ impl Attempts {
         }
     }
 
-    /// Repeats a whole change on a linearizable view, until it is not outdated.
+    /// Runs `change`, and runs it again each time it is rejected as outdated.
     pub(crate) async fn repeat<T, F: Future<Output = Result<T, Error>>>(
         core: &Core,
         ctx: &RequestContext,

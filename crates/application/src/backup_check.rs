@@ -19,7 +19,8 @@ type SchemaKey = (SchemaId, SchemaVersion);
 /// The documents that must satisfy each schema version.
 type BoundDocuments = BTreeMap<SchemaKey, Vec<(ConfigId, Version)>>;
 
-/// The layers of configs in all environments of a tree, keyed by the config id in the root environment.
+/// The layers of each config in a tree of environments: a root environment and all that inherit from it. The map key is
+/// the config id in the root environment.
 type LayersByRoot = BTreeMap<ConfigId, Vec<ConfigRevision>>;
 
 /// The schema versions of a backup.
@@ -111,8 +112,8 @@ impl BackupCheck {
             let tree = state.subtree(&root.environment_id()).into_iter();
             let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
             for id in configs.filter(|id| state.stack(id).exists()) {
-                // Effective documents under a ratchet schema may be invalid, because a change to a base does not check
-                // documents that were already failing.
+                // An effective document that follows a ratchet schema is not checked. It may be invalid, because a
+                // change to a base is accepted for documents that were already failing.
                 if let Some(schema) = required(state, &id, None) {
                     let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
                     bound.entry(schema).or_default().push((id, version));

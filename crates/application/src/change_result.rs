@@ -12,7 +12,7 @@ pub struct ChangeResult<T> {
     pub revision: Revision,
     /// Whether the change was committed, replayed, or a dry run.
     pub mode: CommitMode,
-    /// Configs in the environments above that lose their inherited schema. The list is truncated, and has only configs
+    /// Configs in inheriting environments that lose their inherited schema. The list is truncated, and has only configs
     /// that the caller may read.
     pub unbound: Vec<ConfigId>,
 }

@@ -36,8 +36,9 @@ pub(crate) async fn check_document(
     }
 }
 
-/// Whether a put of an unchanged document may skip creating a version. True only if the caller may read the document,
-/// because an unchanged version number reveals the content. Rollbacks and promotions always create a version.
+/// Whether a put of an unchanged document may skip creating a version. True only if the caller may read the document.
+/// Otherwise the caller could guess the content and confirm the guess by the unchanged version number. Rollbacks and
+/// promotions always create a version.
 pub(crate) fn keeps_same(
     ctx: &RequestContext,
     view: &View,

@@ -12,8 +12,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The platform-wide permissions that a backup needs, because a backup contains all data that these permissions
-/// protect.
+/// The platform-wide permissions that are needed to make a backup. A backup contains all data that they protect.
 const BACKUP_PERMISSIONS: [Permission; 5] = [
     Permission::ClusterRead,
     Permission::DocumentRead,
@@ -44,7 +43,6 @@ pub struct AddedMember {
 /// New addresses of a member; `None` leaves an address unchanged.
 #[derive(Clone, Debug)]
 pub struct UpdateMember {
-    /// The member.
     pub id: MemberId,
     /// The address that the other members connect to.
     pub peer_addr: Option<MemberAddress>,
@@ -80,9 +78,9 @@ impl Cluster {
         Ok((self.members.status().await, view))
     }
 
-    /// Adds a waiting node to the cluster. With `learner`, the node gets no vote. Otherwise the node becomes a voter
-    /// once it has caught up, even if it is already a learner. The member `replaces` is removed first. The leader
-    /// finishes an interrupted request, and a retry is safe.
+    /// Adds a node that is waiting to join the cluster. With `learner`, the node gets no vote. Otherwise the node
+    /// becomes a voter once it has caught up, even if it is already a learner. If `replaces` names a member, that
+    /// member is removed first. The leader finishes an interrupted request, and a retry is safe.
     pub async fn add_member(
         &self,
         ctx: &RequestContext,
@@ -160,7 +158,7 @@ impl Cluster {
         supported.all(|supported| supported.is_some()).then_some(true)
     }
 
-    /// Transfers leadership. Returns the new leader, and the revision in which the permission was checked.
+    /// Transfers leadership. Returns the new leader, and the revision at which the permission was checked.
     pub async fn transfer_leadership(
         &self,
         ctx: &RequestContext,
@@ -185,8 +183,8 @@ impl Cluster {
         self.core.authorized_view(ctx, Freshness::STALE, permission, resource).await
     }
 
-    /// Begins a backup of the whole replicated state, as fresh as requested. For a stale backup, also returns the time
-    /// since this node last heard from a leader, in milliseconds.
+    /// Begins a backup of the whole replicated state, with the requested read consistency. For a stale backup, also
+    /// returns the time since this node last heard from a leader, in milliseconds.
     pub async fn back_up(
         &self,
         ctx: &RequestContext,

@@ -12,8 +12,9 @@ pub struct TransferredLeadership {
 }
 
 impl Application {
-    /// Deletes a project without configs, and the roles in it. If the identity database is not available, the audit
-    /// projector removes the roles later, so that a new project of the same name does not inherit them.
+    /// Deletes a project without configs, and the roles in it. If the identity database is not available, the roles are
+    /// removed later, when the deletion is copied to the audit log. This ensures that a new project of the same name
+    /// does not inherit them.
     pub async fn delete_project(
         &self,
         ctx: &RequestContext,

@@ -1,4 +1,4 @@
-//! What a read of configs selects: keys, layers and point in time.
+//! The parameters of a read of configs: keys, layers and point in time.
 
 use crate::history::Instant;
 use crate::ports::{Consistency, Freshness, View};
@@ -37,7 +37,7 @@ impl Moment {
         let now = now.max(view.state.header().time);
         match self {
             Self::Now => Ok(Instant { revision: newest, time: None }),
-            // The revision may exist on another node.
+            // The view is stale, so the revision may exist although this node has not applied it yet.
             Self::Revision(wanted) if wanted > newest && view.stale_for_ms.is_some() => {
                 Err(Error::Behind { at: newest, wanted })
             }
@@ -71,11 +71,9 @@ pub(crate) fn require_retained(view: &View, wanted: Revision) -> Result<(), Erro
 /// Selects configs of an environment.
 #[derive(Clone, Debug, Default)]
 pub struct ConfigList {
-    /// The config keys.
     pub filter: KeyFilter,
     /// Whether to return the documents.
     pub with_content: bool,
-    /// The moment of the read.
     pub moment: Moment,
     /// Whether to return deleted configs instead of live ones.
     pub deleted: bool,

@@ -43,29 +43,22 @@ debug_by_name!(Configs);
 /// A write of a whole document.
 #[derive(Clone, Debug)]
 pub struct PutConfig {
-    /// The config.
     pub id: ConfigId,
     /// The document; empty to hide the config of the base.
     pub content: Content,
     /// How the document combines with the base's document. `None` means [`LayerMode::Replace`], but then the write
     /// fails if the config is inherited or merged.
     pub mode: Option<LayerMode>,
-    /// The change to its binding.
     pub binding: BindingChange,
-    /// The precondition.
     pub expected: Precondition,
-    /// The change message.
     pub message: Message,
 }
 
 /// A deletion of a config.
 #[derive(Clone, Debug)]
 pub struct DeleteConfig {
-    /// The config.
     pub id: ConfigId,
-    /// The precondition.
     pub expected: Precondition,
-    /// The change message.
     pub message: Message,
 }
 
@@ -202,8 +195,8 @@ impl Configs {
         self.core.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await.map(drop)
     }
 
-    /// The result of a replayed no-op write contains a document that another request wrote. The caller must therefore
-    /// have read permission at the time of the replay.
+    /// Checks the read permission when a write that changed nothing is replayed. The result of such a write contains a
+    /// document that another request wrote.
     async fn may_see_unchanged(
         &self,
         ctx: &RequestContext,

@@ -44,7 +44,6 @@ pub struct RequestContext {
     pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
     pub session: Option<SessionId>,
-    /// The origin of the request.
     pub origin: Origin,
     /// The time at which the credential expires.
     pub expires_at: Option<Timestamp>,

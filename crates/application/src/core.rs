@@ -1,4 +1,4 @@
-//! The core of every service: its ports, authorised views, and commits.
+//! The code that all services share: their ports, permission checks on views (snapshots of the state), and commits.
 
 use crate::effects::effects;
 use crate::layers::MergeCache;
@@ -10,8 +10,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// A command whose documents have at least this size, in bytes, is tested against the current state before it is
-/// proposed.
+/// The document size, in bytes, from which a command is tested against the current state before it is proposed.
 const LARGE_COMMAND_BYTES: usize = 4096;
 
 /// The ports that every service needs.
@@ -65,7 +64,7 @@ impl Core {
         require_environment(view, environment)
     }
 
-    /// Waits while writes of documents that follow the schema are blocked by a schema change.
+    /// Waits while a change to the schema blocks writes to the documents that follow it.
     pub(crate) async fn wait_for_schema_release(&self, id: &SchemaId) -> Result<(), Error> {
         self.wait_while(|state| state.schema(id).is_some_and(|schema| schema.is_held(self.env.clock.now())))
             .await
@@ -97,7 +96,7 @@ impl Core {
         while is_held(&view.state) {
             let next = Some(view.state.revision().next());
             view = match self.state.view(Freshness { min_revision: next, ..Freshness::STALE }).await {
-                // No new revision arrived: the change was abandoned, and its hold has expired.
+                // No new revision arrived in time: the blocking change was abandoned, and its hold has expired.
                 Err(ConsensusError::Behind { .. }) => return Ok(()),
                 later => later?,
             };
@@ -133,7 +132,8 @@ impl Core {
         self.answered(ctx, self.consensus.propose(proposal).await?, CommitMode::Committed, None).await
     }
 
-    /// Fails unless the format version is active. A stale view can confirm this, because activation is permanent.
+    /// Fails unless the format version is active. A stale view is enough to show that it is active, because activation
+    /// is permanent.
     pub(crate) async fn require_version(&self, needed: u32) -> Result<(), Error> {
         let mut active = FORMAT_VERSION_MIN;
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {

@@ -37,7 +37,6 @@ impl EffectAction {
 #[derive(Clone, Debug)]
 pub struct Effect {
     pub action: EffectAction,
-    /// The kind of the entity.
     pub kind: ResourceKind,
     /// The name of the entity with its owners, such as `demo/default/checkout.limits`.
     pub name: String,
@@ -67,8 +66,8 @@ pub(crate) struct LayerEffects {
 /// Whether the caller has a permission on a resource.
 pub(crate) type MayRead<'a> = dyn Fn(Permission, Resource<'_>) -> bool + Sync + 'a;
 
-/// The changes that the events would make, limited to what the caller may read. An entity that the caller may not read
-/// is listed only if the request names it, and then without stored values.
+/// The changes that the events would make, limited to what the caller may read. An unreadable entity is left out,
+/// unless the request names it. In that case it is listed without stored values.
 pub(crate) fn effects(
     view: &View,
     command: &Command,

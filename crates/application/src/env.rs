@@ -9,9 +9,7 @@ use std::sync::Arc;
 /// The sources of time and ids for use cases.
 #[derive(Clone)]
 pub struct Env {
-    /// The wall clock.
     pub clock: Arc<dyn Clock>,
-    /// The id generator.
     pub ids: Arc<dyn IdGenerator>,
 }
 

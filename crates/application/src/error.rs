@@ -25,7 +25,6 @@ pub enum Error {
     NotFound {
         /// The kind of the entity.
         what: ResourceKind,
-        /// The name of the entity.
         name: String,
     },
     /// The config is deleted.
@@ -39,7 +38,7 @@ pub enum Error {
     Invalid {
         /// The field, as the API contract names it.
         field: &'static str,
-        /// The problem, with the limit.
+        /// The explanation, including the limit if one was exceeded.
         message: String,
     },
     /// The patch is malformed.
@@ -49,7 +48,7 @@ pub enum Error {
         operation: Option<usize>,
         /// The position in the patch: `[2].path`, or `.` for the patch as a whole.
         place: String,
-        /// The problem, with the limit.
+        /// The explanation, including the limit if one was exceeded.
         message: String,
     },
     /// An operation of a patch cannot be applied to the document.
@@ -59,15 +58,13 @@ pub enum Error {
         operation: usize,
         /// The path of the operation, as a JSON Pointer.
         pointer: String,
-        /// The reason.
         message: String,
     },
     /// The requested revision does not exist yet.
     #[error("revision {wanted} does not exist yet, the newest is {newest}")]
     FutureRevision {
-        /// The requested revision.
         wanted: Revision,
-        /// The newest revision.
+        /// The newest revision in the cluster.
         newest: Revision,
     },
     /// The requested revision was lost: the cluster was restored from an earlier backup.
@@ -169,7 +166,7 @@ pub enum Error {
         /// The deleted base.
         base: EnvironmentName,
     },
-    /// The request is a replay, and the version that it created was pruned.
+    /// The request is a retry of a committed change, and the version that the change created was pruned.
     #[error(
         "an earlier request made this change: it created version {version} of {config} at revision {revision}, which was pruned; the oldest version is {oldest}"
     )]
@@ -182,8 +179,8 @@ pub enum Error {
         /// The oldest version of the config in the history.
         oldest: Version,
     },
-    /// The request is a replay, and the schema version that it created was deleted with its schema or
-    /// project.
+    /// The request is a retry of a committed change, and the schema version that the change created was deleted with
+    /// its schema or project.
     #[error("an earlier request made this change: it created version {version} of schema {} of project {} at revision {revision}, which was deleted", .schema.name, .schema.project)]
     ReplayedSchemaGone {
         schema: SchemaId,
@@ -192,7 +189,7 @@ pub enum Error {
         /// The revision of the original request.
         revision: Revision,
     },
-    /// The request is a replay of the request that created this API key. The secret is not stored, so it cannot be
+    /// The request is a retry of the request that created this API key. The secret is not stored, so it cannot be
     /// returned again.
     #[error("API key {0} was created by an earlier request; its secret is shown only once")]
     SecretShownOnce(ApiKeyId),
@@ -203,13 +200,14 @@ pub enum Error {
         step: usize,
         error: Box<Error>,
     },
-    /// The members of the cluster do not allow the change.
+    /// The membership change is not possible with the current members.
     #[error(transparent)]
     Member(MemberRefusal),
-    /// Concurrent changes to documents or schema made every check outdated; retry.
+    /// Every attempt failed because documents or schemas changed between its check and its commit; retry.
     #[error("concurrent changes repeatedly outdated the check")]
     Contended,
-    /// Members with an older release could not read the change. Nothing was changed.
+    /// The change needs a newer format version, which members with an older release would be unable to read. Nothing
+    /// was changed.
     #[error(
         "the change needs format version {needed}, and the cluster uses {active} until its upgrade is complete"
     )]
@@ -235,7 +233,6 @@ pub enum Error {
     Behind {
         /// The revision of this node.
         at: Revision,
-        /// The requested revision.
         wanted: Revision,
     },
     /// The change may or may not have been committed.

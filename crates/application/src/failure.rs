@@ -7,7 +7,6 @@ use domain::{ConfigId, ConfigKey, Version};
 /// A document that does not satisfy its schema after a change.
 #[derive(Clone, Debug)]
 pub struct DocumentFailure {
-    /// The config.
     pub id: ConfigId,
     /// Its version; 0 if it is inherited.
     pub version: Version,
@@ -19,7 +18,6 @@ pub struct DocumentFailure {
 /// The documents that do not satisfy their schemas after a change.
 #[derive(Clone, Debug)]
 pub struct BrokenDocuments {
-    /// The total number.
     pub total: u64,
     /// The first few failing documents, sorted by project, environment and key.
     pub failures: Vec<DocumentFailure>,
@@ -36,7 +34,6 @@ pub struct StepFailure {
 /// A value that both environments changed.
 #[derive(Clone, Debug)]
 pub struct PromotionConflict {
-    /// The config key.
     pub key: ConfigKey,
     /// The position in the layer, as a JSON Pointer; empty for the whole layer.
     pub pointer: String,
@@ -49,7 +46,6 @@ pub struct PromotionConflict {
 /// The values that both environments changed.
 #[derive(Clone, Debug)]
 pub struct PromotionConflicts {
-    /// The total number.
     pub total: u64,
     /// The first few conflicts, sorted by key.
     pub conflicts: Vec<PromotionConflict>,

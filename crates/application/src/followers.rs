@@ -1,4 +1,5 @@
-//! Checks the documents that follow a schema against one version of that schema.
+//! Checks the followers of a schema against one version of that schema. A follower is a document that is bound to the
+//! schema without a pinned version.
 //!
 //! In environments with a base, the effective documents are checked, including those that inherit their binding.
 
@@ -72,7 +73,7 @@ impl Survey<'_> {
     }
 
     /// The followers whose id is greater than `after` and that changed after the revision `since`, sorted by id. If
-    /// `since` is given and there are no layers, they are in the order of their changes instead.
+    /// `since` is given and no environment has a base, the followers are in the order of their changes instead.
     async fn followers<'a>(
         &'a self,
         after: Option<&'a ConfigId>,
@@ -80,8 +81,8 @@ impl Survey<'_> {
     ) -> Box<dyn Iterator<Item = Follower> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
-        // If a base changed or an environment became concrete, all keys must be checked. This is true even if the
-        // project has no layers afterwards.
+        // If a base changed or an environment stopped being abstract, all keys must be checked, even if no environment
+        // has a base any more.
         let keys_since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
         if !self.is_layered() {
             return match keys_since {

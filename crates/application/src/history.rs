@@ -1,4 +1,5 @@
-//! The history: configs and lists at an earlier moment.
+//! The history: configs and lists at an earlier moment. Old versions are read from the archive, this node's store of
+//! documents and history.
 
 use crate::ports::View;
 use crate::{ConfigList, Error, Page, PageRequest, yield_now};
@@ -58,7 +59,7 @@ pub(crate) fn visible(view: &View, found: &ConfigRevision) -> bool {
         && belongs(view, &found.id.environment_id(), found.revision)
 }
 
-/// Whether a revision of an environment belongs to the current environment, not to an earlier one of the same
+/// Whether a change at this revision belongs to the current environment, and not to a deleted environment of the same
 /// name.
 pub(crate) fn belongs(view: &View, environment: &EnvironmentId, revision: Revision) -> bool {
     view.state.environment(environment).is_some_and(|present| revision >= present.revision)
@@ -128,8 +129,8 @@ pub(crate) async fn versions(
 /// A page of an environment's configs at an instant. Documents are only kept if requested, so that large ones
 /// do not fill the memory.
 ///
-/// Live and deleted keys are merged in order. Only configs that changed after the instant need more than one
-/// read of the archive.
+/// Live and deleted configs are visited together, in key order. Only configs that changed after the instant need more
+/// than one read of the archive.
 pub(crate) async fn list_at(
     view: &View,
     environment: &EnvironmentId,
@@ -184,7 +185,7 @@ pub(crate) fn candidates(
 ) -> Vec<(ConfigId, Version, Revision)> {
     let later = |changed: Revision| instant.time.is_some() || changed > instant.revision;
     let (live, gone) = (|changed| !list.deleted || later(changed), |changed| list.deleted || later(changed));
-    // A list of the configs that are deleted at the newest revision cannot contain live configs, so skip them.
+    // Skip live configs when listing the deleted configs at the newest revision.
     let live_wanted = !list.deleted || later(view.state.revision());
     let mut found = Vec::new();
     for range in list.filter.ranges() {
@@ -246,11 +247,12 @@ fn walk<'a>(
     merge(live, gone)
 }
 
-/// Finds the version that was current at an instant. Uses binary search, because a config may have many versions. The
-/// search uses the ranks of the versions, which have no gaps.
+/// Finds the version that was current at an instant. Uses binary search, because a config may have many versions.
+/// Version numbers have gaps after a restore, so the search uses ranks: the positions of the versions, counted without
+/// gaps.
 ///
-/// Revisions increase with versions, and so do recorded times. A missing version counts as older than the
-/// instant. If the search ends at a missing version, that version was pruned, perhaps after the view was taken.
+/// A later version has a higher revision, and its recorded time is not earlier. A missing version counts as older than
+/// the instant. If the search ends at a missing version, that version was pruned, perhaps after the view was taken.
 async fn version_at(
     view: &View,
     id: &ConfigId,

@@ -21,7 +21,7 @@ const AGE_BATCH: usize = 64;
 
 /// Maximum number of versions of one config that are read for one command.
 const VERSIONS_READ_MAX: u64 = 1024;
-/// A prune command is full once its documents reach this size, in bytes.
+/// A prune command is full once the documents that it removes reach this size, in bytes.
 const PRUNED_BYTES_MAX: u64 = 256 * 1024 * 1024;
 
 /// Housekeeping of the cluster.

@@ -98,7 +98,6 @@ pub struct Application {
     pub configs: Configs,
     /// Transactions: several changes as one revision.
     pub transactions: Transactions,
-    /// Housekeeping of the cluster.
     pub housekeeping: Housekeeping,
     /// Watches of configs.
     pub watches: Watches,

@@ -26,11 +26,9 @@ debug_by_name!(Projects);
 /// A change to a project; `None` leaves a value unchanged.
 #[derive(Clone, Debug)]
 pub struct ChangeProject {
-    /// The project.
     pub name: ProjectName,
     pub display_name: Option<DisplayName>,
     pub quotas: Option<Quotas>,
-    /// The retention of its history.
     pub retention: Option<Retention>,
 }
 
@@ -39,7 +37,6 @@ pub struct ChangeProject {
 pub struct ProjectDetail {
     pub project: Project,
     pub usage: Usage,
-    /// The number of API keys.
     pub api_keys: u64,
 }
 

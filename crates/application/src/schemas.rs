@@ -32,7 +32,6 @@ debug_by_name!(Schemas);
 /// A schema to create.
 #[derive(Clone, Debug)]
 pub struct CreateSchema {
-    /// The schema.
     pub id: SchemaId,
     /// The JSON Schema.
     pub schema: Content,
@@ -43,7 +42,6 @@ pub struct CreateSchema {
 /// A new version of a schema.
 #[derive(Clone, Debug)]
 pub struct UpdateSchema {
-    /// The schema.
     pub id: SchemaId,
     /// The JSON Schema.
     pub schema: Content,
@@ -121,8 +119,8 @@ impl Schemas {
 
     /// Registers a new version.
     ///
-    /// - Under [`SchemaMode::Strict`] all documents that follow the schema are checked first. If documents
-    ///   change meanwhile, only those are checked again.
+    /// - Under [`SchemaMode::Strict`], all documents that follow the schema (are bound to it without a pinned version)
+    ///   are checked first. If documents change meanwhile, only those are checked again.
     /// - Under [`SchemaMode::Ratchet`] only a dry run checks documents, to list those that would fail.
     /// - If documents change faster than they can be checked, writes to them are briefly blocked.
     pub async fn update(
@@ -134,7 +132,7 @@ impl Schemas {
         let mut held = false;
         let done = self.update_holding(ctx, request, &mut held).await;
         if held && done.is_err() {
-            // The hold expires by itself; this only releases it earlier.
+            // The block on writes expires by itself; this only releases it earlier.
             drop(self.hold(ctx, &id, false).await);
         }
         done
@@ -254,7 +252,8 @@ impl Schemas {
         })
     }
 
-    /// Counts the failing documents that changed after `since`. Lists only those that the caller may read.
+    /// Checks the documents that changed after `since`, and counts the failing ones. Lists only the failures that the
+    /// caller may read.
     async fn breaks(
         &self,
         ctx: &RequestContext,
@@ -305,7 +304,7 @@ impl Schemas {
         Ok(FailuresPage { page, hidden: stretch.hidden, version: schema.latest })
     }
 
-    /// Deletes a schema that no config is bound to and no other schema refers to.
+    /// Deletes a schema. Fails if a config is bound to it or another schema refers to it.
     pub async fn delete(
         &self,
         ctx: &RequestContext,

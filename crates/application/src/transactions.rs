@@ -35,19 +35,13 @@ pub struct Transactions {
 
 debug_by_name!(Transactions);
 
-/// An operation of a transaction. Every operation is decided on the state before the transaction.
+/// An operation of a transaction. Every operation is evaluated against the state before the transaction.
 #[derive(Clone, Debug)]
 pub enum Step {
     /// Changes nothing; the transaction is refused if the precondition is not met.
-    Check {
-        /// The config.
-        id: ConfigId,
-        /// The precondition.
-        expected: Precondition,
-    },
+    Check { id: ConfigId, expected: Precondition },
     /// Writes a whole document.
     Put {
-        /// The config.
         id: ConfigId,
         /// The document; empty to hide the config of the base.
         content: Content,
@@ -55,18 +49,12 @@ pub enum Step {
         mode: Option<LayerMode>,
         /// The change to its binding.
         binding: BindingChange,
-        /// The precondition.
         expected: Precondition,
         /// The kind of change, for the history.
         kind: ChangeKind,
     },
     /// Deletes a config; its history stays.
-    Delete {
-        /// The config.
-        id: ConfigId,
-        /// The precondition.
-        expected: Precondition,
-    },
+    Delete { id: ConfigId, expected: Precondition },
 }
 
 /// The kind of an operation.
@@ -80,23 +68,19 @@ pub enum StepKind {
     Delete,
 }
 
-/// A transaction.
 #[derive(Clone, Debug)]
 pub struct Transact {
     /// The operations: 1 to [`TRANSACTION_OPERATIONS_MAX`], each on a different config.
     pub steps: Vec<Step>,
-    /// The change message.
     pub message: Message,
 }
 
 /// A rollback of an environment.
 #[derive(Clone, Debug)]
 pub struct RestoreEnvironment {
-    /// The environment.
     pub id: EnvironmentId,
     /// The revision whose configs to restore.
     pub to_revision: Revision,
-    /// The change message.
     pub message: Message,
 }
 
@@ -109,9 +93,7 @@ pub struct TransactionResult {
 /// The result of an operation.
 #[derive(Clone, Debug)]
 pub struct StepResult {
-    /// The kind of the operation.
     pub step: StepKind,
-    /// The config.
     pub id: ConfigId,
     /// Its version after the transaction; for a delete, the version of the deletion; 0 if it does not exist.
     pub version: Version,
@@ -189,7 +171,7 @@ impl Transactions {
         Attempts::repeat(&self.core, ctx, restore, is_conflict).await
     }
 
-    /// Rebuilds the result of a rollback that an earlier request made.
+    /// For a retry: rebuilds the result of the rollback that the first request committed.
     async fn restored_before(
         &self,
         id: &EnvironmentId,
@@ -291,8 +273,8 @@ fn is_hidden(view: &View, id: &ConfigId) -> bool {
     view.state.config(id).is_some_and(|layer| layer.mode == LayerMode::Hide)
 }
 
-/// The precondition on the version of the environment's own layer. Without a base, version 0 means that the config does
-/// not exist.
+/// Adapts a precondition to the environment. Version 0 means that the environment has no layer of its own. In an
+/// environment without a base, version 0 is converted to `Absent`.
 fn own_version(view: &View, id: &ConfigId, expected: Precondition) -> Precondition {
     match expected {
         Precondition::Version(Version(0)) if !is_based(view, &id.environment_id()) => Precondition::Absent,
@@ -323,7 +305,8 @@ fn put_back(diverged: DivergedConfig) -> Step {
             let (content, mode) = (content.unwrap_or_else(Content::empty), Some(mode));
             let back = expected == Precondition::Absent;
             let kind = if back { ChangeKind::Undelete { from } } else { ChangeKind::Rollback { from } };
-            // In an environment with a base, a config may exist without a layer.
+            // `Absent` would fail if the config is inherited from a base. Version 0 only requires that the environment
+            // has no layer of its own.
             let expected = if back { Precondition::Version(Version(0)) } else { expected };
             Step::Put { id, content, mode, binding, expected, kind }
         }

@@ -10,7 +10,6 @@ use std::sync::Arc;
 /// Schema versions that are not committed.
 pub(crate) type PlannedSchemas = BTreeMap<(SchemaId, SchemaVersion), SchemaRevision>;
 
-/// The archive.
 pub(crate) struct TrialArchive {
     base: Arc<dyn Archive>,
     configs: BTreeMap<(ConfigId, Version), ConfigRevision>,

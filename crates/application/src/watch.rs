@@ -17,7 +17,7 @@ use domain::{
 };
 use std::collections::VecDeque;
 
-/// Maximum number of configs in one part of a reset.
+/// Maximum number of configs in one part of a reset. A reset sends the complete current state to the watcher.
 const RESET_ITEMS_MAX: usize = 64;
 /// The limits of one part of a reset.
 const RESET_COST: PageCost = PageCost { content_bytes_max: 256 * 1024, reads_max: 256 };
@@ -32,7 +32,6 @@ pub struct Watches {
 #[derive(Clone, Debug)]
 pub struct OpenWatch {
     pub environment: EnvironmentId,
-    /// The config keys.
     pub filter: KeyFilter,
     /// The last revision that the watcher has received; `None` to begin with the current state.
     pub after: Option<Revision>,
@@ -49,7 +48,6 @@ pub enum WatchPart {
     ResetItems(Vec<ConfigRevision>),
     /// The reset is complete.
     ResetEnds(Revision),
-    /// A change.
     Changed(ConfigChange),
     /// All changes up to this revision were sent.
     Bookmark(Revision),
@@ -74,7 +72,6 @@ pub struct ActiveWatch {
 
 #[derive(Debug)]
 enum Stage {
-    /// A reset is due.
     ResetDue,
     /// The state at this revision is being returned. The key is the last one returned so far.
     Resetting(Revision, Option<ConfigKey>),
@@ -127,8 +124,8 @@ impl Watches {
         })
     }
 
-    /// A signal for waiting for a change in an environment. [`Self::tag`] and
-    /// [`crate::Configs::fingerprint`] show whether the change concerns the caller.
+    /// Returns a signal that fires when the environment changes. Use [`Self::tag`] or [`crate::Configs::fingerprint`]
+    /// to find out whether the change concerns the caller.
     pub fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal> {
         self.core.state.follow(environment)
     }
@@ -256,7 +253,8 @@ impl ActiveWatch {
                     if after >= ChangePosition::end_of(through) {
                         return Ok(None);
                     }
-                    // The signal is read after the view was taken, so it covers all changes in the view.
+                    // Skip the read if the signal reports no newer change. This is safe: the signal is checked after
+                    // the view was taken, so it has seen all changes in the view.
                     if after.is_end() && self.signal.newest() <= after.revision {
                         self.stage = Stage::Following(ChangePosition::end_of(through));
                         return Ok(None);

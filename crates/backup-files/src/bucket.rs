@@ -21,7 +21,7 @@ const READ_BYTES: u64 = 8 * 1024 * 1024;
 /// The prefix of a bucket URL.
 pub(crate) const SCHEME: &str = "s3://";
 
-/// A bucket, or the objects in it with a prefix.
+/// A bucket, or the part of a bucket under a prefix.
 #[derive(Clone, Debug)]
 pub(crate) struct Bucket {
     store: Arc<dyn ObjectStore>,

@@ -37,7 +37,7 @@ impl BackupFiles {
         let backend = if Self::is_bucket(location) {
             Backend::Bucket(Bucket::open(location)?)
         } else if location.contains("://") {
-            // Otherwise the location would be treated as a folder name.
+            // Refuse the location, so that a mistyped URL is not treated as a folder name.
             let why = "expected a folder, or a bucket as s3://BUCKET/PREFIX";
             return Err(io::Error::new(ErrorKind::InvalidInput, why));
         } else {

@@ -1,4 +1,4 @@
-//! Activates the newest format version some time after the upgrade of all members.
+//! Activates the newest format version after all members are upgraded and a soak time has passed.
 
 use adapter_raft::RaftNode;
 use application::{Cluster, RequestContext};

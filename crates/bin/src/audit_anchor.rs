@@ -1,4 +1,5 @@
-//! Stores the newest audit anchor in the data folder, so that `guardian audit verify` can read it while the node runs.
+//! Stores the newest audit anchor (the verified start and end of the audit log) in the data folder, so that
+//! `guardian audit verify` can read it while the node runs.
 
 use anyhow::Context as _;
 use domain::AuditAnchor;

@@ -109,11 +109,12 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Whether the other members already form a cluster. If so, the data folder is empty because the disk was lost, and a
-/// restored backup would form a second cluster with the same id.
+/// Whether the other members already form a cluster. If so, this node's data folder is empty because the node lost its
+/// disk. Restoring a backup would then form a second cluster with the same id.
 fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
     if settings.named_members.is_empty() {
-        // With configured member ids, a cluster forms only if the other members' data folders are new.
+        // Member ids are configured, so there is no need to ask: a second cluster could form only if the other members'
+        // data folders were new too.
         return Ok(false);
     }
     terminal::print("Asking the other members whether the cluster exists.");

@@ -23,7 +23,8 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_mins(1);
 /// Pause after a failure to read the folder.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// Size below which an increment is replaced by a longer one, in bytes. Otherwise, there would be many small files.
+/// While the last increment is smaller than this, in bytes, it is rewritten to include new changes. This avoids many
+/// small files.
 const EXTENDED_BYTES_MAX: u64 = 256 * 1024;
 
 /// The schedule in `[backup]`.
@@ -31,9 +32,7 @@ const EXTENDED_BYTES_MAX: u64 = 256 * 1024;
 pub struct BackupSchedule {
     /// The cluster. Backups of other clusters in the folder are ignored.
     pub cluster_id: ClusterId,
-    /// This node.
     pub node_id: u64,
-    /// The folder.
     pub files: BackupFiles,
     /// When backups are due.
     pub times: BackupTimes,
@@ -48,9 +47,10 @@ pub struct BackupSchedule {
 struct Progress {
     /// The time of the newest backup.
     newest: Timestamp,
-    /// The end of the last increment, or else of the backup. `None` if the log does not continue from there.
+    /// The log position at which the last increment ends, or the backup if there is no increment. `None` if the log
+    /// does not continue from that position.
     end: Option<LogPosition>,
-    /// Whether the backup that the increments continue is complete.
+    /// Whether the full backup on which the increments build is completely written.
     is_based: bool,
     last: Option<LastIncrement>,
     /// The last attempt to write an increment.
@@ -108,7 +108,8 @@ impl BackupSchedule {
             let may_begin = known.failed.is_none_or(|failed| failed.elapsed() >= RETRY_AFTER);
             if is_due && may_begin && writing.is_empty() {
                 if known.end.is_none() {
-                    // The increments begin here. They overlap with the backup, which contains at least these changes.
+                    // Increments start at the current log position. The backup is taken at this position or later, so
+                    // there is no gap between the backup and the increments.
                     (known.end, known.is_based, known.last) = (Some(node.position()), false, None);
                 }
                 writing.spawn(schedule.clone().back_up(node.clone(), now));
@@ -120,7 +121,7 @@ impl BackupSchedule {
 
     /// Reads the backup progress from the existing files.
     async fn read(&self, node: &RaftNode) -> anyhow::Result<Progress> {
-        // Afterwards, this node has applied all changes that an earlier leader has written.
+        // After this linearizable read, this node has applied all changes that an earlier leader has backed up.
         node.view(Freshness::LINEARIZABLE).await?;
         let names = self.names(node).await?;
         let Some(newest) = names.iter().rfind(|name| name.after.is_none()) else {
@@ -140,8 +141,8 @@ impl BackupSchedule {
         Ok(Progress { newest: origin.at, is_based: end.is_some(), end, ..Progress::default() })
     }
 
-    /// Reads the origin of a file. `None` if the file is damaged, or encrypted for a key that is no longer in use. A
-    /// new backup then replaces the file.
+    /// Reads the metadata at the start of a file. `None` if the file is damaged, or encrypted for a key that is no
+    /// longer in use. A new backup then replaces the file.
     async fn origin<T>(
         &self,
         name: &BackupName,

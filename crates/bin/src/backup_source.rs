@@ -138,7 +138,8 @@ async fn base<'n>(
     bail!("there is no backup of this state")
 }
 
-/// The usable files end at `revision`. Fails if the target is a later revision, or may be behind a missing increment.
+/// Checks that the files reach the target. `revision` is the last revision that they can restore. Fails if the target
+/// is a later revision, or if an increment is missing and the target may lie after the gap.
 fn check_end(names: &[BackupName], target: RestoreTarget, revision: u64) -> anyhow::Result<()> {
     if target == RestoreTarget::Revision(Revision(revision)) {
         return Ok(());

@@ -24,7 +24,8 @@ impl BackupTimes {
             || self.interval_seconds(now).is_some_and(|interval| newest.0 > now.0 + interval * 1000)
     }
 
-    /// The longer of the current and the previous interval, in seconds. They differ in a schedule for weekdays.
+    /// The longer of the current and the previous interval, in seconds. The two can differ, for example if the schedule
+    /// skips weekends.
     pub fn interval_seconds(&self, now: Timestamp) -> Option<i64> {
         let next = self.after(now)?;
         let last = self.before(next)?;

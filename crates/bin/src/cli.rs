@@ -73,8 +73,9 @@ pub enum ProgramCommand {
     Backup(BackupCommand),
     /// Restore a backup as a new cluster.
     ///
-    /// Fills the new data folder of one member; the other members copy the state from it. The new cluster needs another
-    /// id. It never reuses revisions or versions that clients saw after the backup.
+    /// Fills the new data folder of one member; the other members copy the state from it. The new cluster needs a
+    /// different cluster id than the old one. The new cluster never reuses revisions or versions that clients saw after
+    /// the backup.
     #[command(after_help = "Example: guardian restore --from prod.backup --config node1/guardian.toml")]
     Restore(RestoreArgs),
     /// Migrate the identity database to this version.
@@ -156,8 +157,8 @@ pub struct DevArgs {
     /// Default: 8080 in a new folder, unchanged in an existing one.
     #[arg(long, value_parser = clap::value_parser!(u16).range(1024..=64_000))]
     pub port: Option<u16>,
-    /// Serves HTTPS, with a certificate for this machine. Its authority is `tls/ca.pem` in the data folder. Only for a
-    /// new folder; an existing one is unchanged.
+    /// Serves HTTPS, with a certificate for this machine. The CA certificate is `tls/ca.pem` in the data folder. TLS
+    /// can be turned on only when the folder is created.
     #[arg(long)]
     pub tls: bool,
     /// Stops when this parent process exits.
@@ -196,7 +197,8 @@ pub struct RecoverArgs {
     /// The sources of settings.
     #[command(flatten)]
     pub settings: SettingsArgs,
-    /// Makes this node the only member. Changes that only other members have are lost. Asks for the id of the cluster.
+    /// Makes this node the only member. Changes that only other members have are lost. Asks you to type the cluster id
+    /// as confirmation.
     #[arg(long = "unsafe")]
     pub takes_over: bool,
 }
@@ -225,7 +227,8 @@ pub struct AddMemberArgs {
     /// Folder that `guardian init` created, with `ca/ca.key` and the folder of at least one member.
     #[arg(long, value_name = "DIR")]
     pub cluster: PathBuf,
-    /// The new member, such as `node4=10.0.0.4:9080=http://10.0.0.4:8080`. Its folder is created beside the others.
+    /// The new member, such as `node4=10.0.0.4:9080=http://10.0.0.4:8080`. Its folder is created in the cluster's
+    /// folder.
     #[arg(long, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
     pub member: NewMemberArg,
     /// Address on which the member listens for clients, over HTTP without TLS. Change it, for example to 0.0.0.0, only
@@ -320,7 +323,8 @@ fn cluster_id(text: &str) -> Result<ClusterId, String> {
 fn time(text: &str) -> Result<Timestamp, String> {
     let time = OffsetDateTime::parse(text, &Rfc3339);
     let time = time.map_err(|_| "expected a time such as 2027-01-31T12:00:00Z".to_owned())?;
-    // A time without a fraction includes the whole second, because `guardian backup verify` prints whole seconds.
+    // A time without fractional seconds means the end of that second, because `guardian backup verify` prints whole
+    // seconds.
     let rest = if text.contains('.') { 0 } else { 999 };
     let ms = time.unix_timestamp_nanos() / 1_000_000 + rest;
     i64::try_from(ms).map(Timestamp).map_err(|error| error.to_string())

@@ -121,7 +121,7 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
     Ok(admin_key.secret)
 }
 
-/// Sets the identity and the addresses of a member.
+/// Sets the id, the name and the addresses of a member.
 fn set_member(settings: &mut Settings, planned: &MemberPlan, id: u64) {
     settings.node.id = id.to_string();
     settings.node.name.clone_from(&planned.name);

@@ -130,7 +130,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);
-    // Up to this point connections are refused, so clients use another node instead of waiting.
+    // The client port still refuses connections while the node catches up, so clients use another node instead of
+    // waiting.
     node.catch_up().await;
     let listener = socket.listen(http_server::BACKLOG).with_context(unbound)?;
     let http = HttpServer::start(listener, router, tls.clone(), values.connection_rules(), log)?;

@@ -49,7 +49,7 @@ async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<
             tokio::time::sleep(ANCHOR_KEPT_WITHIN).await;
         }
         let newer = audit_anchor::read(data_dir)?;
-        // Records may have been pruned meanwhile, under a newer anchor.
+        // If verification failed and the anchor has changed, verify again: the missing records may have been pruned.
         if verified.first_bad.is_none() || newer == anchor {
             break verified;
         }

@@ -8,7 +8,8 @@ use tokio::time::{Instant, sleep};
 
 /// Interval of the checks.
 pub const INTERVAL: Duration = Duration::from_secs(5);
-/// Maximum time between two prunes while nothing changes. They are still needed, because retention can depend on age.
+/// Maximum time between two prunes while nothing changes. An idle cluster still needs pruning, because retention can
+/// depend on age.
 const IDLE_MAX: Duration = Duration::from_mins(1);
 
 /// Prunes the history at this interval while this node leads. Never returns.

@@ -115,7 +115,7 @@ impl IdentityRuntime {
         Ok(Self { services, database, hasher, access, reachable: Arc::new(AtomicBool::new(reachable)) })
     }
 
-    /// Sets the gauges of users and the database. `revision` is the revision of this node's state.
+    /// Sets the gauges for users and for the database. `revision` is the revision of this node's state.
     pub(crate) fn report(&self, metrics: &Metrics, revision: u64) {
         let (connections, hashing) = (self.database.connections(), self.hasher.load());
         metrics.identity(IdentityGauges {
@@ -138,8 +138,8 @@ impl IdentityRuntime {
         self.reachable.clone()
     }
 
-    /// Starts the background work: raising epochs in the cluster, the audit of changes and refusals, and the
-    /// removal of expired records.
+    /// Starts the background work: raises users' epochs in the cluster after their rights were revoked, writes audit
+    /// records of changes and refusals, and removes expired records.
     pub(crate) fn spawn(&self, node: Arc<RaftNode>, data_dir: PathBuf) -> JoinHandle<()> {
         let (identity, database, reachable) =
             (self.services.clone(), self.database.clone(), self.reachable.clone());

@@ -1,5 +1,5 @@
-//! The program around a node: settings, wiring, lifecycle, command line. A library target, so that tests can
-//! start real nodes. The only crate that knows every adapter.
+//! The program that runs a node: settings, wiring, lifecycle, command line. It is a library so that tests can start
+//! real nodes. This is the only crate that knows every adapter.
 
 mod activation;
 mod audit_anchor;

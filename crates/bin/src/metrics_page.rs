@@ -94,7 +94,7 @@ impl MetricsPage {
         })
     }
 
-    /// Measures files and counts expiring API keys in the background. The next page shows the result.
+    /// Measures file sizes and counts expiring API keys in the background. A later scrape shows the result.
     fn count(&self) {
         let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
         if counted.is_some_and(|at| at.elapsed() < COUNT_INTERVAL) {

@@ -34,7 +34,6 @@ pub enum PkiError {
 
 /// A certificate and its private key, both PEM.
 pub struct Credentials {
-    /// The certificate.
     pub cert_pem: String,
     /// The private key: a secret.
     pub key_pem: String,

@@ -18,7 +18,7 @@ pub enum PkiCommand {
     /// Copy the folder `tls` of each member to its machine. Running nodes use the new files within seconds.
     #[command(after_help = "Example: guardian pki renew --cluster cluster --member node1")]
     Renew(RenewArgs),
-    /// Do the next step to replace the authority.
+    /// Do the next step to replace the certificate authority.
     ///
     /// There are three steps: members trust a new authority in addition to the current one, members get certificates
     /// from the new authority, and the former authority is no longer trusted. After each step, copy the folder `tls` of
@@ -52,7 +52,6 @@ pub struct RenewArgs {
     members: Vec<String>,
 }
 
-/// Runs the command.
 pub fn run(command: &PkiCommand) -> anyhow::Result<()> {
     match command {
         PkiCommand::List(folder) => {

@@ -30,7 +30,7 @@ impl Probes for NodeProbes {
     }
 }
 
-/// Whether the process works. Ignores other members, because restarting this node would not repair them.
+/// Whether the process works. Ignores other members, because restarting this node would not help if they are down.
 fn liveness(health: &NodeHealth) -> Result<(), String> {
     if !health.running {
         return Err("the replicated state has stopped: restart the process".to_owned());
@@ -56,7 +56,7 @@ fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> R
     } else {
         format!("the cluster is not formed yet{missing}")
     };
-    // Until the cluster is formed, the check `formed` lists the missing members instead.
+    // List the missing members only once the cluster is formed. Before that, the check `formed` lists them.
     let leaderless = format!("no leader is known{}", if health.bootstrapped { missing.as_str() } else { "" });
     let mut checks = vec![
         check("running", health.running, "the replicated state runs", "the replicated state has stopped"),
@@ -118,7 +118,8 @@ mod tests {
 
     const DOCUMENT: &str = include_str!("../../../docs/operations.md");
 
-    /// A node in one of the states from the documentation's table, and whether its identity database responds.
+    /// A node in one of the states from the probe table in `docs/operations.md`, and whether its identity database
+    /// responds.
     fn node(state: &str) -> (NodeHealth, bool) {
         let mut health = NodeHealth {
             running: true,

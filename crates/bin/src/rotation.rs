@@ -1,5 +1,5 @@
-//! The steps that replace the authority of a running cluster. Every member must load the new files before the next
-//! step, so that all members always trust each other.
+//! The steps that replace the certificate authority of a running cluster. Every member must load the new files before
+//! the next step, so that all members always trust each other.
 
 use crate::certificate::is_trusted;
 use domain::Timestamp;

@@ -12,8 +12,8 @@ use crate::{agent, complete, config, exit, folder, misspelt, process};
 use clap::{ArgMatches, Args as _, FromArgMatches, Subcommand};
 use std::process::ExitCode;
 
-/// Maximum number of threads for file operations. Without it, an agent would use a thread, and its memory, for each
-/// file that changes at the same time.
+/// Maximum number of threads for file operations. Without this limit, an agent that updates many files concurrently
+/// would start one thread per file, which wastes memory.
 const BLOCKING_THREADS_MAX: usize = 8;
 
 /// The commands in groups, as the help of the program lists them.

@@ -79,7 +79,6 @@ impl Failure {
         self
     }
 
-    /// The reason.
     pub fn message(&self) -> &str {
         &self.message
     }

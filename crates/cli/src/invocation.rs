@@ -14,7 +14,6 @@ use serde::de::DeserializeOwned;
 pub struct Invocation {
     /// The servers, defaults and credential of the command.
     pub target: Target,
-    /// The output of the command.
     pub out: Output,
 }
 

@@ -41,7 +41,8 @@ pub fn use_small_heap() {
     }
 }
 
-/// Starts a command without the memory settings of this process, because it may need huge pages and a large heap.
+/// Starts a command without the memory settings of this process, because the command may need huge pages and a large
+/// heap.
 pub fn spawn(command: &mut Command) -> io::Result<Child> {
     for (name, value) in SMALL_HEAP {
         if env::var_os(name).is_some_and(|found| found == value) {

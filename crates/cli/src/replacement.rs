@@ -65,7 +65,7 @@ impl Write for Replacement {
     }
 }
 
-/// Replaces a text file that others may read. An existing file keeps its permissions.
+/// Replaces a text file that is not secret. An existing file keeps its permissions.
 pub fn replace(path: &Path, text: &str) -> io::Result<()> {
     let mut new = Replacement::new(path, 0o666)?;
     if let (Replacement::File(file, _), Ok(present)) = (&new, fs::metadata(path)) {

@@ -9,7 +9,6 @@ use std::time::Duration;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Attempt<'a> {
-    /// The HTTP method.
     pub method: &'a Method,
     /// The URL of the node.
     pub endpoint: &'a str,

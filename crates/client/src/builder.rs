@@ -16,7 +16,7 @@ use uuid::Uuid;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Interval of keepalive probes to a silent node. A node that has vanished is detected within 30 s.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-/// By default, the server responds within 10 s (`http.request_timeout_ms`).
+/// Slightly longer than the server's default request timeout of 10 s (`http.request_timeout_ms`).
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(12);
 const TIMEOUT: Duration = Duration::from_secs(30);
 

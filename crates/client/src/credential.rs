@@ -1,4 +1,4 @@
-//! The principal as which the client acts.
+//! The credential with which the client authenticates.
 
 use crate::error::Error;
 use crate::nodes::Nodes;
@@ -8,7 +8,7 @@ use guardian_api::Secret;
 use std::fs;
 use std::path::PathBuf;
 
-/// The principal as which the client acts.
+/// The credential with which the client authenticates.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub enum Credential {

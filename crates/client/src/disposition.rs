@@ -17,7 +17,6 @@ pub(crate) enum Failure {
     },
     /// The response is not from Guardian. It may be from a proxy.
     Foreign {
-        /// The HTTP status.
         status: u16,
         /// The beginning of the body, or its error.
         detail: String,

@@ -32,7 +32,6 @@ pub enum Error {
     /// The response cannot be read or parsed, or is not from Guardian. It may be from a proxy.
     #[error("invalid answer with status {status}: {detail}")]
     InvalidAnswer {
-        /// The HTTP status.
         status: u16,
         /// The read or parse error, or the URLs of the nodes and the start of the response.
         detail: String,
@@ -112,8 +111,8 @@ impl Error {
     }
 }
 
-/// Whether the node refuses a watch because the project or the principal has too many watchers there. Other nodes may
-/// have fewer watchers, for example if those of a lost node all moved to this node.
+/// Whether the node refuses a watch because the project or the principal has too many watchers on that node. Another
+/// node may still have room, for example if all watchers of a failed node reconnected to this node.
 pub(crate) fn is_watcher_quota(problem: &ProblemBody) -> bool {
     problem.code == ProblemCode::Known(Code::QuotaExceeded)
         && problem.limit.as_ref().is_some_and(|limit| limit == "watchers")

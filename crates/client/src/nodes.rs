@@ -34,7 +34,7 @@ pub(crate) struct Extra<'a> {
 }
 
 impl Nodes {
-    /// Sends a request to the node in use. `read` gets a successful response.
+    /// Sends a request to the node in use. If the response is successful, passes it to `read`.
     pub(crate) async fn attempt<T>(
         &self,
         request: &Request,

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::Path;
 
-/// Reads a file. On Unix, a file that others may read is refused.
+/// Reads a file. On Unix, fails if other users have permission to read the file.
 pub(crate) fn read(path: &Path) -> io::Result<String> {
     #[cfg(unix)]
     {

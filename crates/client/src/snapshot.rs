@@ -28,7 +28,6 @@ pub struct SnapshotState {
 /// A config in a [`SnapshotState`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
-    /// The document.
     pub content: Document,
     pub version: u64,
     /// The revision that made the version.
@@ -51,7 +50,6 @@ impl SnapshotState {
         self.items.get(key).map(|item| item.content.parse()).transpose().map_err(differs)
     }
 
-    /// A config.
     pub fn item(&self, key: &str) -> Option<&Item> {
         self.items.get(key).map(AsRef::as_ref)
     }
@@ -140,8 +138,8 @@ impl Snapshot {
         Ok(Self { view, task })
     }
 
-    /// The configs at the newest complete revision. This is cheap. Use one view for values that belong
-    /// together.
+    /// The configs at the newest complete revision. This is cheap. Read related values from the same view, so that they
+    /// are consistent.
     pub fn view(&self) -> Arc<SnapshotState> {
         self.view.borrow().clone()
     }
@@ -149,7 +147,7 @@ impl Snapshot {
     /// Waits until the view differs from the last one that this method returned.
     pub async fn changed(&mut self) -> Arc<SnapshotState> {
         if self.view.changed().await.is_err() {
-            // The task runs as long as the snapshot exists.
+            // Not expected: the update task keeps the channel open while the snapshot exists.
             std::future::pending::<()>().await;
         }
         self.view.borrow_and_update().clone()
@@ -162,8 +160,8 @@ impl Drop for Snapshot {
     }
 }
 
-/// Applies complete revisions until the watch ends. Returns the reason. `is_new` means that the watch begins with the
-/// whole state.
+/// Applies complete revisions until the watch ends, and returns the error that ended it. `is_new` means that the watch
+/// begins with the whole state.
 async fn follow(
     mut watch: Watch,
     mut is_new: bool,

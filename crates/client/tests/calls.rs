@@ -153,7 +153,7 @@ async fn a_refused_request_is_not_repeated() {
 
 #[tokio::test]
 async fn a_redirection_is_not_followed() {
-    // The other server would receive the credential.
+    // Following the redirect would send the credential to another server.
     let other: fn(&Error) -> bool = |error| {
         matches!(error, Error::InvalidAnswer { status: 307, .. })
             && error.to_string().ends_with("use http://127.0.0.1:1 instead")
@@ -241,7 +241,7 @@ async fn a_watch_restarts_when_another_cluster_responds() {
 
 #[tokio::test]
 async fn a_watch_restarts_when_no_node_has_its_position() {
-    // The client retries for 3 s, but gives up at once if the server asks for a longer pause.
+    // The client retries for 3 s, but gives up immediately if the server asks for a longer pause.
     let (status, _, body) = refusal(Code::Behind);
     let answers = [(200, None, snapshot(1, 4)), (status, Some(60), body), (200, None, snapshot(9, 4))];
     let (seen, points) = watched(answers, &[]).await;

@@ -127,7 +127,6 @@ pub enum Resource<'a> {
     Environment(&'a EnvironmentId),
     /// All configs of an environment whose key starts with a prefix.
     Configs(&'a EnvironmentId, &'a str),
-    /// One config.
     Config(&'a ConfigId),
 }
 
@@ -147,7 +146,8 @@ pub enum Denial {
     /// No scope of the principal covers the resource.
     #[error("the credential's scope does not cover this resource")]
     OutOfScope,
-    /// The user's rights are outdated: the user's epoch was raised after they were resolved.
+    /// The rights in the request are outdated: they were resolved before rights or sessions of the user were revoked,
+    /// which raised the user's epoch.
     #[error("the access token was issued before a change to the user's rights or sessions; refresh it")]
     Outdated,
 }

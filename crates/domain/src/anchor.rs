@@ -1,5 +1,5 @@
-//! The audit anchor: a checkpoint of the database's audit log in the replicated state. The anchor shows whether records
-//! were removed from either end of the log, even by an attacker who can write to the database.
+//! The audit anchor: a checkpoint of the database's audit log, stored in the replicated state. The anchor reveals that
+//! records were removed from either end of the log, even if the attacker can write to the database.
 
 use crate::{Digest, Timestamp};
 use serde::{Deserialize, Serialize};

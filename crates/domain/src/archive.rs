@@ -50,13 +50,11 @@ impl ChangeKind {
 /// One version of a config with its document. Immutable.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigRevision {
-    /// The config.
     pub id: ConfigId,
     /// The version of the config.
     pub version: Version,
     /// The revision that created this version.
     pub revision: Revision,
-    /// The kind of change.
     pub kind: ChangeKind,
     /// The schema version that the document was checked against; `None` without a binding.
     pub schema: Option<SchemaRef>,
@@ -83,7 +81,6 @@ pub struct ConfigRevision {
 /// One version of a schema with its body. Immutable.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct SchemaRevision {
-    /// The schema.
     pub id: SchemaId,
     /// The version of the schema.
     pub version: SchemaVersion,

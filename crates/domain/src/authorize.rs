@@ -142,7 +142,7 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
 }
 
 /// Whether the principal may issue the key `child`. The principal must have every permission of `child` in the whole
-/// scope of `child`, and must not expire earlier. The permissions of a user may come from several roles.
+/// scope of `child`, and must not expire before `child`. The permissions of a user may come from several roles.
 pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         Rights::All => true,

@@ -138,7 +138,8 @@ impl Command {
         }
     }
 
-    /// Whether the command is upkeep. Upkeep is accepted even when disks are full or the cluster is read-only.
+    /// Whether the command is upkeep, such as pruning, a revocation or a membership change. Upkeep is accepted even
+    /// when disks are full or the cluster is read-only.
     pub fn is_upkeep(&self) -> bool {
         matches!(
             self,
@@ -239,7 +240,6 @@ impl Operation {
 /// The versions of one config to prune.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct PruneRange {
-    /// The config.
     pub id: ConfigId,
     /// The oldest version that stays.
     pub oldest: Version,
@@ -261,7 +261,6 @@ fn is_unknown(version: &Version) -> bool {
 pub struct NewApiKey {
     /// The generated id.
     pub id: ApiKeyId,
-    /// The label.
     pub name: KeyLabel,
     /// SHA-256 of the secret.
     pub hash: Digest,
@@ -299,8 +298,8 @@ pub enum Command {
     /// Registers a new version of a schema. At the revision `checked`, all documents that follow the schema
     /// satisfied the new version.
     UpdateSchema(SchemaUpdate),
-    /// Blocks or unblocks writes of documents that follow a schema. A schema change takes this hold briefly if
-    /// concurrent writes keep invalidating its check.
+    /// Blocks or unblocks writes of documents that follow a schema. A schema change blocks them briefly if concurrent
+    /// writes keep invalidating its check.
     HoldSchema { id: SchemaId, hold: bool },
     /// Deletes a schema that no config is bound to and no other schema refers to.
     DeleteSchema { id: SchemaId, expected: Option<SchemaVersion> },
@@ -332,7 +331,7 @@ pub enum Command {
     /// A change to environments with a base, or to their bases. Its effects on all effective documents were checked at
     /// the revision `checked`.
     Layered { checked: Revision, command: Box<Command> },
-    /// Blocks or unblocks layer changes by other requests in a project. A change to a base takes this hold briefly if
+    /// Blocks or unblocks layer changes by other requests in a project. A change to a base blocks them briefly if
     /// concurrent changes keep invalidating its check.
     HoldLayers { project: ProjectName, hold: bool },
     /// Makes the cluster read-only for maintenance, or writable again. A read-only cluster accepts only upkeep.

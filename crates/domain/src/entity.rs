@@ -34,7 +34,7 @@ pub struct Project {
     /// The retention of its history.
     #[serde(default)]
     pub retention: Retention,
-    /// The hold of the request that currently blocks other changes to layers, if any.
+    /// Set while one request blocks changes to layers by other requests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers_hold: Option<LayersHold>,
 }
@@ -163,7 +163,7 @@ impl Schema {
         (self.first..=self.latest).contains(&version) && self.gaps.has(version.0)
     }
 
-    /// Whether writes of documents that follow the schema are blocked at the time `at`. A hold also covers
+    /// Whether writes of documents that follow the schema are blocked at the time `at`. The block (*hold*) also covers
     /// times shortly before it began, because the clocks of nodes differ.
     pub fn is_held(&self, at: Timestamp) -> bool {
         self.held_at.is_some_and(|since| at.0.abs_diff(since.0) < SCHEMA_HOLD_MS.unsigned_abs())
@@ -176,7 +176,6 @@ pub struct ConfigId {
     /// The owning project.
     pub project: ProjectName,
     pub environment: EnvironmentName,
-    /// The config key.
     pub key: ConfigKey,
 }
 
@@ -206,7 +205,6 @@ impl fmt::Display for ConfigId {
 /// The schema that a config must satisfy.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Binding {
-    /// The schema's name.
     pub schema: SchemaName,
     /// The pinned version; `None` follows the newest version.
     pub pinned: Option<SchemaVersion>,
@@ -215,7 +213,6 @@ pub struct Binding {
 /// One version of a schema of the project.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct SchemaRef {
-    /// The schema's name.
     pub name: SchemaName,
     pub version: SchemaVersion,
 }
@@ -223,7 +220,6 @@ pub struct SchemaRef {
 /// A reference from a schema to one version of another schema in the project.
 #[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub struct SchemaUse {
-    /// The schema's name.
     pub name: SchemaName,
     /// The version that the reference resolves to, permanently.
     pub version: SchemaVersion,
@@ -323,9 +319,7 @@ pub struct KeyRef {
 /// An API key, the credential of a program. Only a digest of its secret is stored.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ApiKey {
-    /// The id.
     pub key: KeyRef,
-    /// The label.
     pub name: KeyLabel,
     /// SHA-256 of the secret. A fast digest is enough, because the secret has 178 random bits.
     pub hash: Digest,

@@ -67,8 +67,7 @@ impl Environment {
         self.links.last().is_some_and(|link| link.is_abstract)
     }
 
-    /// The environment without its earlier bases. An environment may have had many bases, so this keeps stored receipts
-    /// small.
+    /// A copy without the earlier bases, of which there may be many. Keeps stored receipts small.
     pub(crate) fn without_past(&self) -> Self {
         Self { links: self.links.last().cloned().into_iter().collect(), ..self.clone() }
     }

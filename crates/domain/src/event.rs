@@ -41,14 +41,13 @@ pub enum Event {
     ConfigDeleted(ConfigTombstone),
     /// A put changed neither the document nor the binding, so the config keeps its version.
     ConfigUnchanged { id: ConfigId, version: Version },
-    /// The versions of a config from `from` (inclusive) to `oldest` (exclusive) were pruned.
+    /// Old versions of a config were pruned.
     HistoryPruned(PrunedVersions),
     /// An API key was created.
     ApiKeyCreated { key: ApiKey },
     /// An API key was revoked.
     ApiKeyRevoked { key: KeyRef },
-    /// The secret of an API key was rotated. The previous secret is valid until `previous_until`; `None` means that it
-    /// became invalid at once.
+    /// The secret of an API key was rotated.
     ApiKeyRotated(NewKeySecret),
     /// An environment was deleted, so it was removed from the scope of an API key. This keeps the key from accessing a
     /// later environment of the same name.
@@ -81,7 +80,6 @@ pub enum Event {
 /// An environment with its base and description after a change.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewEnvironmentVersion {
-    /// The environment.
     pub id: EnvironmentId,
     /// The version of the environment after the change.
     pub version: Version,
@@ -98,7 +96,6 @@ pub struct NewEnvironmentVersion {
 /// A registered schema version.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewSchemaVersion {
-    /// The schema.
     pub id: SchemaId,
     /// The number of the version.
     pub version: SchemaVersion,
@@ -117,23 +114,19 @@ pub struct NewSchemaVersion {
 /// A written version of a config.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewConfigVersion {
-    /// The config.
     pub id: ConfigId,
     /// The number of the version.
     pub version: Version,
-    /// The kind of change.
     pub kind: ChangeKind,
     /// The binding of the config.
     pub binding: Option<Binding>,
     /// The schema version that the document satisfies.
     pub schema: Option<SchemaRef>,
-    /// The document.
     pub content: Content,
     /// The digest of the document.
     pub digest: Digest,
     /// The recorded time at which the config was created.
     pub created_at: Timestamp,
-    /// The change message.
     pub message: Message,
     /// How the document combines with the base's document.
     #[serde(default, skip_serializing_if = "LayerMode::is_replace")]
@@ -141,7 +134,8 @@ pub struct NewConfigVersion {
     /// Whether the binding is inherited from the base.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_binding: bool,
-    /// The schemas of the documents near the changed layer (see [`State::near`](crate::State::near)).
+    /// The schemas of the configs with the same key in this environment and in those above and below it (see
+    /// [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
 }
@@ -161,7 +155,8 @@ pub struct ConfigTombstone {
     pub version: Version,
     pub created_at: Timestamp,
     pub message: Message,
-    /// The schemas of the documents near the deleted layer (see [`State::near`](crate::State::near)).
+    /// The schemas of the configs with the same key in this environment and in those above and below it (see
+    /// [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
 }
@@ -183,6 +178,7 @@ pub struct NewKeySecret {
     pub key: KeyRef,
     pub hash: Digest,
     pub prefix: String,
+    /// When the previous secret expires; `None` if it became invalid immediately.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous_until: Option<Timestamp>,
 }

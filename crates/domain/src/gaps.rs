@@ -25,7 +25,7 @@ impl NumberGaps {
         self.0.is_empty()
     }
 
-    /// The gaps after the series jumps from `last` to `next`.
+    /// Returns these gaps, plus a new gap if numbers are skipped between `last` and `next`.
     #[must_use]
     pub fn continued(&self, last: u64, next: u64) -> Self {
         if next <= last.saturating_add(1) {

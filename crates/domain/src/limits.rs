@@ -52,8 +52,8 @@ pub const HISTORY_BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
 pub const HISTORY_BYTES_PER_PROJECT_MIN: u64 = 16 * 1024 * 1024;
 /// The derived history quota is the quota of document bytes times this factor.
 pub const HISTORY_BYTES_PER_DOCUMENT_BYTE: u64 = 8;
-/// The overhead that each version in the history counts on top of its document, in bytes. It is the size of a row with
-/// the longest message.
+/// The bytes that are charged for each version in the history, in addition to its document. This is the size of a row
+/// with the longest message.
 pub const HISTORY_ROW_BYTES: u64 = 1024;
 /// Default quota of history versions in one project, excluding the current versions.
 pub const HISTORY_VERSIONS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
@@ -126,7 +126,8 @@ pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
 pub const EMAIL_BYTES_MAX: usize = 254;
 /// Maximum length of the part before the `@`, in bytes (RFC 5321 section 4.5.3.1.1).
 pub const EMAIL_LOCAL_BYTES_MAX: usize = 64;
-/// Maximum number of grants of one user in a token and in a command. If a user has more, the grants are looked up.
+/// Maximum number of grants of one user in a token and in a command. If a user has more, the grants are looked up
+/// instead of being read from the token.
 pub const GRANTS_MAX: usize = 64;
 /// Maximum number of users with an epoch in the replicated state.
 pub const EPOCHS_MAX: usize = 1_000_000;

@@ -33,7 +33,6 @@ impl MemberId {
         if id.to_string() == text { Ok(id) } else { Err(MemberIdError) }
     }
 
-    /// The number.
     pub fn get(self) -> u64 {
         self.0
     }
@@ -62,7 +61,6 @@ impl fmt::Display for MemberId {
 /// A member with its addresses, as it is admitted or updated.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewMember {
-    /// The member id.
     pub id: MemberId,
     /// The member's name, shown to operators.
     pub name: MemberName,
@@ -83,7 +81,7 @@ pub struct Admission {
 }
 
 /// The newest accepted changes to the members. If the Raft membership lacks one of them, the change was interrupted,
-/// and the leader finishes it. Recorded from format version 2.
+/// and the leader finishes it. Recorded only in format version 2 and later.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct MemberChanges {
     /// The member that was retired last.

@@ -51,7 +51,8 @@ fn is_config_key(text: &str) -> bool {
     ConfigKey::is_prefix(text) && text.split('/').all(segment)
 }
 
-/// Refuses ASCII upper case instead of folding it, so that each stored address has exactly one spelling.
+/// Whether the text is a canonical e-mail address. Refuses ASCII upper case instead of folding it, so that each stored
+/// address has exactly one spelling.
 fn is_email(text: &str) -> bool {
     let Some((local, domain)) = text.split_once('@') else { return false };
     let plain = |c: char| !c.is_whitespace() && !c.is_control() && !c.is_ascii_uppercase();

@@ -13,18 +13,14 @@ use serde::{Deserialize, Serialize};
 /// version that the binding resolved to at the time of the check.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigWrite {
-    /// The config.
     pub id: ConfigId,
-    /// The document.
     pub content: Content,
     /// The change to its binding.
     pub binding: BindingChange,
     /// The schema version that the document was checked against; `None` without a binding and in a
     /// [`Layered`](crate::Command::Layered) change.
     pub checked: Option<SchemaRef>,
-    /// The precondition.
     pub expected: Precondition,
-    /// The kind of change.
     pub kind: ChangeKind,
     /// Whether to create no version if the document and the binding are unchanged.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -37,7 +33,6 @@ pub struct ConfigWrite {
 /// The requested base and description of an environment.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct EnvironmentDefinition {
-    /// The environment.
     pub id: EnvironmentId,
     /// The version that the environment must have; 0 if it must not exist.
     pub expected: Version,
@@ -69,7 +64,6 @@ pub struct SchemaCreation {
 /// A new version of a schema.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct SchemaUpdate {
-    /// The schema.
     pub id: SchemaId,
     /// The JSON Schema.
     pub schema: Content,

@@ -166,7 +166,6 @@ pub enum Rejection {
     /// Configs are bound to the schema.
     #[error("schema {} is bound to {bound_documents} documents", .id.name)]
     SchemaInUse {
-        /// The schema.
         id: SchemaId,
         /// The number of configs that are bound to it.
         bound_documents: u64,
@@ -174,7 +173,6 @@ pub enum Rejection {
     /// The schema's newest version is not the expected one.
     #[error("schema {} is at version {current}, expected {expected}", .id.name)]
     SchemaVersionConflict {
-        /// The schema.
         id: SchemaId,
         /// The version that the client expected.
         expected: SchemaVersion,
@@ -195,7 +193,6 @@ pub enum Rejection {
     /// The config does not meet the precondition.
     #[error("config {id} does not meet the precondition")]
     VersionConflict {
-        /// The config.
         id: ConfigId,
         /// The version in the precondition; `None` if the precondition names no version.
         expected: Option<Version>,
@@ -256,7 +253,6 @@ pub enum Rejection {
     /// Other schemas refer to the schema.
     #[error("schema {} is used by {}", .id.name, listed(.by))]
     SchemaUsed {
-        /// The schema.
         id: SchemaId,
         /// The first few schemas that refer to this schema.
         by: Vec<SchemaName>,
@@ -272,7 +268,6 @@ pub enum Rejection {
     /// The environment does not have the expected version.
     #[error("environment {} is at version {current}, expected {expected}", .id.name)]
     EnvironmentVersionConflict {
-        /// The environment.
         id: EnvironmentId,
         /// The version that the client expected.
         expected: Version,
@@ -288,7 +283,6 @@ pub enum Rejection {
     /// Other environments have this one as their base.
     #[error("environment {} is the base of {}", .id.name, environments(.by))]
     EnvironmentIsBase {
-        /// The environment.
         id: EnvironmentId,
         /// The first few environments that have this base.
         by: Vec<EnvironmentName>,
@@ -299,7 +293,7 @@ pub enum Rejection {
     /// The config is inherited, so this environment has no layer to delete.
     #[error("config {0} is inherited from the base; hide it instead")]
     Inherited(ConfigId),
-    /// A layer near the config, a base or a schema changed after the check. The caller checks again and retries.
+    /// A layer with the config's key, a base or a schema changed after the check. The caller checks again and retries.
     #[error("layers near {0} changed during the check")]
     LayersChanged(ConfigId),
     /// A layer, a base or a schema changed after the base change was checked. The caller checks again and retries.

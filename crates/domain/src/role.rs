@@ -1,8 +1,8 @@
 //! Roles, and the rights that they give a user.
 //!
 //! Role assignments are not part of the replicated state. A request of a user carries the resolved grants and the
-//! user's epoch at that time. The state stores only the current epoch of each user, and refuses grants that were
-//! resolved before that epoch.
+//! user's epoch at that time. The epoch is a counter that is raised when rights are revoked. The state stores only the
+//! current epoch of each user, and refuses grants that were resolved before that epoch.
 
 use crate::access::{Permission, Scope};
 use crate::{EnvironmentName, Epoch, ProjectName, Revision, RoleName};

@@ -1,7 +1,7 @@
 //! Computes the operations (RFC 6902) that turn one document into another.
 //!
-//! Scalars are compared as text. Rounding therefore never makes two numbers equal, such as `1.0` and `1.10`, or numbers
-//! beyond 64 bits. The order of members is ignored: it has no meaning in JSON, and no operation changes it.
+//! Scalars are compared as text. Numbers are never rounded, so even numbers beyond 64 bits are distinguished. The order
+//! of members is ignored: it has no meaning in JSON, and no operation changes it.
 
 use crate::node::Compare;
 use crate::{JsonMember, JsonNode, pointer};

@@ -12,7 +12,6 @@ const NULL: &str = "null";
 pub enum JsonNode<'a> {
     /// A string, a number, `true`, `false` or `null`, as written.
     Scalar(&'a str),
-    /// An array with its items.
     Array(Vec<JsonNode<'a>>),
     /// An object with its members, in their written order.
     Object(Vec<JsonMember<'a>>),

@@ -145,7 +145,7 @@ fn unchanged_values_keep_their_text() {
         r#"{"price":1.10,"big":18446744073709551616,"n\u00e9":"\u00e9","tiny":1E-400,"x":[0.0,2.50]}"#;
     check(document, r#"[{"op":"replace","path":"/x/1","value":2.50}]"#, expected);
     check_merge(document, r#"{"x":[0.0,2.50]}"#, expected);
-    // A member is found however its name is escaped, and the name keeps its original text.
+    // A member is found regardless of the escapes in its name, and the name keeps its original text.
     let renamed = r#"{"n\u00e9":1}"#;
     check(renamed, r#"[{"op":"replace","path":"/né","value":2}]"#, r#"{"n\u00e9":2}"#);
     check(renamed, r#"[{"op":"add","path":"/né","value":2}]"#, r#"{"n\u00e9":2}"#);
@@ -292,7 +292,7 @@ proptest! {
         let patch = Value::from(operations);
         let ours = operate(&document.to_string(), &patch.to_string());
         let mut theirs = document.clone();
-        // This variant does not revert a failed patch. The reverting variant can panic.
+        // `patch_unsafe` does not revert a failed patch. `json_patch::patch` does, but can panic.
         let done = json_patch::patch_unsafe(&mut theirs, &patch_of(&patch));
         match (&ours, done) {
             (Ok(text), Ok(())) => prop_assert_eq!(read_value(text), theirs, "{} {}", document, patch),

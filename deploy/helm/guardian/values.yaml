@@ -28,8 +28,8 @@ secrets:
 
 # The certificates of the members.
 peerTls:
-  # job: a Job creates and renews an authority and a certificate. cert-manager: cert-manager does this. secret: you
-  # create the Secret.
+  # What creates and renews the CA and the certificate: "job" (a Job of this chart), "cert-manager", or "secret" (you
+  # create the Secret).
   source: job
   # The Secret with ca.crt, tls.crt and tls.key, for the source "secret". The certificate must be for
   # *.CLUSTER_ID.guardian.internal.
@@ -67,8 +67,8 @@ backup:
   incrementSeconds: 5
   # Number of backups to keep.
   keep: 7
-  # The backup that a new release restores: the name of a file in the volume or bucket, or the id of a cluster to
-  # restore its newest state. See docs/kubernetes.md.
+  # The backup that a new Helm release restores: a file name in the volume or bucket, or a cluster id, which selects the
+  # newest backed-up state of that cluster. See docs/kubernetes.md.
   restoreFrom: ""
 
 persistence:

@@ -52,7 +52,7 @@ async fn connection(bed: Arc<TestBed>, tally: Arc<Tally>, number: u8) {
                 }
             };
             tally.count(format!("{} and not read", answer.status().as_u16()));
-            // Held and never read.
+            // Keep the response open without reading it.
             std::future::pending::<()>().await;
             drop(answer);
         });

@@ -6,7 +6,7 @@ use crate::test_bed::TestBed;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The number of connections. The short form has fewer, because its nodes have fewer file descriptors.
+/// The number of idle connections. `--short` uses fewer, because its nodes have fewer file descriptors.
 const IDLE: usize = 11_000;
 const IDLE_SHORT: usize = 2_500;
 const SLOW: usize = 2_000;

@@ -22,7 +22,7 @@ pub type AttackFn = fn(Arc<TestBed>, Arc<Tally>, Stop) -> Pin<Box<dyn Future<Out
 pub struct Attack {
     pub name: &'static str,
     pub what: &'static str,
-    /// Whether the attack is part of the short form.
+    /// Whether the attack also runs with `--short`.
     pub short: bool,
     pub act: AttackFn,
 }

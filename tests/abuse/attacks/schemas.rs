@@ -27,7 +27,7 @@ fn chain(dialect: &str, levels: usize, level: impl Fn(usize) -> Value, more: &[(
         word: definitions })
 }
 
-/// Schemas of this many levels, with names.
+/// The expensive schemas, each with its name and `levels` levels deep.
 fn schemas(levels: usize) -> Vec<(&'static str, Value)> {
     let next = |at: usize| format!("http://x.test/L{}", at + 1);
     let id = |at: usize| format!("http://x.test/L{at}");
@@ -148,7 +148,7 @@ pub async fn check(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<Stri
     }
     let values: Vec<String> = (0..VALUES).map(|at| (at % 1000).to_string()).collect();
     let values = values.join(",");
-    // Documents are objects; an array is tried occasionally.
+    // Three in four requests send the object, and the fourth sends the bare array.
     let documents = [format!("{{\"items\":[{values}]}}"), format!("[{values}]")];
     let (nodes, project) = (bed.http.clone(), bed.hostile.clone());
     flood(WORKERS, &tally, &stop, move |worker, turn| {

@@ -1,4 +1,4 @@
-//! Failing sign-ins and refreshes from the neighbour's network.
+//! Failing sign-ins and refreshes from the network of the well-behaved tenant.
 
 use crate::flood::{Stop, client, flood};
 use crate::tally::Tally;
@@ -10,7 +10,7 @@ const WORKERS: u64 = 4;
 /// Number of source addresses.
 const SOURCES: u8 = 40;
 
-/// Unknown users, and occasionally the administrator with a wrong password.
+/// Tries to sign in as unknown users, and occasionally as the administrator with a wrong password.
 pub async fn wrong(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let clients: Vec<reqwest::Client> = (2..2 + SOURCES).map(client).collect();
     let nodes = bed.http.clone();

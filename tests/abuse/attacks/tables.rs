@@ -17,7 +17,7 @@ const WATCHES: usize = 3_000;
 /// The receive buffer of a client that does not read, in bytes.
 const RECEIVES: u32 = 4096;
 
-/// Sends changes with idempotency keys continuously. The neighbour's own key must still be stored afterwards.
+/// Sends changes with idempotency keys continuously. The other tenant's key must still be stored afterwards.
 pub async fn idempotency(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let neighbour = Project::create(bed.admin()).await;
     let mut faults = Vec::new();

@@ -1,7 +1,7 @@
 //! The 256-byte JSON document that both systems store, and the JSON Schema that Guardian checks it against.
 //!
-//! Member names are in alphabetical order and there is no white space, so that a server that parses and
-//! serialises it again yields the same bytes.
+//! Member names are in alphabetical order and there is no white space, so that a server that parses and serialises the
+//! document again yields the same bytes.
 
 use std::ops::Range;
 

@@ -19,7 +19,7 @@ const LONGEST_US: u64 = 60_000_000;
 /// Numbers the clients, so that all documents of a run differ. Guardian does not commit a write that changes nothing.
 static NEXT_CLIENT: AtomicU64 = AtomicU64::new(1);
 
-/// The results of one client, or of all clients of a cell, in the measured window.
+/// The results of one client, or of all clients together, in the measured window.
 #[derive(Debug, Clone)]
 pub struct Outcome {
     pub latency_us: Histogram<u64>,

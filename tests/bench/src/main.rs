@@ -1,9 +1,9 @@
-//! The load generator behind `scripts/bench-etcd` and `scripts/bench-scale`: Guardian and etcd side by side. `agents`
-//! is behind `scripts/bench-agents`, `overload` behind `scripts/bench-overload`, and `snapshots` behind
-//! `scripts/bench-snapshot`.
+//! The load generator of the benchmarks. `scripts/bench-etcd` and `scripts/bench-scale` use it to compare Guardian with
+//! etcd. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench-agents`,
+//! `scripts/bench-overload` and `scripts/bench-snapshot` run them.
 //!
-//! All commands except these three and `scale` use two running clusters. Each command puts load on the clusters in turn
-//! with the same kind of client, checks every response, and prints one table. A wrong response fails the run.
+//! Without a subcommand, the program compares two running clusters. It puts load on the clusters in turn with the same
+//! kind of client, checks every response, and prints one table. A wrong response fails the run.
 #![expect(clippy::print_stdout, reason = "a command-line report")]
 
 mod agents;

@@ -1,4 +1,5 @@
-//! One run: prepares both systems, then applies the load of each cell to one system after the other.
+//! One run: prepares both systems, then measures each cell on one system after the other. A cell is one operation with
+//! one number of clients.
 
 use std::time::SystemTime;
 
@@ -69,7 +70,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
     Ok(())
 }
 
-/// Measures one operation with one number of clients, with the systems in turns, so that noise affects both.
+/// Measures one operation with one number of clients. The systems take turns, so that noise affects both.
 async fn row(
     settings: &Settings,
     etcd: Option<&Etcd>,

@@ -1,8 +1,8 @@
 //! How much snapshots slow down writes, at growing numbers of revisions.
 //!
 //! Writes without snapshots alternate with writes during which every node makes one snapshot after the other. With
-//! `--behind`, a member is then stopped until it needs a file with the whole state, and writes go on while it catches
-//! up.
+//! `--behind`, a member is then stopped until it is so far behind that it needs a snapshot of the whole state. Writes
+//! are measured while it catches up.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -25,7 +25,7 @@ use crate::settings::Endpoints;
 const CREATORS: usize = 16;
 /// Duration of one batch of the unmeasured writes, which only add revisions.
 const FILL: Duration = Duration::from_secs(2);
-/// Interval between two snapshots of a node. A request during a snapshot has no effect.
+/// Interval between two snapshots of a node. A snapshot request has no effect while the node is already making one.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(1);
 /// Number of revisions after which a stopped member needs the whole state. The log keeps up to 200,000 entries.
 const BEHIND_REVISIONS: u64 = 250_000;

@@ -87,7 +87,7 @@ async fn once_writes_everything_and_ends() {
     machine.shell.run(&["set", "web", "1"]).ok();
     once().ok();
     assert_eq!(machine.text("web.json"), "1\n");
-    // The second run needs no node.
+    // A later run needs no node, because it uses the last known good state.
     machine.link.set(super::link::Network::Closed);
     fs::remove_file(machine.shell.path("web.json")).expect("the file exists");
     let again = machine.shell.run(&["agent", "--config", "agent.toml", "--once", "--timeout", "1"]);

@@ -48,10 +48,10 @@ fn read(folder: &Path, ended: &AtomicBool) -> usize {
     let mut seen = std::collections::BTreeSet::new();
     while !ended.load(Ordering::Relaxed) {
         seen.extend(number(&folder.join("large.json")));
-        // The link is resolved once, because the folder behind it never changes.
+        // Resolve the symlink once for both files. The folder that it points to is never modified.
         let Ok(tree) = fs::canonicalize(folder.join("tree")) else { continue };
         let pair = (number(&tree.join("a.json")), number(&tree.join("b.json")));
-        // A folder is removed after two changes, so a slow reader may fail.
+        // The agent removes an old folder two changes later, so a slow reader may find no files.
         if let (Some(a), Some(b)) = pair {
             assert_eq!(a, b, "the files of a folder have one revision");
         }
@@ -85,7 +85,7 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
         for change in 0..6 {
             write(round * 10 + change).await;
         }
-        // Kill later each time, to hit every phase of a switch.
+        // Kill later each time, to hit every phase of an update of the files.
         sleep(Duration::from_millis(round * 7)).await;
         machine.kill();
     }
@@ -99,7 +99,7 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
     .await;
     ended.store(true, Ordering::Relaxed);
     assert!(reader.join().expect("every file was complete") > 3, "the files changed");
-    // The next change removes the files of killed agents.
+    // The next change removes the temporary files that killed agents left behind.
     write(1001).await;
     let hidden = || {
         let names = fs::read_dir(machine.shell.path("")).expect("the folder").flatten();

@@ -72,7 +72,7 @@ async fn carry(mut client: TcpStream, mut network: watch::Receiver<Network>) {
         }
     }
     if matches!(*network.borrow_and_update(), Network::BlackHole) {
-        // The link may end with the test.
+        // An error means that the test has ended and dropped the link.
         let _ = network.changed().await;
     }
 }

@@ -46,7 +46,7 @@ async fn applications_read_from_the_agent_as_from_a_node() {
     assert_eq!(machine.config("/web%2Fa?consistency=linearizable").await.expect("an answer").0, 503);
     assert_eq!(machine.config("/web%2Fnothing").await.expect("an answer").0, 404);
 
-    // A waiting read returns at the change.
+    // A long poll returns when the config changes.
     let client =
         reqwest::Client::builder().unix_socket(machine.shell.path("agent.sock")).build().expect("a client");
     let path = format!(

@@ -37,7 +37,6 @@ impl Machine {
         Self { shell, link, agent: None }
     }
 
-    /// Starts the agent.
     pub fn start(&mut self) {
         self.start_with(&[]);
     }
@@ -76,7 +75,7 @@ impl Machine {
         self.shell.path(&format!("agent.state/{}.default", self.shell.variable("GUARDIAN_PROJECT")))
     }
 
-    /// Waits until the copy names the target `web.json` and has this text.
+    /// Waits until the agent's copy on disk contains both `web.json` and this text.
     pub async fn has_copy(&self, text: &str) {
         until("the copy is on disk", SOON, async || {
             let copy = fs::read_to_string(self.copy()).ok()?;

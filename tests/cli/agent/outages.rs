@@ -100,11 +100,12 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
     machine.start();
     machine.has("web.json", "1\n").await;
     machine.link.set(Network::BlackHole);
-    // The link runs on this thread, and stops forwarding during this wait.
+    // The link runs on this thread, so it becomes a black hole only when the test awaits something.
     machine.is_in("web.json", "applied", "").await;
     machine.shell.run(&["set", "web", "2"]).ok();
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
-    // The agent needs over a minute to give up a silent connection, so only `scripts/prove` leaves the connection open.
+    // The agent needs over a minute to give up a silent connection. To save time, the test closes the connection,
+    // unless `scripts/prove` has set this variable.
     if std::env::var_os("GUARDIAN_SILENT_NETWORK").is_some() {
         machine.link.lead_only_new_to(cluster().await.url(0));
     } else {

@@ -1,4 +1,4 @@
-//! An HTTP client of one node, which the clients of `proof` use. Counts acknowledged changes.
+//! An HTTP client of one node, for the test clients of the crate `proof`. Counts acknowledged changes.
 
 use proof::{CallError, Caller, Request, Response};
 use reqwest::Method;

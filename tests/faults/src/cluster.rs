@@ -16,7 +16,7 @@ use testkit::{
 pub const READY_WITHIN: Duration = Duration::from_secs(20);
 const LEADER_WITHIN: Duration = Duration::from_secs(15);
 const VIEW_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout of a request; longer than a node takes to refuse.
+/// Timeout of a request. It is longer than the time that a node needs to refuse a request.
 const ASK_TIMEOUT: Duration = Duration::from_secs(10);
 const FLUSHES: &str = "guardian_raft_log_flush_duration_seconds";
 const HTTP_PORT: u16 = 8080;
@@ -116,7 +116,6 @@ impl Cluster {
         &self.key
     }
 
-    /// The HTTP client.
     pub fn http(&self) -> &reqwest::Client {
         &self.http
     }
@@ -272,7 +271,7 @@ fn addresses(spaces: bool) -> Vec<Address> {
     free_ports(2 * NODES).chunks(2).map(of).collect()
 }
 
-/// The nodes listen on all addresses: each has its own network namespace, in which the others reach it.
+/// The nodes listen on all addresses, because each must be reachable from outside its own network namespace.
 fn files<'a>(program: &'a Path, home: &'a Path) -> ClusterFiles<'a> {
     ClusterFiles { program, home, http_listen: Some("0.0.0.0") }
 }

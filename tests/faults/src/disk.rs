@@ -69,7 +69,7 @@ impl Disk {
         Ok(())
     }
 
-    /// Fills the disk, and for `time` takes every block that becomes free.
+    /// Fills the disk, and keeps it full for `time` by using up every block that becomes free.
     pub async fn keep_full(&self, time: Duration) -> anyhow::Result<()> {
         let (mut file, began) = (File::create(self.mount.join(BALLAST))?, Instant::now());
         let writer = tokio::task::spawn_blocking(move || {

@@ -1,4 +1,4 @@
-//! The clients of `proof`, running until stopped.
+//! Runs the test clients of the crate `proof` until they are stopped.
 
 use crate::caller::{AcknowledgementCount, NodeCaller};
 use crate::cluster::Cluster;
@@ -32,7 +32,7 @@ pub struct Load {
 }
 
 impl Load {
-    /// Prepares the scene and starts the clients.
+    /// Creates the test project and its schemas, and starts the clients.
     pub async fn start(cluster: &Cluster, seed: u64) -> anyhow::Result<Self> {
         let acknowledged = AcknowledgementCount::default();
         let caller = |node: &testkit::Node| {
@@ -88,7 +88,6 @@ impl Load {
         &self.scene
     }
 
-    /// The history recorder.
     pub fn recorder(&self) -> &Recorder {
         &self.recorder
     }

@@ -175,7 +175,8 @@ async fn play(cli: &Cli, chosen: &[&Scenario]) -> anyhow::Result<ExitCode> {
     Ok(if good { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Parsed by scripts/prove: faults, histories, operations, violations. Violations of controls do not count.
+/// The line that `scripts/prove` parses: the numbers of faults, histories, operations and violations. The expected
+/// violations of control scenarios do not count.
 fn sums(rows: &[Row]) -> String {
     let run: Vec<&Row> = rows.iter().filter(|row| row.verdict != Verdict::NotRun).collect();
     let faults: u64 = run.iter().map(|row| row.injected).sum();
@@ -191,8 +192,8 @@ async fn one(scenario: &Scenario, conditions: &Conditions, unusable: &BTreeMap<T
         return Row::not_run(scenario.id, scenario.what, conditions.seed, why.clone());
     }
     let row = run::run(scenario, conditions).await;
-    // If disks ignore flushes, the logs can conflict so that nodes panic. The checker then cannot read the data, and
-    // the control shows nothing.
+    // If disks ignore flushes, the logs can conflict so that nodes panic. The checker then cannot read the data, so it
+    // cannot find the lost writes that this control scenario must show.
     if row.verdict == Verdict::Missed && row.violations.iter().any(|text| text.contains("panicked at")) {
         print(format_args!("{}: nodes panicked before the check; repeating the control once", scenario.id));
         return run::run(scenario, conditions).await;

@@ -1,7 +1,8 @@
 //! Network namespaces: one per node, joined by a bridge that the clients use too.
 //!
-//! Packets are dropped in a node's namespace by the address of the other node, so clients always reach every
-//! node. Without the required privileges the nodes share the loopback interface and cannot be isolated.
+//! A partition is a rule in a node's namespace that drops packets by the address of another node. Clients therefore
+//! always reach every node. Without the required privileges the nodes share the loopback interface and cannot be
+//! isolated.
 
 use crate::shell::{run, run_now, try_now};
 use rustix::process::{Pid, Signal, kill_process};
@@ -18,11 +19,8 @@ const CLIENTS: &str = "10.213.7.254/24";
 /// The direction of dropped packets, as the node sees it.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Direction {
-    /// Incoming packets.
     In,
-    /// Outgoing packets.
     Out,
-    /// Both directions.
     Both,
 }
 

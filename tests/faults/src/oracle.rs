@@ -63,7 +63,7 @@ async fn recovered(stage: &mut Stage) {
     stage.notes.push(format!("healed in {:.1} s", began.elapsed().as_secs_f64()));
 }
 
-/// Every acknowledged write is present, and the history is possible.
+/// Every acknowledged write is present, and the checker finds no violation in the history.
 async fn history(stage: &mut Stage) -> CheckResult {
     let events = stage.load.recorder().events();
     match proof::truth(stage.load.caller(0), stage.load.scene()).await {

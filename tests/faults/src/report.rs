@@ -3,17 +3,15 @@
 use serde::Serialize;
 use std::time::Duration;
 
-/// The verdict of a scenario.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
     /// No violation.
     Held,
-    /// A control: the planted fault was detected.
+    /// A control scenario, which must cause a violation: the checker detected the violation.
     Caught,
-    /// There are violations.
     Violated,
-    /// A control: the planted fault was not detected.
+    /// A control scenario: the checker did not detect the expected violation.
     Missed,
     /// The machine lacks a required tool.
     NotRun,
@@ -39,7 +37,6 @@ impl Verdict {
 /// The result of a scenario.
 #[derive(Clone, Debug, Serialize)]
 pub struct Row {
-    /// The id of the scenario.
     pub id: &'static str,
     /// The injected fault.
     pub what: &'static str,
@@ -103,7 +100,6 @@ impl Row {
 /// The JSON report.
 #[derive(Debug, Serialize)]
 pub struct Report<'a> {
-    /// The seed of the run.
     pub seed: u64,
     /// The duration of fault injection per scenario.
     pub seconds: u64,

@@ -116,7 +116,8 @@ fn row(scenario: &Scenario, conditions: &Conditions, stage: &Stage, checked: &Ch
     let verdict = match (scenario.control, stage.violations.is_empty()) {
         (false, true) => Verdict::Held,
         (false, false) => Verdict::Violated,
-        // Only lost writes count; a node that does not start is a different kind of failure.
+        // A control scenario passes only if the checker found lost writes. A node that does not start is a different
+        // kind of failure.
         (true, _) if checked.lost > 0 => Verdict::Caught,
         (true, _) => Verdict::Missed,
     };
@@ -141,7 +142,7 @@ fn broken(scenario: &Scenario, conditions: &Conditions, why: String) -> Row {
     Row { verdict, notes: Vec::new(), violations: vec![why], ..row }
 }
 
-/// Writes the history and the violations beside the logs of the nodes.
+/// Writes the history and the violations to the folder with the nodes' logs.
 fn keep(stage: &Stage, checked: &CheckResult, folder: &Path) -> anyhow::Result<()> {
     let mut history = std::io::BufWriter::new(fs::File::create(folder.join("history.txt"))?);
     for event in stage.load.recorder().events() {

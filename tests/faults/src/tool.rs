@@ -21,7 +21,6 @@ pub enum Tool {
 }
 
 impl Tool {
-    /// All tools.
     pub const ALL: [Self; 4] = [Self::Network, Self::Disk, Self::Trace, Self::Clock];
 
     fn packages(self) -> &'static [&'static str] {

@@ -65,7 +65,6 @@ impl Trace {
         }
     }
 
-    /// Detaches.
     pub async fn detach(mut self) -> anyhow::Result<()> {
         if let Some(pid) = self.0.id().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?)) {
             // strace may have exited together with the traced process.

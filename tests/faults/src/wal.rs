@@ -23,7 +23,6 @@ pub enum Kind {
     Commit,
 }
 
-/// A record.
 #[derive(Clone, Debug)]
 pub struct WalRecord {
     pub kind: Kind,

@@ -1,5 +1,5 @@
-//! The parsers of headers, query parameters and paths, compared with a second, simpler implementation of each
-//! rule. The requests change nothing, so all inputs share a world.
+//! The parsers of headers, query parameters and paths, compared with a second, simpler implementation of each rule. The
+//! requests change nothing, so all inputs share one server.
 
 use crate::world::{CONFIGS, World};
 use domain::RequestId;
@@ -203,7 +203,7 @@ fn parameters() {
     Target::new("parameters").bytes_max(512).check(|bytes| check(&world, bytes));
 }
 
-/// The page tokens of the server lead to the last page.
+/// Following the server's page tokens reaches the last page.
 #[test]
 fn page_tokens_lead_to_the_last_page() {
     let world = World::new();

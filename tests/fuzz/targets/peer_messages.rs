@@ -10,7 +10,7 @@ use openraft::raft::{
 use prost::Message;
 use std::fmt::Debug;
 
-/// Normalizes a message: the order of a set's members and duplicates have no meaning.
+/// Normalizes a message: in a set, neither order nor duplicates matter.
 trait Tidy: Sized {
     fn tidy(self) -> Self {
         self
@@ -58,7 +58,8 @@ impl Tidy for proto::Entry {
     }
 }
 
-/// Ignores `space`: the requesting node reads this field, but Raft does not.
+/// Ignores `space`, the level of free disk space. The requesting node reads this field itself; it is not converted for
+/// openraft.
 impl Tidy for proto::AppendReply {
     fn tidy(self) -> Self {
         Self { space: 0, ..self }

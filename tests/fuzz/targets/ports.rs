@@ -1,5 +1,5 @@
-//! Ports whose implementation can be replaced. Each input gets a new state, but the router is reused, because it takes
-//! long to build.
+//! The application's ports (its interfaces to adapters), with implementations that can be replaced. Each input gets a
+//! new state, but the router is reused, because it takes long to build.
 
 use application::Ports;
 use application::ports::{
@@ -27,7 +27,7 @@ impl ReplaceablePorts {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = ports;
     }
 
-    /// This object as each of the ports of an application.
+    /// A `Ports` in which every port delegates to this object.
     pub fn ports(self: &Arc<Self>) -> Ports {
         Ports {
             consensus: self.clone(),

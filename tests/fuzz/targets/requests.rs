@@ -83,7 +83,7 @@ const HEADERS: [(&str, &[u8]); 27] = [
     ("authorization", b"Basic eDp5"),
     ("x-api-key", b"gdn_sk_test2"),
 ];
-/// Valid bodies by the end of the path.
+/// Valid bodies, looked up by the suffix of the path.
 const BODIES: [(&str, &str, &str); 23] = [
     ("POST", "/projects", r#"{"name":"other","display_name":"Other"}"#),
     ("PATCH", "{project}", r#"{"display_name":"New"}"#),

@@ -173,7 +173,7 @@ impl World {
             let (parts, mut body) = response.into_parts();
             let kind = parts.headers.get(http::header::CONTENT_TYPE);
             let body = if kind.is_some_and(|kind| kind.as_bytes().starts_with(b"text/event-stream")) {
-                // A watch does not end; a resumed one may have no events.
+                // A watch never ends, so read only its first frame. A resumed watch may send none, hence the timeout.
                 let first = tokio::time::timeout(Duration::from_millis(1), body.frame()).await;
                 let frame = first.ok().flatten().map(|frame| frame.expect("bodies are in memory"));
                 frame.and_then(|frame| frame.into_data().ok()).unwrap_or_default().to_vec()
@@ -206,8 +206,8 @@ fn judge(method: &str, route: &str, answer: &Answer) {
         assert_eq!(answer.header("content-type"), Some("application/problem+json"), "{}", shown());
         assert!(CODES.contains(&(answer.status, code.to_owned())), "{}: the code is not stable", shown());
         assert_eq!(problem["instance"].as_str(), answer.header("x-request-id"), "{}", shown());
-        // The leader and the disk are always available, so a 5xx status occurs only for future revisions, for
-        // operations on users, and for the log, because this server has neither users nor a log.
+        // The leader and the disk are always available. A 5xx status is allowed only for a future revision, and for
+        // features that this server lacks: users, the log filter and diagnostics.
         let log = ["/api/v1/cluster/log-filter", "/api/v1/cluster/diagnostics"];
         let is_log = log.contains(&route) && code == "unavailable";
         let beyond = is_log || ["behind", "identity_unavailable"].contains(&code);

@@ -20,12 +20,10 @@ impl Answer {
         self.headers.get(name).map(|value| value.to_str().expect("headers are ASCII"))
     }
 
-    /// The body as text.
     pub fn text(&self) -> &str {
         std::str::from_utf8(&self.body).unwrap_or_else(|_| panic!("{}: the body is not UTF-8", self.request))
     }
 
-    /// The body as JSON.
     pub fn json(&self) -> Value {
         serde_json::from_slice(&self.body)
             .unwrap_or_else(|error| panic!("{}: {error}: {:?}", self.request, self.text()))
@@ -71,7 +69,6 @@ impl Answer {
         number.unwrap_or_else(|| panic!("{}: Guardian-Revision {text:?}", self.request))
     }
 
-    /// Prints the response.
     pub fn print(&self) {
         print(format_args!("{} -> {} {}", self.request, self.status, String::from_utf8_lossy(&self.body)));
     }

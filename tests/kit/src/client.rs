@@ -63,7 +63,6 @@ impl TestClient {
         Self { timeout, ..self }
     }
 
-    /// The URL of the node.
     pub fn url(&self) -> &str {
         &self.url
     }
@@ -115,7 +114,6 @@ pub struct Call {
 }
 
 impl Call {
-    /// Adds a header.
     pub fn header(mut self, name: &str, value: &str) -> Self {
         self.request = self.request.header(name, value);
         self

@@ -38,7 +38,7 @@ pub struct Options {
     pub database: Option<String>,
     /// Environment variables of every node.
     pub env: Vec<(&'static str, String)>,
-    /// Whether the start waits until no other such cluster is running in this process.
+    /// Whether the cluster waits to start until no other cluster with this option is running in this process.
     pub alone: bool,
     /// Restores a backup on the first node, with these arguments of `guardian restore`. Empty for a new cluster.
     pub restore: Vec<String>,

@@ -11,7 +11,6 @@ const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The end of an event.
 const END: &[u8] = b"\n\n";
 
-/// One event.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StreamEvent {
     /// `put`, `delete`, `bookmark` or `reset`.

@@ -24,7 +24,6 @@ impl RunFolder {
         Self(path)
     }
 
-    /// The path of the folder.
     pub fn path(&self) -> &Path {
         &self.0
     }

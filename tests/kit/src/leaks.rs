@@ -91,8 +91,7 @@ pub(crate) fn request(body: &Value) {
     }
 }
 
-/// Records the secrets of a response that contains some by design. Any other response is stored for the
-/// search.
+/// If a response is meant to contain secrets, records them. Stores any other response, for `scripts/leaks` to search.
 pub(crate) fn answer(method: &str, answer: &Answer) {
     let Some(dir) = &*DIR else { return };
     if answer.body.len() > ANSWER_BYTES_MAX {

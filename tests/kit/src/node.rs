@@ -59,13 +59,12 @@ impl Node {
         &self.config.folder
     }
 
-    /// The data folder.
     pub fn data_dir(&self) -> PathBuf {
         self.config.data_dir.clone().unwrap_or_else(|| self.config.folder.join("data"))
     }
 
-    /// Starts the process without waiting for readiness. Fails if it is running, or has ended without being killed
-    /// or waited for.
+    /// Starts the process without waiting for readiness. Fails if the previous process is still running, or has exited
+    /// unexpectedly.
     pub fn spawn(&self) -> anyhow::Result<()> {
         self.spawn_under(&[], &[])
     }
@@ -129,7 +128,6 @@ impl Node {
         Ok(())
     }
 
-    /// Sends a signal.
     pub fn signal(&self, signal: Signal) -> anyhow::Result<()> {
         let child = self.child();
         let child = child.as_ref().with_context(|| format!("{} is not running", self.config.name))?;
@@ -150,7 +148,6 @@ impl Node {
         self.child().as_mut()?.try_wait().ok().flatten()
     }
 
-    /// The id of the process.
     pub fn pid(&self) -> anyhow::Result<u32> {
         let pid = self.child().as_ref().map(Child::id);
         pid.with_context(|| format!("{} is not running", self.config.name))

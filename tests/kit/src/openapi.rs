@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 /// The only schema whose values may have undocumented members: some error codes add their own.
 const OPEN: &str = "Problem";
-/// The members of a dry run.
+/// The schema of the JSON members that a dry run adds to a response.
 const DRY_RUN: &str = "#/components/schemas/DryRun";
 
 /// An API document with a cached validator for each response body.
@@ -115,8 +115,8 @@ impl Contract {
         if kind == "application/problem+json" {
             check_problem(answer)?;
             let code = answer.code();
-            // A description next to a reference replaces that of the component. The general codes are
-            // in the description of the document.
+            // The error code must be listed in the response's description or, for general codes, in `info.description`.
+            // A description next to a `$ref` overrides the description of the referenced response.
             let own = part.get("description").unwrap_or(&response["description"]);
             let texts = [own, &self.document["info"]["description"]];
             let listed = |text: &Value| text.as_str().is_some_and(|text| text.contains(&format!("`{code}`")));
@@ -145,8 +145,8 @@ impl Contract {
         }
     }
 
-    /// Panics unless every JSON body of a request, and of a successful response, has an example, and all
-    /// examples are valid. An example belongs to the schema of the body or of a part of it.
+    /// Checks that every JSON body of a request or of a successful response has an example, and that all examples are
+    /// valid. Panics otherwise. An example belongs to the schema of the body or of a part of it.
     #[track_caller]
     pub fn check_examples(&self) {
         let mut missing = Vec::new();
@@ -258,8 +258,8 @@ impl Contract {
     }
 }
 
-/// Removes the members that any change or a dry run can add to a body. The schemas of bodies are closed and do not
-/// contain them.
+/// Removes the members that any change or a dry run can add to a body. The schemas of bodies do not list these members,
+/// and would reject them as undocumented.
 fn take_common(body: &mut Value, is_dry_run: bool) -> Result<Value, String> {
     let mut common = serde_json::Map::new();
     for (name, is_required) in [("dry_run", is_dry_run), ("effects", is_dry_run), ("unbound", false)] {

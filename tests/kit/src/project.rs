@@ -18,7 +18,6 @@ pub struct Project {
 }
 
 impl Project {
-    /// Creates a project.
     pub async fn create(client: TestClient) -> Self {
         let name = fresh_name("p");
         client.post("/api/v1/projects").json(&json!({ "name": name })).send().await.is(201);
@@ -52,7 +51,6 @@ impl Project {
         self.configs(&format!("/{key}"))
     }
 
-    /// Creates a config.
     pub async fn create_config(&self, key: &str, content: &Value) -> Answer {
         self.client
             .put(&self.config(key))
@@ -74,7 +72,6 @@ impl Project {
         self.client.put(&self.config(key)).if_any().json(&json!({ "content": content })).send().await.is(200)
     }
 
-    /// Reads a config.
     pub async fn read(&self, key: &str) -> Value {
         self.client.get(&self.config(key)).send().await.is(200).json()
     }

@@ -27,7 +27,6 @@ macro_rules! faults {
         }
 
         impl Fault {
-            /// All faults.
             pub const ALL: &[Self] = &[$(Self::$variant,)+];
 
             /// The name in `GUARDIAN_PLANTED`.
@@ -68,7 +67,7 @@ faults! {
     AuditGap = "audit-gap",
     /// A new schema version is not checked against the documents.
     SchemaWithoutCheck = "schema-without-check",
-    /// The schema of a document may have changed after the document was checked.
+    /// A write is applied even if the schema changed after the document was checked.
     StalePin = "stale-pin",
     /// A forwarded proposal with an unknown outcome is sent again.
     ForwardTwice = "forward-twice",
@@ -84,7 +83,7 @@ faults! {
     DropEvent = "drop-event",
     /// Some transactions omit one of their operations.
     TransactionHalf = "transaction-half",
-    /// The checks of a transaction are not compared when it is applied.
+    /// The version checks of a transaction are not evaluated when it is applied.
     TransactionUnchecked = "transaction-unchecked",
     /// Receipts of idempotency keys are not stored.
     IdempotencyForgotten = "idempotency-forgotten",
@@ -94,12 +93,12 @@ faults! {
     PruneTooMuch = "prune-too-much",
     /// The history is never pruned.
     PruneNever = "prune-never",
-    /// The end of any append stream starts an election without a lease, and votes are granted without the
-    /// check of the log.
+    /// When its append stream ends, a follower assumes that the leader has exited and starts an election immediately.
+    /// Voters do not check that the candidate's log is up to date.
     HintWithoutLogCheck = "hint-without-log-check",
     /// The check of a layer ignores changes to layers of other environments.
     OwnLayerOnly = "own-layer-only",
-    /// The check of a layer ignores changes two environments away.
+    /// The check of a layer ignores changes in environments that are two inheritance levels away.
     SecondLevelForgotten = "second-level-forgotten",
     /// The check of a layer ignores layers that hide the config.
     HideMissed = "hide-missed",

@@ -1,8 +1,8 @@
 //! A real PostgreSQL server for tests: Debian's, in a temporary folder, on a free port.
 //!
-//! `TEST_DATABASE_URL` names another server to use; its user must be allowed to create databases. One server
-//! serves all tests of a process, each with its own databases. When the process exits for any reason, a shell
-//! that waits on a pipe of the process stops the server and removes its folder.
+//! `TEST_DATABASE_URL` names another server to use; its user must be allowed to create databases. One server serves all
+//! tests of a process, each with its own databases. A supervising shell reads a pipe from the test process. When the
+//! process exits for any reason, the pipe closes, and the shell stops the server and removes its folder.
 
 mod programs;
 

@@ -7,8 +7,8 @@ use crate::plan::{joined, split};
 use crate::wire::{CallError, Response};
 use serde_json::Value;
 
-/// Codes of a 503 response that guarantee that nothing was changed. `unavailable` guarantees nothing, and is
-/// only for reads.
+/// Codes of a 503 response that guarantee that nothing was changed. `unavailable` is not listed: it is meant for reads,
+/// and gives no such guarantee.
 const NOTHING_CHANGED: [&str; 6] =
     ["no_leader", "overloaded", "behind", "not_ready", "not_started", "not_live"];
 

@@ -1,4 +1,4 @@
-//! Documents and schemas of the scene: generation and parsing.
+//! Documents and schemas of the test project: generation and parsing.
 
 use crate::operation::Document;
 use rand::Rng as _;

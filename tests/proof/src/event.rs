@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 pub struct Event {
     /// The number of the operation, in order of start.
     pub number: usize,
-    /// The number of the client.
     pub client: usize,
     /// The node; several joined by `+` for a list with pages from several nodes.
     pub node: String,
@@ -38,7 +37,6 @@ pub struct Meta {
 /// A version of a config in a response.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ReturnedVersion {
-    /// The config key.
     pub key: String,
     pub version: u64,
     /// The metadata; `None` for a bare document.
@@ -57,7 +55,6 @@ pub struct Page {
     pub items: Vec<ReturnedVersion>,
 }
 
-/// The outcome of an operation.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
@@ -86,7 +83,6 @@ pub enum Outcome {
     Found {
         /// The revision that the response reflects.
         revision: u64,
-        /// The version.
         shown: ReturnedVersion,
     },
     /// Not modified.

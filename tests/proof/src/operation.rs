@@ -63,11 +63,8 @@ pub struct Freshness {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
-    /// Puts a document.
     Put {
-        /// The config key.
         key: String,
-        /// The precondition.
         guard: Precondition,
         /// The change to the binding.
         bind: Bind,
@@ -75,16 +72,12 @@ pub enum Operation {
     },
     /// Deletes a config. A deletion has no serial number, because the request has no body.
     Delete {
-        /// The config key.
         key: String,
-        /// The precondition.
+        /// Sent as a precondition header.
         guard: Precondition,
     },
-    /// Rolls a config back.
     Rollback {
-        /// The config key.
         key: String,
-        /// The precondition.
         guard: Precondition,
         /// The version with the document to restore.
         to: u64,
@@ -93,7 +86,6 @@ pub enum Operation {
     },
     /// Registers a new version of a schema.
     Schema {
-        /// The name of the schema.
         name: String,
         /// The version that must be the newest.
         guard: Option<u64>,
@@ -104,7 +96,6 @@ pub enum Operation {
         /// SHA-256 of its compact text, in hexadecimal.
         digest: String,
     },
-    /// A transaction.
     Transact {
         /// The parts, each on a different config.
         parts: Vec<Part>,
@@ -113,9 +104,7 @@ pub enum Operation {
     },
     /// Reads the current config.
     Get {
-        /// The config key.
         key: String,
-        /// The freshness.
         fresh: Freshness,
         /// The version that the client has (`If-None-Match`).
         known: Option<u64>,
@@ -124,18 +113,16 @@ pub enum Operation {
     },
     /// Reads a version from the history.
     Old {
-        /// The config key.
         key: String,
+        /// The version to read. It may be pruned.
         version: u64,
-        /// The freshness.
         fresh: Freshness,
     },
     /// Reads the config at an earlier revision.
     Past {
-        /// The config key.
         key: String,
+        /// The revision to read at. The config's version at that revision may be pruned.
         revision: u64,
-        /// The freshness.
         fresh: Freshness,
     },
     /// Lists the configs with a prefix, page by page.
@@ -145,7 +132,6 @@ pub enum Operation {
         page_size: usize,
         /// Whether the items contain documents.
         content: bool,
-        /// The freshness.
         fresh: Freshness,
     },
 }
@@ -157,14 +143,11 @@ pub enum Operation {
 pub enum Part {
     /// Checks the version only.
     Check {
-        /// The config key.
         key: String,
         /// The expected version.
         at: u64,
     },
-    /// Puts a document.
     Put {
-        /// The config key.
         key: String,
         /// The expected version.
         at: u64,
@@ -172,9 +155,7 @@ pub enum Part {
         bind: Bind,
         document: Document,
     },
-    /// Deletes the config.
     Delete {
-        /// The config key.
         key: String,
         /// The expected version.
         at: u64,
@@ -191,14 +172,12 @@ pub(crate) enum Effect<'a> {
 }
 
 impl Part {
-    /// The config key.
     pub fn key(&self) -> &str {
         match self {
             Self::Check { key, .. } | Self::Put { key, .. } | Self::Delete { key, .. } => key,
         }
     }
 
-    /// The precondition.
     pub fn guard(&self) -> Precondition {
         let (Self::Check { at, .. } | Self::Put { at, .. } | Self::Delete { at, .. }) = self;
         if *at == 0 { Precondition::Absent } else { Precondition::Version(*at) }

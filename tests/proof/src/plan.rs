@@ -1,4 +1,4 @@
-//! The scene that clients work on: keys and schemas.
+//! The scene: the test project that clients work on, with its keys and schemas.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,13 +23,12 @@ pub struct Plan {
     pub retention: Option<u64>,
 }
 
-/// The second environment. It prefixes the names of its keys: `other:many.000`.
+/// The second environment. Its keys are written with its name as a prefix: `other:many.000`.
 pub const OTHER: &str = "other";
 /// The environment of keys without a prefix.
 const DEFAULT: &str = "default";
 /// The schema of the raced keys.
 const RACED: &str = "limits-raced";
-/// All environments.
 pub(crate) const ENVIRONMENTS: [&str; 2] = [DEFAULT, OTHER];
 
 impl Default for Plan {
@@ -97,7 +96,6 @@ impl Plan {
         hot.chain(bound).chain(raced).chain(many).chain(other).collect()
     }
 
-    /// The names of the schemas.
     pub(crate) fn schema_names(&self) -> Vec<String> {
         let count = if self.bound_keys == 0 { self.schemas } else { self.schemas.max(1) };
         let raced = (self.raced_keys > 0).then(|| RACED.to_owned());

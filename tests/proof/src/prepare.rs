@@ -1,4 +1,4 @@
-//! Prepares the scene: a project with schemas and without configs.
+//! Prepares the scene: a test project with schemas and without configs.
 
 use crate::document::{MAXIMUM_FIRST, digest, schema_body};
 use crate::plan::{OTHER, Plan, Scene, SchemaStart};

@@ -36,7 +36,6 @@ pub enum WatchRecord {
         items: Vec<WatchedVersion>,
     },
     Change {
-        /// The version.
         changed: WatchedVersion,
         /// Whether it is the last change in its revision.
         complete: bool,
@@ -53,7 +52,6 @@ pub enum WatchRecord {
 /// A version of a config in an event.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct WatchedVersion {
-    /// The config key.
     pub key: String,
     pub version: u64,
     /// The revision that made it.

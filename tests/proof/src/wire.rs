@@ -59,14 +59,12 @@ impl Request {
         Self { method, path: path.into(), headers: Vec::new(), body: None }
     }
 
-    /// Adds a header.
     #[must_use]
     pub fn header(mut self, name: &'static str, value: impl Into<String>) -> Self {
         self.headers.push((name, value.into()));
         self
     }
 
-    /// Sets a JSON body.
     #[must_use]
     pub fn json(self, body: Value) -> Self {
         Self { body: Some(body), ..self }
@@ -74,7 +72,6 @@ impl Request {
 }
 
 impl Response {
-    /// The value of a header.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
     }

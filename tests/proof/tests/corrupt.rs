@@ -1,4 +1,5 @@
-//! A correct history modified in one place violates the expected rule; permitted unknown outcomes do not.
+//! Modifying a correct history in one place must violate the expected rule. Permitted unknown outcomes must violate no
+//! rule.
 
 use crate::run::{Run, run};
 use proof::{Event, Freshness, Operation, Outcome, Precondition, Rule};

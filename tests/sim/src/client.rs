@@ -9,7 +9,6 @@ use std::time::Duration;
 use tokio::time::timeout;
 use turmoil::net::TcpStream;
 
-/// Connection timeout.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Timeout of a response; longer than the request timeout of a node.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(12);

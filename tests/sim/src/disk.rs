@@ -82,7 +82,7 @@ impl Disk {
         self.inner().broken = broken;
     }
 
-    /// Revokes the access of the open file. Returns the number of lost or torn writes.
+    /// Simulates a crash and invalidates the open file handle. Returns the number of lost or torn writes.
     pub fn crash(&self, crash: Crash, random: &mut StdRng) -> usize {
         let mut inner = self.inner();
         inner.epoch += 1;

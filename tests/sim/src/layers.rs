@@ -20,7 +20,6 @@ const TURN_MS: u128 = 100;
 const DELAY_MS: u64 = 5;
 /// The environments with a watcher, by the prefixes of their keys.
 const WATCHED: [&str; 2] = ["prod:", "moving:"];
-/// Number of clients.
 pub const CLIENTS: usize = 3;
 
 /// State that these clients share with the driver.

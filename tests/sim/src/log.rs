@@ -105,7 +105,7 @@ impl LogDisk {
         self.inner().seen.entries.keys().next_back().copied().unwrap_or_default()
     }
 
-    /// Revokes the access of the open log. Returns the number of lost records.
+    /// Simulates a crash and invalidates the open log handle. Returns the number of lost records.
     pub fn crash(&self, crash: Crash, random: &mut StdRng) -> usize {
         let mut inner = self.inner();
         inner.epoch += 1;

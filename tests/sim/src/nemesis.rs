@@ -351,7 +351,7 @@ impl Nemesis {
         let crash = if self.random.random_bool(0.6) { Crash::PowerCut } else { Crash::Kill };
         for at in victims.into_iter().take(count) {
             let range = match self.random.random_range(0..10) {
-                // Short enough that no other machine starts an election.
+                // A downtime so short that no other machine starts an election.
                 0..3 => 1..60,
                 3..7 => 60..1500,
                 _ => 3000..9000,

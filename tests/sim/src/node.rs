@@ -1,5 +1,4 @@
-//! A whole node in the simulation: the real core, use cases and HTTP API, on simulated disks, clock and
-//! network.
+//! A whole node in the simulation: the real Raft core, use cases and HTTP API, on simulated disks, clock and network.
 
 use crate::observer::NodeCounters;
 use crate::platform::{Disks, SkewedClock};
@@ -130,7 +129,7 @@ pub struct Machine {
     pub wiped: AtomicBool,
     /// Whether the process has stopped cleanly.
     pub stopped: AtomicBool,
-    /// The observations of the core, over all processes.
+    /// Counts of the events that the Raft core reported, over all processes.
     pub seen: Arc<NodeCounters>,
     node: Mutex<Weak<RaftNode>>,
 }
@@ -153,7 +152,6 @@ impl Machine {
         })
     }
 
-    /// The host name.
     pub fn host(&self) -> String {
         host(self.number)
     }

@@ -1,4 +1,4 @@
-//! Counters of the core's observations, for the coverage of a run.
+//! Counts the events that the Raft core reports, to show which situations a run covered.
 
 use adapter_raft::observe::{AppendSize, Observer};
 use std::sync::atomic::{AtomicU64, Ordering};

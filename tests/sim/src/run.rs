@@ -39,7 +39,6 @@ const FORGETS: f64 = 0.6;
 const HOUSEKEEPING_MS: std::ops::RangeInclusive<u64> = 200..=5000;
 const KEPT: std::ops::RangeInclusive<u64> = 1..=8;
 
-/// The options of a run.
 #[derive(Clone, Debug)]
 pub struct Options {
     pub seed: u64,
@@ -62,7 +61,7 @@ pub fn run(options: &Options) -> anyhow::Result<Report> {
     let mut random = StdRng::seed_from_u64(options.seed);
     let nodes = options.nodes.unwrap_or(if random.random_bool(0.25) { 5 } else { 3 });
     let dir = tempfile::tempdir().context("a folder for the nodes")?;
-    // Half of the clusters make snapshots often, so that nodes need one after a downtime.
+    // Half of the clusters make snapshots often, so that a node needs a snapshot to catch up after a downtime.
     let every =
         if random.random_bool(0.5) { random.random_range(20..60) } else { random.random_range(20..400) };
     let housekeeping = Duration::from_millis(random.random_range(HOUSEKEEPING_MS));

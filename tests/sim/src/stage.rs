@@ -19,8 +19,8 @@ const SCATTERED_MS: std::ops::Range<u64> = 1..300;
 /// The prefixes that the watchers watch: the first environment, the contended keys, the other environment.
 pub const WATCHED: [&str; 3] = ["", "hot.", "other:"];
 
-/// The numbers of the clients that only take part in races of reads: two of them read, one writes. When a race begins,
-/// the other clients are often still waiting for a node that is down.
+/// The numbers of the clients that only take part in races of reads: two of them read, one writes. These races need
+/// their own clients: when a race begins, the other clients are often still waiting for a node that is down.
 pub const READ_RACERS: [usize; 3] = [7, 8, 9];
 /// Interval at which these clients look for a race.
 const CHECK_INTERVAL: Duration = Duration::from_millis(20);
@@ -42,7 +42,7 @@ pub struct Stage {
     pub why_not: RefCell<String>,
 }
 
-/// Prepares the scene, and afterwards reads the truth.
+/// Prepares the test project. At the end of the run, reads the truth: the history that the cluster reports.
 pub async fn stage_hand(
     stage: Rc<Stage>,
     callers: Vec<SimCaller>,

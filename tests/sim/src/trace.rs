@@ -24,7 +24,6 @@ impl Trace {
         self.line(format_args!("{what} {detail}"));
     }
 
-    /// Records a violation.
     pub fn violation(&mut self, what: fmt::Arguments<'_>) {
         self.line(format_args!("VIOLATION {what}"));
         self.violations.push(what.to_string());

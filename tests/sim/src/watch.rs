@@ -24,7 +24,7 @@ pub const HEARTBEAT: Duration = Duration::from_millis(500);
 const STAY_MS: std::ops::Range<u64> = 100..6_000;
 /// Pause between two connections, in virtual milliseconds.
 const PAUSE_MS: std::ops::Range<u64> = 1..200;
-/// Probability that a watcher restarts instead of resuming.
+/// Probability that a watcher starts again from the current state instead of resuming.
 const FORGETS: f64 = 0.03;
 
 /// Watches until the run has ended and everything up to the revision in `end` was received.

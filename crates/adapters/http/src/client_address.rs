@@ -35,7 +35,7 @@ impl Client {
         }
         let headers = request.headers();
         let forwarded = from_right(headers, &FORWARDED_FOR, trusted_proxies).and_then(address);
-        // Some proxies replace this header instead of appending to it.
+        // Some proxies replace `X-Forwarded-Proto` instead of appending to it, so fall back to the last entry.
         let scheme = from_right(headers, &FORWARDED_PROTO, trusted_proxies)
             .or_else(|| from_right(headers, &FORWARDED_PROTO, 1));
         Self {

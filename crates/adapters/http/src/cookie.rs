@@ -48,7 +48,7 @@ pub(crate) fn take(headers: &mut HeaderMap) {
     set(headers, REFRESH, "", 0, SameSite::Strict);
 }
 
-/// Sets the state cookie of a sign-in. It must be sent with the cross-site redirect back from the provider.
+/// Sets the state cookie of a sign-in. Browsers must send it on the provider's cross-site redirect.
 pub(crate) fn remember(headers: &mut HeaderMap, state: &str) {
     set(headers, STATE, state, STATE_SECONDS, SameSite::Lax);
 }
@@ -90,8 +90,7 @@ pub(crate) fn check_change(headers: &HeaderMap, uri: &Uri) -> Result<(), Problem
     }
 }
 
-/// Whether the request comes from a plain-HTTP page of this host, although clients use TLS. An attacker on the network
-/// can inject such a page.
+/// Whether an HTTPS request comes from a plain-HTTP page of this host. A network attacker can inject such a page.
 pub(crate) fn is_of_unsafe_page(headers: &HeaderMap, uri: &Uri, https: bool) -> bool {
     let origin = headers.get(ORIGIN).and_then(|value| value.to_str().ok());
     let host = headers.get(HOST).and_then(|value| value.to_str().ok());

@@ -89,7 +89,7 @@ pub(crate) fn body(slot: ExportSlot, chunks: impl Stream<Item = io::Result<Bytes
     tokio::spawn(async move {
         match timeout(WHOLE_MAX, make(&sender, chunks)).await {
             Ok(Ok(true)) => {
-                // Release the slot before the response ends, so that the client can request the next file at once.
+                // Release the slot before the response ends, so that the client can request the next file immediately.
                 drop(slot);
                 // Fails if the client disconnected or does not read.
                 let _ = sender.send_timeout(ExportPart::End, READ_TIMEOUT).await;

@@ -131,7 +131,7 @@ impl fmt::Debug for NodeLog {
     }
 }
 
-/// Settings of the edge.
+/// Settings of the middleware.
 #[derive(Clone, Debug, Default)]
 pub struct EdgeRules {
     /// The number of proxies in front, each of which appends to `X-Forwarded-For`.
@@ -166,7 +166,7 @@ pub struct HttpPorts {
     pub request_timeout: Duration,
     /// Settings of watches.
     pub watch: WatchRules,
-    /// Settings of the edge.
+    /// Settings of the middleware.
     pub edge: EdgeRules,
 }
 

@@ -114,7 +114,7 @@ impl Reply {
         self.header(LOCATION, HeaderValue::try_from(path))
     }
 
-    /// Permits compression at the edge.
+    /// Lets the middleware compress it.
     pub(crate) fn compressible(mut self) -> Self {
         self.0.extensions_mut().insert(Compressible);
         self

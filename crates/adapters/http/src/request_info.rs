@@ -1,4 +1,4 @@
-//! Metadata of a request, shared by the edge and the extractors.
+//! Metadata of a request, shared by the `edge` middleware and the extractors.
 
 use crate::client_address::Client;
 use crate::limit::{Class, LimitExcess, LimitState};

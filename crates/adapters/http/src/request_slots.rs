@@ -1,13 +1,13 @@
-//! Bounds the requests in progress. An overloaded node refuses the excess before any work, and its queues stay short.
+//! Bounds the requests in progress. An overloaded node refuses excess requests early, so its queues stay short.
 //!
-//! A tenant that sends many requests never gets the last slots, so that other tenants are served at once. A tenant may
-//! use up to [`SHARE`] times as many slots as are free. One such tenant gets 80 % of all slots, two get 44 % each.
+//! A tenant that sends many requests never gets the last slots, so that other tenants need not wait. A tenant may use
+//! up to [`SHARE`] times the number of free slots: one busy tenant gets 80 % of all slots, two get 44 % each.
 //!
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
 //! tenant. Refusals are paced, because clients that retry immediately would otherwise saturate the CPUs.
 //!
-//! There are three [pools](Pool) of the same size, so that requests that wait for an election or for a revision do not
-//! occupy the slots of requests that the node can answer at once.
+//! There are three [pools](Pool) of the same size. Requests that wait for an election or a revision thus cannot block
+//! requests that need no wait.
 
 use crate::problem::{Code, Problem};
 use application::ports::{Consistency, Freshness};
@@ -116,7 +116,7 @@ impl RequestSlots {
     pub(crate) fn new(max: usize, request_timeout: Duration) -> Self {
         Self {
             max,
-            // After the request timeout, a change that never began would be reported as an unknown outcome.
+            // Stay below the request timeout. Otherwise a change that only waited here would end as `outcome_unknown`.
             delay_max: DELAY_MAX.min(request_timeout / 2),
             pools: Default::default(),
             delayed_refusals: Semaphore::new(DELAYED_REFUSALS_MAX),
@@ -146,7 +146,7 @@ impl RequestSlots {
         Err(Problem::new(Code::Overloaded, detail).with("limit", "requests"))
     }
 
-    /// A slot and the turns of its tenant, or the time of the refusal.
+    /// A slot and its tenant's concurrency semaphore, or the time at which to refuse.
     fn reserve(&self, tenant: Tenant, pool: Pool) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
         let (now, all) = (Instant::now(), &self.pools[pool as usize]);
         let Counts { tenants, total } = &mut *lock(all);

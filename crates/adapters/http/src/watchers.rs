@@ -77,8 +77,7 @@ impl Watchers {
     ///
     /// - `quota` is the project's quota of watchers at this node, at most three quarters of the node's slots.
     /// - Without a quota a project has half of the node's slots.
-    /// - A principal has a quarter of the node's slots, at least [`WATCHERS_OF_ONE_MIN`] if the project has
-    ///   them.
+    /// - A principal has a quarter of the node's slots, at least [`WATCHERS_OF_ONE_MIN`], at most the project's limit.
     pub(crate) fn enter(
         &self,
         actor: &Actor,

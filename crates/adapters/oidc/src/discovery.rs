@@ -16,7 +16,7 @@ use url::Url;
 
 /// Maximum age of cached metadata and keys.
 const CACHE_LIFETIME: Duration = Duration::from_hours(1);
-/// Minimum interval between key fetches that tokens with an unknown key trigger. Any client can send such tokens.
+/// Minimum interval between key fetches. A token with an unknown key triggers a fetch, and any client can send one.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
 /// The fields of the provider metadata (OpenID Connect Discovery section 3) that Guardian uses.

@@ -1,4 +1,4 @@
-//! The port's errors: the provider is unavailable, its response is invalid, or the sign-in is refused.
+//! Errors of a sign-in: the provider is unavailable, its response is invalid, or the sign-in is refused.
 //!
 //! No error contains provider data, which may include secrets.
 
@@ -28,7 +28,7 @@ pub(crate) fn refused(why: &str) -> ProviderError {
     ProviderError::Refused(why.to_owned())
 }
 
-/// Parses the JSON response of an endpoint. The error names the path, not the content.
+/// Parses the JSON response of an endpoint. The error names the JSON path of the invalid value, not the value.
 pub(crate) fn parse<'a, T: serde::Deserialize<'a>>(
     endpoint: &str,
     body: &'a [u8],

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use url::{Host, Url, form_urlencoded};
 
-/// Connection timeout.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout of a whole request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);

@@ -82,7 +82,7 @@ impl NumericDate {
         let of_float = |seconds: f64| (seconds * 1000.0).floor() as i64;
         match self.0.as_i64() {
             Some(seconds) => seconds.saturating_mul(1000),
-            // NaN cannot be written in JSON.
+            // `of_float` never gets NaN, because JSON cannot express it.
             None => self.0.as_f64().map_or(0, of_float),
         }
     }

@@ -17,12 +17,10 @@ pub(crate) enum KeyFault {
     Unknown,
     /// Several keys have the id and fit the algorithm, or the token has no id and several keys fit.
     Ambiguous,
-    /// The key is malformed.
     Malformed,
 }
 
 impl KeySet {
-    /// Parses a key set.
     pub(crate) fn parse(body: &[u8]) -> Result<Self, serde_json::Error> {
         #[derive(Deserialize)]
         struct Body {
@@ -32,8 +30,8 @@ impl KeySet {
         Ok(Self(body.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect()))
     }
 
-    /// The only key that matches the algorithm and the token's key id, if any. The sender controls the key id and the
-    /// algorithm, so the key type determines which algorithms a key may verify.
+    /// Finds the one key that fits the algorithm and has the id `kid`, if the token names an id. The token's algorithm
+    /// is untrusted, so it is accepted only if it fits the type of the key.
     pub(crate) fn find(&self, kid: Option<&str>, algorithm: Algorithm) -> Result<DecodingKey, KeyFault> {
         let named = |key: &&Jwk| kid.is_none() || key.common.key_id.as_deref() == kid;
         let mut fitting = self.0.iter().filter(named).filter(|key| fits(key, algorithm));

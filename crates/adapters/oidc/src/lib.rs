@@ -1,7 +1,7 @@
 //! Sign-in through `OpenID` Connect providers: authorization code flow with PKCE (S256), `state` and `nonce`.
 //!
-//! A provider only vouches for an identity. Its tokens are checked as if the network were hostile. This crate
-//! does not know users or sessions.
+//! A provider only vouches for an identity. Its tokens are checked as if the network were hostile. This crate does not
+//! handle users or sessions.
 
 mod claims;
 mod discovery;

@@ -27,7 +27,7 @@ const ALGORITHMS: [Algorithm; 9] = [
 pub(crate) enum SignedFault {
     /// The input is not a token, or its header is malformed.
     Malformed,
-    /// The header declares another type or a critical extension.
+    /// The header declares a type other than JWT, or a critical extension.
     Header,
     Algorithm,
     UnknownKey,

@@ -1,4 +1,4 @@
-//! Divides committed entries into batches, each of which is applied and published at once.
+//! Divides committed entries into batches, each of which is applied and published as a unit.
 
 use crate::type_config::TypeConfig;
 use futures::{FutureExt as _, Stream, StreamExt as _};

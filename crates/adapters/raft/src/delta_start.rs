@@ -1,5 +1,5 @@
-//! The start of a delta snapshot. The network layer gets the start from the receiver, and the store writes the history
-//! after that point.
+//! The start of a delta: a snapshot without the history that its receiver already has. The network layer asks the
+//! receiver for the start, and the store writes only the history after that point.
 
 use domain::{Digest, Revision};
 

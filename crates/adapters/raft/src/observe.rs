@@ -73,7 +73,6 @@ pub struct AppendSize {
 pub struct TracedStep {
     /// Its name: `append` until the entry is on disk, `flush` for the write that includes it, or `apply`.
     pub name: &'static str,
-    /// Its duration.
     pub took: Duration,
     /// The number of log entries that shared the step.
     pub entries: usize,

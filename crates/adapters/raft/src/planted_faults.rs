@@ -20,7 +20,7 @@ pub(crate) fn compared_here(state: &State, mut command: Proposal<Command>) -> Pr
     command
 }
 
-/// A transaction loses a part at every revision that is a multiple of this.
+/// With `TransactionHalf`, a transaction loses its last put if the revision is a multiple of this number.
 const HALVED_EVERY: u64 = 7;
 
 /// Alters a committed command.

@@ -310,7 +310,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                 replace(file.path(), &current, &machine.dir)?;
             }
             store.install(&current).inspect_err(|_| {
-                // Remove the file, or every start would fail again. Keep a restored state, which cannot be resent.
+                // Remove the file, or every later start would fail on it too. Keep it only if it comes from a restored
+                // backup, because no leader can send that state again.
                 if is_received || covered.is_some() {
                     let _ = remove(&current);
                 }

@@ -6,7 +6,7 @@
 //! - The bound assumes that every alternative is tried.
 //! - A meta-schema counts as one evaluation, and a dynamic reference as its static target.
 //!
-//! This gives schema authors an early error. The run time of a check is bounded by its step count.
+//! The bound gives schema authors an error at registration. At run time, a separate step limit bounds each check.
 
 use crate::program::{Program, ValuePart};
 use application::ports::Violation;

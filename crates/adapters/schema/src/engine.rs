@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// Capacity of the cache of compiled schemas, in bytes (estimated).
 pub const CACHE_WEIGHT_MAX: u64 = 256 * 1024 * 1024;
-/// Number of concurrent parts of a survey, which validates many stored documents against one schema.
+/// A survey validates many stored documents against one schema. It is split into this many concurrent parts.
 const SURVEY_PARTS: usize = 2;
 /// Limits of one turn, in documents and in approximate steps. After that, another project gets its turn.
 const TURN_DOCUMENTS: usize = 64;
@@ -142,7 +142,7 @@ struct CachedValidator {
 #[async_trait]
 impl Validator for CachedValidator {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault> {
-        // Most checks cost less than the switch to another thread.
+        // Try a short check on this thread first: most checks cost less than a switch to the thread pool.
         if self.compiled.passes_short_check(document) {
             tokio::task::consume_budget().await;
             return Ok(Vec::new());

@@ -5,7 +5,8 @@ use crate::violation::{VIOLATIONS_MAX, from_error};
 use application::ports::Violation;
 use domain::Dialect;
 
-/// The violations of the meta-schema. Numbers are rounded to doubles here; keywords parse them exactly later.
+/// The places where a schema violates its meta-schema. Numbers are rounded to doubles here; keywords parse them exactly
+/// later.
 pub(crate) fn broken(dialect: Dialect, schema: &Json) -> Vec<Violation> {
     let meta = match dialect {
         Dialect::Draft4 => jsonschema::draft4::meta::validator(),

@@ -3,7 +3,6 @@
 
 use domain::{SchemaName, SchemaVersion};
 
-/// The URI scheme.
 const SCHEME: &str = "schema:";
 
 /// A parsed reference.

@@ -1,4 +1,5 @@
-//! Registration and invitations, and the outbox of epochs to raise.
+//! Registration, invitations, and the epoch outbox. The outbox queues users whose epoch must be raised in the cluster,
+//! which invalidates their previously resolved rights.
 
 use crate::connection::Connection;
 use crate::epoch_outbox::raise_user;

@@ -30,7 +30,7 @@ async fn hold(transaction: &mut Connection) -> Result<Chain, SqlError> {
     })
 }
 
-/// Replaces NUL characters, which PostgreSQL cannot store. Otherwise a client could keep its own record out
+/// Replaces NUL characters, which PostgreSQL cannot store. Otherwise a client could send a NUL to keep its request out
 /// of the audit log.
 fn replace_nul(text: &str) -> String {
     text.replace('\0', "\u{fffd}")

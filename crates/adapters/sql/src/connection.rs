@@ -53,7 +53,7 @@ impl Kind {
     }
 }
 
-/// SQLite takes the write lock at once. A deferred transaction that reads and then writes could fail, if another
+/// SQLite takes the write lock immediately. A deferred transaction that reads and then writes could fail, if another
 /// transaction wrote in between.
 const BEGIN: Statement = Statement { postgres: "BEGIN", sqlite: "BEGIN IMMEDIATE" };
 const COMMIT: Statement = Statement { postgres: "COMMIT", sqlite: "COMMIT" };
@@ -187,7 +187,7 @@ impl Connection {
 }
 
 // Transactions use plain statements instead of sqlx's `Transaction` type. A connection that hangs must be closed, and
-// that type does not give up its connection.
+// `Transaction` does not allow closing its connection.
 impl Drop for Connection {
     fn drop(&mut self) {
         let Some(mut kind) = self.kind.take() else { return };

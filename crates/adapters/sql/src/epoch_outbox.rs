@@ -1,6 +1,7 @@
 //! The users affected by a change of rights, and the check for the last administrator.
 //!
-//! The affected users are added to the epoch outbox in the same transaction as the change: before a change that revokes
+//! Raising a user's epoch in the cluster invalidates the rights that were resolved earlier. The epoch outbox queues the
+//! users for whom this must be done. They are added in the same transaction as the change: before a change that revokes
 //! rights, and after a change that grants rights.
 
 use crate::connection::Connection;

@@ -141,7 +141,7 @@ pub enum OpenError {
 }
 
 impl OpenError {
-    /// Whether the database may only be temporarily unavailable.
+    /// Whether the database is unavailable, so that a retry may succeed.
     pub fn is_unavailable(&self) -> bool {
         matches!(self, Self::Unavailable(_))
     }

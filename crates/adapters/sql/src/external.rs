@@ -12,7 +12,8 @@ use async_trait::async_trait;
 use domain::{Digest, ProviderName, Timestamp, UserId};
 use secrecy::ExposeSecret;
 
-/// Maximum number of pending sign-ins that a new sign-in evicts. Several are evicted only after the limit is lowered.
+/// Maximum number of pending sign-ins that a new sign-in evicts. More than one is evicted only if `PENDING_MAX` has
+/// been lowered.
 const EVICTED_MAX: i64 = 1000;
 
 fn pending(row: &Row) -> Result<PendingSignIn, SqlError> {

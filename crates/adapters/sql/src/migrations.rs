@@ -88,7 +88,7 @@ async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), Op
     let options = sqlite_options(settings, path).busy_timeout(NEW_FILE_PAUSE * NEW_FILE_TRIES);
     let mut tries = 0;
     let mut connection = loop {
-        // SQLite does not wait for other processes when it enables the write-ahead log.
+        // Retry, because SQLite does not wait for the locks of other processes when it enables the write-ahead log.
         match options.connect().await.map_err(SqlError::from) {
             Err(SqlError::Unavailable(_)) if tries < NEW_FILE_TRIES => {
                 tries += 1;

@@ -173,7 +173,7 @@ impl RoleStore for Database {
         after: Option<&Subject>,
         limit: u32,
     ) -> Result<Vec<RoleMember>, IdentityError> {
-        // Users come before groups: the reverse of the alphabetical order of their kinds.
+        // `subject_kind DESC` lists users before groups.
         let page = "SELECT b.subject_kind, b.subject, b.scope_kind, b.scope, b.role, b.environments,
                            b.key_prefixes, b.granted_by, b.granted_at, u.id, u.email, u.name, u.active,
                            u.second_factor_required, u.created_at, u.updated_at

@@ -46,8 +46,8 @@ impl DatabaseSettings {
         matches!(self.target(), Ok(Target::Sqlite(_)))
     }
 
-    /// Checks the URL without connecting. Refuses `sslmode=prefer`, which is also the default, for another
-    /// host: an attacker on the network could disable the encryption unnoticed.
+    /// Checks the URL without connecting. For a remote host, refuses `sslmode=prefer`, which is the default: an
+    /// attacker on the network could disable the encryption unnoticed.
     pub fn check(&self) -> Result<(), OpenError> {
         match self.remote_ssl_mode()? {
             Some(PgSslMode::Prefer | PgSslMode::Allow) => Err(OpenError::Settings(

@@ -100,7 +100,7 @@ impl Http {
     }
 }
 
-/// Counts a request if its series exists; returns whether it does.
+/// Counts a request if its series exists. Returns whether the series exists.
 fn count(series: &[RequestSeries], method: &str, status: u16, seconds: f64) -> bool {
     let found = series.iter().find(|one| one.status == status && one.method == method);
     if let Some(found) = found {

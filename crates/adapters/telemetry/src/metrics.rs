@@ -133,7 +133,7 @@ impl Metrics {
         self.identity.event(event);
     }
 
-    /// Counts refusals that could not be written to the audit.
+    /// Counts refused requests whose audit records could not be written.
     pub fn audit_dropped(&self, records: u64) {
         self.identity.audit_dropped(records);
     }

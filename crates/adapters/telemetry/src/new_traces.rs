@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// Maximum number of traces per second that a node begins by itself. The trace of a write takes about half as much CPU
 /// time as the write.
 const NEW_PER_SECOND_MAX: u64 = 5;
-/// Maximum number of traces per second that clients have sampled.
+/// Maximum number of traces per second that a node continues because a client has sampled them.
 const CONTINUED_PER_SECOND_MAX: u64 = 50;
 /// The burst allowance, in milliseconds: one second's worth of traces may begin at once.
 const ADVANCE_MS: u64 = 1000;

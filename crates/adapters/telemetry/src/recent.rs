@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The filter for stored lines, independent of the filter of the log. It excludes the access log, which would replace
+/// The filter for stored lines, independent of the filter of the log. It excludes the access log, which would push out
 /// all other lines within seconds.
 pub(crate) const FILTER: &str = "info,access=off,openraft=error,chunked_wal=warn,raft_log=warn";
 /// Maximum size of the stored lines, in bytes.

@@ -25,7 +25,6 @@ pub struct MetricInfo {
     pub name: String,
     /// `counter`, `gauge` or `histogram`.
     pub kind: &'static str,
-    /// The help text.
     pub help: String,
     pub labels: Vec<MetricLabel>,
 }

@@ -45,11 +45,7 @@ impl FromStr for LogFormat {
 pub enum TracingError {
     /// The filter is invalid.
     #[error("the log filter {filter:?} is not valid: {fault}")]
-    Filter {
-        filter: String,
-        /// The error.
-        fault: String,
-    },
+    Filter { filter: String, fault: String },
     /// Logging is not set up in this process.
     #[error("logging is not set up")]
     NotSet,

@@ -26,18 +26,15 @@ pub struct CompareEnvironments {
     pub from: EnvironmentId,
     /// The second environment.
     pub to: EnvironmentId,
-    /// The config keys.
     pub filter: KeyFilter,
     /// Whether to compare only the environments' own layers, without inherited configs.
     pub own: bool,
-    /// The moment of the comparison.
     pub moment: Moment,
 }
 
 /// A config in both environments, or in one of them.
 #[derive(Clone, Debug)]
 pub struct ComparedConfig {
-    /// The config key.
     pub key: ConfigKey,
     /// The config in the first environment.
     pub from: Option<ResolvedConfig>,

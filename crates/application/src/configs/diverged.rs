@@ -18,7 +18,6 @@ const DIVERGED_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// A config that differs from the earlier revision.
 #[derive(Clone, Debug)]
 pub struct DivergedConfig {
-    /// The config.
     pub id: ConfigId,
     /// Its current state; `None` if it does not exist.
     pub current: Option<Config>,

@@ -32,13 +32,11 @@ pub enum Patch {
 
 #[derive(Clone, Debug)]
 pub struct PatchConfig {
-    /// The config.
     pub id: ConfigId,
     pub patch: Patch,
     /// The precondition. With `Present` the patch applies to whatever version is current, and is retried
     /// after a concurrent change.
     pub expected: Precondition,
-    /// The change message.
     pub message: Message,
 }
 
@@ -146,7 +144,7 @@ impl Configs {
             let content = request.patch.apply(&current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
-        // Use the same view, so that any later change makes the patched layer outdated.
+        // Check in the view that the patch was applied in, so that the commit detects any later change.
         let prepared = self.prepare_in(ctx, &view, &put, &ChangeKind::Patch).await?;
         Ok((put, prepared))
     }
@@ -162,9 +160,9 @@ fn put_of(
     PutConfig { id, content, mode, binding: BindingChange::Keep, expected, message }
 }
 
-/// The layer after the patch, in an environment with a base. If the config is inherited, the merge patch itself becomes
-/// the new layer. The precondition is checked at commit, and the commit fails if a layer changed after the view was
-/// taken.
+/// Builds the write of the patched layer, in an environment with a base. If the config is inherited, the merge patch
+/// itself becomes the new layer. The precondition is checked at commit, and the commit fails if a layer changed after
+/// the view was taken.
 async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, Error> {
     let id = &request.id;
     if !view.state.stack(id).exists() {

@@ -77,7 +77,7 @@ impl Configs {
         Ok(found)
     }
 
-    /// A version of a config that has a document.
+    /// A version of a config, with its document. Fails if that version is a deletion.
     pub async fn get_version(
         &self,
         ctx: &RequestContext,
@@ -124,7 +124,7 @@ impl Configs {
         }
     }
 
-    /// A digest of the keys and versions on the first page of a current list, on this node. The list has
+    /// A digest of the keys and versions on the first page of a list, in this node's current state. The list has
     /// changed if the digest differs. Reads no documents.
     pub async fn fingerprint(
         &self,

@@ -15,13 +15,10 @@ use domain::{
 /// A rollback to an earlier version.
 #[derive(Clone, Debug)]
 pub struct Rollback {
-    /// The config.
     pub id: ConfigId,
     /// The version whose document to write again.
     pub to_version: Version,
-    /// The precondition.
     pub expected: Precondition,
-    /// The change message.
     pub message: Message,
 }
 
@@ -57,7 +54,7 @@ impl Configs {
         // The response contains the earlier document, so read permission is needed.
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
-        // In an environment with a base, the precondition counts inherited configs.
+        // In an environment with a base, the precondition treats an inherited config as existing.
         let has_base = is_based(&view, &id.environment_id());
         // With the precondition `Absent`, the rollback succeeds only if the config is deleted.
         let current = view.state.config(&id).filter(|_| has_base || expected != Precondition::Absent);

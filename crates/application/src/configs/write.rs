@@ -1,4 +1,5 @@
-//! Writes a document: checks it in a view, and commits it unless the checked state has changed since.
+//! Writes a document: checks it in a view (a snapshot of the state), then commits it. The commit is rejected if the
+//! checked state has changed in the meantime.
 
 use super::{Configs, PutConfig, WrittenConfig};
 use crate::attempts::Attempts;
@@ -26,7 +27,7 @@ pub(super) struct PreparedPut {
     effects: LayerEffects,
 }
 
-/// The parts of a response that neither the request nor its receipt contains.
+/// The extra data for a response, beyond the request and the receipt of its commit.
 struct WriteDetails {
     schema: Option<SchemaRef>,
     kind: ChangeKind,

@@ -1,4 +1,6 @@
 //! Issuing and verifying access tokens.
+//!
+//! A token contains its user's epoch: a counter in the replicated state that is raised to invalidate older tokens.
 
 use super::cache::GrantCache;
 use super::callers::newest_view;
@@ -82,7 +84,7 @@ impl AccessTokenIssuer {
         } else if let Some(user_rights) = self.cache.get(&claims.user, claims.user_rights.epoch, since) {
             user_rights
         } else {
-            // The rights are at least as new as the epoch, so checking the epoch later is safe.
+            // These rights keep the token's epoch. If the user loses rights later, the epoch check refuses them.
             let resolved = self.rights.resolve(&claims.user, claims.user_rights.epoch).await?;
             let user_rights = Arc::new(resolved.rights);
             self.cache.put(claims.user.clone(), user_rights.clone(), now, since);

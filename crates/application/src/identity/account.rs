@@ -46,9 +46,7 @@ pub struct Me {
 /// A change to the caller's password.
 #[derive(Clone, Debug)]
 pub struct ChangePassword {
-    /// The current password.
     pub current: SecretString,
-    /// The new password.
     pub new: SecretString,
 }
 
@@ -57,7 +55,6 @@ pub struct ChangePassword {
 pub struct ResetPassword {
     /// The token from [`super::Users::reset_password`].
     pub token: SecretString,
-    /// The new password.
     pub new: SecretString,
 }
 

@@ -14,7 +14,6 @@ macro_rules! audit_actions {
         }
 
         impl AuditAction {
-            /// All actions.
             const ALL: &'static [Self] = &[$(Self::$name,)*];
 
             /// The stable string form of the action.

@@ -7,6 +7,5 @@ use domain::RequestId;
 #[derive(Clone, Debug)]
 pub struct AnonymousCaller {
     pub request_id: RequestId,
-    /// The origin of the request.
     pub origin: Origin,
 }

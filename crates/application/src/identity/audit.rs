@@ -95,7 +95,7 @@ impl Audit {
         loop {
             let found = verify_audit(self.trail.log.as_ref(), anchor.as_ref()).await?;
             let newer = self.anchor().await?;
-            // Records may have been pruned under a newer anchor during the verification.
+            // If the anchor moved during the verification, a missing record may just have been pruned. Verify again.
             if found.first_bad.is_none() || newer == anchor {
                 return Ok(found);
             }
@@ -103,7 +103,8 @@ impl Audit {
         }
     }
 
-    /// The audit anchor that this node has applied, without contacting the leader.
+    /// The audit anchor: the checkpoint of the audit log in the replicated state. Reads this node's state, without
+    /// contacting the leader.
     pub async fn anchor_here(&self) -> Result<Option<AuditAnchor>, Error> {
         Ok(self.callers.core.state.view(Freshness::STALE).await?.state.header().audit_anchor)
     }
@@ -151,7 +152,7 @@ impl Audit {
 
     /// Records that a request was refused; `actor` is `None` for an anonymous request.
     ///
-    /// - Equal refusals are folded into one record with a count.
+    /// - Equal refusals are combined into one record with a count.
     /// - Never waits: the record is written by the next [`Audit::flush`]. If the queue is full, the record is dropped
     ///   and counted.
     pub fn record_refusal(&self, caller: &AnonymousCaller, actor: Option<&Actor>, refusal: RefusedRequest) {

@@ -116,7 +116,8 @@ impl AuditTrail {
     }
 }
 
-/// The steps after every change to users and their rights: raising epochs and auditing the change.
+/// The steps after every change to users and their rights: invalidating the users' access tokens (by raising their
+/// epochs) and auditing the change.
 #[derive(Clone, Debug)]
 pub(super) struct Changes {
     pub(super) epochs: Epochs,

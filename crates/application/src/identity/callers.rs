@@ -33,8 +33,8 @@ impl Callers {
         self.core.env.clock.now()
     }
 
-    /// Authenticates the caller. Without a leader this node may have missed raised epochs, so it looks up the
-    /// session and the rights of a user in the database.
+    /// Authenticates the caller. Without a leader, this node may not know that an access token was revoked. It then
+    /// looks up the user's session and rights in the database.
     pub(super) async fn authenticate(&self, ctx: &RequestContext) -> Result<AuthorizedCaller, Error> {
         let (view, unconfirmed) = newest_view(&self.core).await?;
         let mut ctx = ctx.clone();
@@ -65,7 +65,8 @@ impl Callers {
         Ok(caller)
     }
 
-    /// Like [`Self::require`], for a change. Also refuses dry runs, which these changes do not support.
+    /// Like [`Self::require`], for a change. Also refuses dry runs, because changes to identity data do not support
+    /// them.
     pub(super) async fn require_for_change(
         &self,
         ctx: &RequestContext,

@@ -1,4 +1,6 @@
-//! The hash chain of audit records: each head is a hash of the previous head and the record.
+//! The hash chain of audit records: each record has a head, which is the hash of the previous head and the record.
+//!
+//! The anchor is a checkpoint of the chain's start and end in the replicated state. It reveals removed records.
 
 use crate::ports::identity::{
     AuditLog, AuditOutcome, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
@@ -101,7 +103,8 @@ pub async fn verify_audit(
             records += 1;
         }
         if page.records.is_empty() {
-            // Records removed at the end leave no gap. Only the stored end or the anchor reveals the removal.
+            // Removing the newest records leaves no gap in the numbers. Only the stored end position or the anchor
+            // reveals the removal.
             let first_bad = match page.end {
                 end if end.number < last.number => Some(end.number + 1),
                 end if end.number == last.number && end.head != last.head => Some(end.number),

@@ -1,8 +1,10 @@
-//! Challenges: sealed tokens for sign-ins that wait for the second factor. The server does not store challenges.
+//! Challenges: encrypted (sealed) tokens for sign-ins that wait for the second factor. The server does not store
+//! challenges.
 //!
 //! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains a digest of
-//! the stored password and of the second factor's progress. The next step changes one of these values, so each
-//! challenge is single-use. Any password change invalidates the challenge.
+//! the password hash, the time step of the last used code, and the number of unused recovery codes. A successful second
+//! step changes one of the last two values, so each challenge is single-use. Any password change invalidates the
+//! challenge.
 
 use super::debug_by_name;
 use super::durations::later;

@@ -48,7 +48,7 @@ impl Emails {
             let own = visible.own.as_ref().is_some_and(|own| users.contains(own));
             own || (!users.is_empty() && (others || visible.project.is_some()))
         };
-        // This node's local state is enough to rule out that any address is visible.
+        // Check this node's local state first. If the caller may see no address there, nothing more is read.
         let here = AuthorizedCaller {
             ctx: ctx.clone(),
             view: self.callers.core.state.view(Freshness::STALE).await?,

@@ -1,4 +1,7 @@
-//! Raising epochs: invalidates the rights and access tokens of users on all nodes after their rights changed.
+//! Invalidates a user's access tokens on all nodes after the user's rights changed, by raising the user's epoch.
+//!
+//! The epoch is a counter in the replicated state; tokens with an older epoch are refused. The outbox is a queue in the
+//! identity database of the users whose epochs must still be raised.
 
 use super::debug_by_name;
 use crate::ports::identity::{EpochOutbox, IdentityObserver, Observation};
@@ -33,7 +36,7 @@ impl Epochs {
     }
 
     /// Raises one batch of at most 1000 pending epochs, and returns their number. Some node must call this about every
-    /// second. It handles the epochs that could not be raised at once because there was no leader.
+    /// second. This catches up on epochs that could not be raised immediately because there was no leader.
     pub async fn drain(&self) -> Result<u64, Error> {
         let limit = u32::try_from(EPOCHS_RAISED_MAX).unwrap_or(u32::MAX);
         let pending = self.outbox.pending(limit).await?;

@@ -173,8 +173,8 @@ impl ExternalSignIn {
         Err(Error::ProviderRefused)
     }
 
-    /// The user with an external identity. On the first sign-in the user is registered, if the registration
-    /// mode allows it.
+    /// The user who has this external identity. On the first sign-in the user is registered, if the registration mode
+    /// allows it.
     async fn user_of(
         &self,
         caller: &AnonymousCaller,
@@ -239,7 +239,7 @@ impl ExternalSignIn {
 }
 
 impl GroupMirror {
-    /// Mirrors the user's groups at the provider into the mapped groups of this platform.
+    /// Updates the user's memberships in the mapped groups, to match the groups that the provider reports.
     async fn mirror(
         &self,
         caller: &AnonymousCaller,

@@ -14,8 +14,7 @@ use domain::{Digest, Permission, Resource, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use std::time::Duration;
 
-/// How long after signing in a user without a password may set up a second factor. After that, the user must sign in
-/// again.
+/// A user without a password may set up a second factor only within this time after a sign-in.
 const RECENT_SIGN_IN: Duration = Duration::from_mins(10);
 
 /// Use cases for second factors.

@@ -26,7 +26,6 @@ pub struct PutGroup {
     pub name: GroupName,
     /// The display name.
     pub label: KeyLabel,
-    /// The parent group.
     pub parent: Option<GroupName>,
 }
 

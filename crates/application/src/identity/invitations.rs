@@ -112,8 +112,8 @@ impl Invitations {
         Ok(())
     }
 
-    /// An invitation replaces an earlier invitation for the same address and scope. The caller must have all rights
-    /// that the earlier invitation grants.
+    /// Checks that the caller may replace an earlier invitation for the same address and scope. The caller must have
+    /// all rights that the earlier invitation grants.
     async fn check_may_replace(
         &self,
         caller: &AuthorizedCaller,

@@ -1,4 +1,5 @@
-//! When an invitation or a password reset is used, checks that its issuer is still allowed to issue it.
+//! Checks the issuer of an invitation or a password reset when the token is used. The issuer must still have the right
+//! to issue such a token.
 
 use super::callers::{AuthorizedCaller, Callers, newest_view};
 use super::epochs::Epochs;

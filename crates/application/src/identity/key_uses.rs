@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, PoisonError, RwLock};
 
-/// The accuracy, in milliseconds. A use within this time of the recorded one is not recorded.
+/// The accuracy, in milliseconds. A use is ignored if the last recorded use is more recent than this.
 const ACCURACY_MS: i64 = 300_000;
 /// Maximum number of keys in memory. While the database is unavailable, uses of further keys are not recorded.
 const RECORDED_MAX: usize = 100_000;
@@ -81,8 +81,8 @@ impl KeyUses {
     ///
     /// - `None` for a key without a use within [`super::KEY_USE_RETENTION_DAYS`], and for all keys while the
     ///   identity database is unavailable.
-    /// - The keys must be sorted by id, and must all belong to one project or all to the platform. The caller must have
-    ///   checked the permission to read them.
+    /// - The keys must be sorted by id, and must all belong to one project or all to the platform. This method does not
+    ///   check the permission to read them.
     pub async fn last(&self, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
         let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Vec::new() };
         let project = first.key.project.as_ref();

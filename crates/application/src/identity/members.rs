@@ -23,7 +23,6 @@ pub struct Members {
 #[derive(Clone, Debug)]
 pub struct PutMember {
     pub scope: RoleScope,
-    /// The holder.
     pub subject: Subject,
     pub role: RoleName,
     /// The environments in its scope; `None` means all.

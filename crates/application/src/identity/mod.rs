@@ -2,7 +2,7 @@
 //!
 //! There is one service for each area, and each service declares the ports that it uses. The rights of a user are
 //! stored in the identity database and copied into access tokens. When a user loses rights, [`Epochs`] raises the
-//! user's epoch in the replicated state, so that every node refuses older tokens.
+//! user's epoch, a counter in the replicated state, so that every node refuses older tokens.
 
 mod access_tokens;
 mod account;
@@ -87,7 +87,7 @@ pub const GROUPS_MAX: u64 = 10_000;
 pub const GROUP_DEPTH_MAX: u32 = 8;
 /// Maximum number of organisations.
 pub const ORGANISATIONS_MAX: u64 = 10_000;
-/// Maximum number of role bindings in one scope, and of one subject.
+/// Maximum number of role bindings per scope, and per user or group.
 pub const BINDINGS_MAX: u64 = 10_000;
 /// Maximum number of open invitations.
 pub const INVITATIONS_MAX: u64 = 10_000;
@@ -109,7 +109,6 @@ pub struct Identity {
     pub external: ExternalSignIn,
     /// Account self-service.
     pub account: Account,
-    /// Second factors.
     pub factors: Factors,
     /// Administration of users.
     pub users: Users,
@@ -117,19 +116,16 @@ pub struct Identity {
     pub invitations: Invitations,
     /// Role bindings.
     pub members: Members,
-    /// Custom roles.
     pub roles: Roles,
-    /// Groups of users.
     pub groups: Groups,
     /// Organisations and the projects that they own.
     pub organisations: Organisations,
     /// The last uses of API keys.
     pub key_uses: KeyUses,
-    /// The audit log.
     pub audit: Audit,
     /// The e-mail addresses of actors.
     pub emails: Emails,
-    /// Copies the changes to the replicated state into the audit log.
+    /// Writes an audit record for each change to the replicated state.
     pub projector: Projector,
     /// Raises the epochs of users whose rights changed.
     pub epochs: Epochs,

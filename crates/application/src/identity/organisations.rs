@@ -52,7 +52,7 @@ impl Organisations {
     }
 
     /// Creates or changes an organisation. To change an organisation, the caller must have all permissions of the roles
-    /// granted in it. The reason is that the change decides whether the holders of these roles need a second factor.
+    /// granted in it. This is because the change decides whether the holders of these roles need a second factor.
     pub async fn put(&self, ctx: &RequestContext, request: PutOrganisation) -> Result<Organisation, Error> {
         let caller = self
             .checks
@@ -114,8 +114,8 @@ impl Organisations {
                 Err(error) => return Err(error.into()),
                 Ok(OwnerChange::By(present)) if present.as_ref() == Some(organisation) => return Ok(()),
                 Ok(OwnerChange::By(present)) => {
-                    // The move revokes the roles that the previous owner gave in this project, so the caller must hold
-                    // them.
+                    // After the move, the roles in the previous organisation no longer apply to this project. The
+                    // caller must therefore have all permissions of those roles.
                     if let Some(present) = &present {
                         self.check_holds_roles_in(&caller, present).await?;
                     }

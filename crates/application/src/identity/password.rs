@@ -33,7 +33,7 @@ struct PasswordOwner<'a> {
     has_factor: bool,
 }
 
-/// A password to set in place of another.
+/// A request to replace a user's password.
 pub(super) struct SetPassword<'a> {
     pub(super) user: &'a User,
     /// Whether the user has a second factor.
@@ -70,7 +70,7 @@ impl Passwords {
     }
 
     /// Checks the new password, stores it, and ends all sessions except one. Returns false if the stored hash no longer
-    /// equals `before`. The caller must raise the epochs.
+    /// equals `before`. Afterwards, the calling code must raise the user's epoch to invalidate older access tokens.
     pub(super) async fn set(&self, request: SetPassword<'_>) -> Result<bool, Error> {
         let SetPassword { user, has_factor, before, new, keep } = request;
         let owner = PasswordOwner { email: &user.email, name: &user.name, has_factor };

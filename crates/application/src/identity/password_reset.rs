@@ -1,4 +1,4 @@
-//! Password resets: sealed tokens that an administrator issues. The server does not store these tokens.
+//! Password resets: encrypted (sealed) tokens that an administrator issues. The server does not store these tokens.
 //!
 //! A token contains a digest of the stored password, so the token is single-use and any password change invalidates it.
 

@@ -7,7 +7,6 @@ use std::sync::Arc;
 /// The ports of the identity services, in addition to [`crate::Ports`].
 #[derive(Clone)]
 pub struct IdentityPorts {
-    /// User accounts.
     pub users: Arc<dyn port::UserStore>,
     /// E-mail addresses in bulk.
     pub emails: Arc<dyn port::EmailStore>,
@@ -19,11 +18,9 @@ pub struct IdentityPorts {
     pub sessions: Arc<dyn port::SessionStore>,
     /// Custom roles and role bindings.
     pub roles: Arc<dyn port::RoleStore>,
-    /// Groups of users.
     pub groups: Arc<dyn port::GroupStore>,
     /// Organisations and the projects that they own.
     pub organisations: Arc<dyn port::OrganisationStore>,
-    /// Second factors.
     pub factors: Arc<dyn port::SecondFactorStore>,
     /// External identities and pending sign-ins.
     pub external: Arc<dyn port::ExternalIdentityStore>,
@@ -31,21 +28,17 @@ pub struct IdentityPorts {
     pub throttle: Arc<dyn port::ThrottleStore>,
     /// The last uses of API keys.
     pub key_uses: Arc<dyn port::KeyUseStore>,
-    /// The audit log.
     pub audit: Arc<dyn port::AuditLog>,
     /// Hashing of passwords.
     pub passwords: Arc<dyn port::PasswordHasher>,
     /// Rules for new passwords.
     pub password_rules: Arc<dyn port::PasswordRules>,
-    /// Access tokens.
     pub access: Arc<dyn port::AccessTokens>,
-    /// Opaque tokens.
     pub opaque: Arc<dyn port::OpaqueTokens>,
     /// Challenges and reset tokens.
     pub sealer: Arc<dyn port::Sealer>,
     /// Time-based one-time passwords.
     pub totp: Arc<dyn port::Totp>,
-    /// Identity providers.
     pub providers: Arc<dyn port::IdentityProviders>,
     /// Metrics.
     pub observer: Arc<dyn port::IdentityObserver>,

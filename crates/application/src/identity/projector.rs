@@ -1,7 +1,8 @@
-//! Copies the changes to the replicated state into the audit log, exactly once each.
+//! The projector: records each change to the replicated state in the audit log of the database, exactly once.
 //!
-//! The replicated audit chain is the outbox: the projector reads any missing changes from the chain. Nothing is
-//! therefore lost while the database is unavailable, and an empty database is filled from the first revision.
+//! The replicated state has its own audit chain. The projector copies the entries that the audit log lacks from this
+//! chain. Nothing is therefore lost while the database is unavailable, and an empty database is filled from the first
+//! revision.
 
 use super::callers::AuthorizedCaller;
 use super::debug_by_name;
@@ -98,8 +99,8 @@ impl Projector {
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
             // A restore lost the changes made after the backup, but the audit log still has them. These changes may
-            // have created projects and environments. Roles in those must not apply to current resources with the same
-            // names.
+            // have created projects and environments. Remove the roles in them, so that the roles do not apply to
+            // current resources with the same names.
             let backup = Revision(gaps.member(gaps.rank(from.0)));
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }
@@ -111,8 +112,8 @@ impl Projector {
     }
 
     /// Removes the roles in deleted projects and environments, so that they do not apply to new resources of the same
-    /// name. Runs before the batch is written, so the removal happens at least once. Until then, no role can be granted
-    /// in a new project of that name (see [`Projector::wait_for_projection`]).
+    /// name. Runs before the batch is written, so an interrupted removal is repeated with the batch. Until the batch is
+    /// written, no role can be granted in a new project of that name (see [`Projector::wait_for_projection`]).
     async fn forget_deleted(&self, from: Revision, deleted: &[DeletedResource]) -> Result<(), Error> {
         if deleted.is_empty() || self.progress.read().await? != from {
             return Ok(());

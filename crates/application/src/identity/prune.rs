@@ -20,7 +20,8 @@ const KEY_USE_RETENTION_MS: i64 = KEY_USE_RETENTION_DAYS * 24 * 60 * 60 * 1000;
 const PRUNE_BATCH_MAX: u32 = 5000;
 /// Maximum time spent on pruning one kind of record before moving on to the next kind, in milliseconds.
 const PRUNE_TIME_MAX_MS: i64 = 2000;
-/// The interval at which the audit log is anchored in the replicated state and pruned, in milliseconds.
+/// The interval at which the audit log is pruned and gets a new anchor, in milliseconds. The anchor is a checkpoint of
+/// the log's start and end in the replicated state.
 const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 
 /// The audit log differs from its anchor, so no records are pruned.

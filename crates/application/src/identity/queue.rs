@@ -1,4 +1,4 @@
-//! The queue of audit records to write: refusals, and records that could not be written at once.
+//! The queue of audit records to write: refusals, and records that could not be written immediately.
 
 use crate::ports::identity::NewAuditRecord;
 use std::collections::VecDeque;
@@ -28,7 +28,7 @@ impl AuditQueue {
         queue.drain(..count).collect()
     }
 
-    /// Returns records to the front of the queue. Returns the number of records that did not fit.
+    /// Puts records back at the front of the queue. Returns the number of records that did not fit.
     pub(super) fn put_back(&self, records: Vec<NewAuditRecord>) -> u64 {
         let mut queue = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let room = QUEUE_MAX.saturating_sub(queue.len());

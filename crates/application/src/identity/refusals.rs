@@ -1,8 +1,9 @@
 //! Folds equal refusals of requests into one audit record with a count, so that a client that is refused
 //! repeatedly does not fill the audit log.
 //!
-//! The first refusal of a kind is recorded immediately. Repeats are counted for a minute, or an hour for anonymous
-//! requests, and then recorded together. The path is not part of the kind, because clients can choose it freely.
+//! The kind of a refusal is its operation, error code and project. The first refusal of a kind is recorded immediately.
+//! Repeats are counted for a minute, or an hour for anonymous requests, and then recorded together. The path is not
+//! part of the kind, because clients can choose it freely.
 //!
 //! Audit records form one chain and are pruned in chain order, so records of anonymous requests cannot be pruned
 //! earlier than other records. Instead, their number is limited: at most 594 an hour on each node, whatever anonymous
@@ -40,7 +41,7 @@ pub(super) struct RefusalKind {
     pub(super) project: Option<String>,
 }
 
-/// The refusals of one kind that followed the first, already recorded refusal.
+/// The repeats of a refusal whose first occurrence is already recorded.
 #[derive(Debug)]
 struct FoldedRefusals {
     /// The record of the first repeated refusal. It stands for all repeats. `None` if there is no repeat yet.
@@ -108,7 +109,7 @@ impl Default for Refusals {
 
 impl Refusals {
     /// Counts a refusal. An anonymous request is counted under the address in the record. If the refusal is the first
-    /// of its kind, returns the record, which the caller must write now.
+    /// of its kind, returns the record, which must be written immediately.
     pub(super) fn add(
         &self,
         principal: Option<&str>,

@@ -13,7 +13,7 @@ pub struct IdentityMismatch {
     /// Whether the database lacks audit records that the state refers to. If so, the database is older than the backup
     /// or belongs to another cluster.
     pub is_older: bool,
-    /// The number of users whose epochs are in the state, but who are not in the database.
+    /// The number of users who have a token epoch in the state but are missing from the database.
     pub missing_users: usize,
     /// The projects that are not in the state, but have an owner, roles or invitations in the database. Each is listed
     /// with its owner.

@@ -1,4 +1,5 @@
-//! Resolving the rights of a user.
+//! Resolving the rights of a user. Rights are tagged with the user's epoch, a counter that is raised to invalidate
+//! them.
 
 use super::debug_by_name;
 use super::projector::AuditProgress;
@@ -7,7 +8,7 @@ use crate::ports::identity::{GrantHorizon, RoleStore, SecondFactorStore};
 use domain::{Epoch, Grant, UserId, UserRights};
 use std::sync::Arc;
 
-/// Maximum number of grants of one user that are considered, platform grants first.
+/// Maximum number of grants that apply to one user. Further grants are ignored; platform grants have priority.
 const GRANTS_MAX: usize = 2000;
 
 /// Resolves the rights of users.
@@ -43,8 +44,8 @@ impl Rights {
 
     /// All rights of a user at the given epoch, whether or not the user must first set up a second factor.
     pub(super) async fn without_enrolment(&self, user: &UserId, epoch: Epoch) -> Result<UserRights, Error> {
-        // Read this revision before the grants, so that no grant refers to a resource that was deleted at or before
-        // this revision.
+        // Roles in deleted projects and environments have been removed up to this revision. Read the revision first, so
+        // that the grants reflect those removals.
         let as_of = Some(self.progress.read().await?);
         let grants = self.grants(user, GrantHorizon::Now).await?;
         Ok(UserRights { epoch, grants, as_of })

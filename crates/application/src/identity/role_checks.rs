@@ -68,7 +68,8 @@ impl RoleChecks {
             let message = format!("the role {role} cannot be granted in this scope");
             return Err(Error::Invalid { field: "role", message });
         }
-        // A platform administrator with a limited scope would bypass the check that protects the last administrator.
+        // This role cannot be limited to environments or key prefixes. A limited administrator would still satisfy the
+        // rule that one administrator must remain.
         if built_in == Some(BuiltInRole::PlatformAdmin) {
             let parts = [("environments", environments.is_some()), ("key_prefixes", key_prefixes.is_some())];
             if let Some((field, _)) = parts.into_iter().find(|(_, narrow)| *narrow) {

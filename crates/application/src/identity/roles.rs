@@ -41,7 +41,6 @@ impl Roles {
         Ok(self.store.custom().await?)
     }
 
-    /// A custom role.
     pub async fn get(&self, ctx: &RequestContext, name: &RoleName) -> Result<CustomRole, Error> {
         Self::find(&self.list(ctx).await?, name)
     }

@@ -18,7 +18,7 @@ pub enum RegistrationMode {
 /// Settings for users and sessions.
 #[derive(Clone, Debug)]
 pub struct IdentityRules {
-    /// The digest of the bootstrap token, `Digest::of(&[token])`, which creates the first administrator;
+    /// The digest of the bootstrap token: `Digest::of(&[token])`. The token is used to create the first administrator.
     /// `None` disables bootstrap.
     pub bootstrap: Option<Digest>,
     /// Who may register.
@@ -43,7 +43,6 @@ pub struct IdentityRules {
     pub password_chars_min_with_factor: usize,
     /// Maximum length of a password, in code points.
     pub password_chars_max: usize,
-    /// The retention of audit records.
     pub audit_retention: Duration,
     /// Number of failures from one address within an hour that triggers an alert.
     pub suspicious_failures: u32,

@@ -1,9 +1,10 @@
 //! Throttling of failed attempts, without locking out the users whose account or network is attacked.
 //!
 //! - Passwords and codes can be guessed, so attempts are counted before they are checked.
-//! - If the user has recently signed in from a network, only attempts on this account from that network count. Failures
-//!   in other networks never delay the user in that network.
-//! - In any other network, all attempts on the account and all attempts from the network count too.
+//! - A network is known if the user has recently signed in from it. In a known network, only attempts on this account
+//!   from that network count, so failures elsewhere never delay the user.
+//! - In an unknown network, two more counters apply: one for the account across networks, and one for the network
+//!   across accounts.
 //! - Random tokens cannot be guessed, so they are looked up first and only failures are counted, per network.
 
 use super::debug_by_name;
@@ -18,8 +19,8 @@ use std::sync::Arc;
 const SECOND_MS: i64 = 1000;
 const MINUTE_MS: i64 = 60 * SECOND_MS;
 
-/// The rule for one account from one network, or from one address if the user has recently signed in from that address.
-/// A user who mistypes is delayed after five failures.
+/// The rule for attempts on one account from one network. An address from which the user has recently signed in is
+/// counted separately from its network. A user who mistypes is delayed after five failures.
 const ACCOUNT_FROM_NETWORK: ThrottleRule =
     ThrottleRule { free: 4, delay_ms: SECOND_MS, delay_max_ms: 15 * MINUTE_MS, window_ms: 15 * MINUTE_MS };
 /// The rule for one account from any network. Delays are short, so an attacker cannot lock out a user for long.
@@ -36,7 +37,7 @@ const BEGIN: ThrottleRule =
 const RECENT_NETWORK_MS: i64 = 30 * 24 * 60 * MINUTE_MS;
 /// A placeholder id for looking up the networks of an unknown user.
 const UNKNOWN_USER: &str = "unknown";
-/// The window in which failures of one address count as suspicious, and the shortest time between two alerts.
+/// The window in which the failures of one address are counted for an alert. Also the shortest time between two alerts.
 const SUSPICION_MS: i64 = 60 * MINUTE_MS;
 /// The rule for one challenge. After the allowed attempts, the delay is longer than the challenge's lifetime.
 const CHALLENGE: ThrottleRule = ThrottleRule {
@@ -137,7 +138,7 @@ impl Throttling {
         attempt
     }
 
-    /// An attempt with the bootstrap token, whose strength is unknown.
+    /// An attempt with the bootstrap token. It is throttled like a password, because the token may be weak.
     pub(super) fn bootstrap_attempt(&self, address: &str) -> ThrottledAttempt {
         self.attempt(key("bootstrap", &[&source(address)]), ACCOUNT_FROM_NETWORK)
     }
@@ -202,7 +203,7 @@ impl Throttling {
         Ok(throttle.begin(&failures).await?.is_some() && throttle.begin(&alarm).await?.is_none())
     }
 
-    /// An attempt that is counted before it is checked. A success resets the failures of this key, but not of keys that
+    /// An attempt that is counted before it is checked. A success resets only the counter `key`, not the counters that
     /// are added to the attempt later.
     fn attempt(&self, key: String, rule: ThrottleRule) -> ThrottledAttempt {
         debug_assert!(WINDOWS_MS.contains(&rule.window_ms), "a window that is not in WINDOWS_MS");
@@ -245,8 +246,8 @@ impl Throttling {
         }
     }
 
-    /// The narrowest address range from which the user has recently signed in: the address itself or its network. An
-    /// unknown user costs the same query, so that the timing reveals nothing.
+    /// The narrowest address range from which the user has recently signed in: the address itself or its network. Runs
+    /// the same query for an unknown user, so that the timing does not reveal whether the user exists.
     pub(super) async fn recent_network(
         &self,
         user: Option<&UserId>,

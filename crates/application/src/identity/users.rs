@@ -31,7 +31,6 @@ debug_by_name!(Users);
 /// A user to create.
 #[derive(Clone, Debug)]
 pub struct CreateUser {
-    /// The e-mail address.
     pub email: Email,
     /// The display name.
     pub name: KeyLabel,
@@ -52,7 +51,6 @@ pub struct ChangedUser {
 pub struct PasswordReset {
     /// The single-use token with which the user sets a password; returned only once.
     pub token: SecretString,
-    /// The time of expiry.
     pub expires_at: Timestamp,
 }
 
@@ -74,7 +72,6 @@ impl Users {
         Ok(user)
     }
 
-    /// A user.
     pub async fn get(&self, ctx: &RequestContext, user: &UserId) -> Result<User, Error> {
         self.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         self.callers.user(user).await

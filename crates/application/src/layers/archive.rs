@@ -1,4 +1,4 @@
-//! An archive with effective documents, for checks.
+//! Lets schema checks read effective documents (merged from layers) through the archive interface.
 
 use super::{MergeCache, present};
 use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, View};

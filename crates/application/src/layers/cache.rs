@@ -20,13 +20,12 @@ const ENTRY_BYTES: usize = 256;
 
 type Key = (ConfigKey, Vec<(EnvironmentName, Version)>);
 
-/// The cache.
 #[derive(Debug, Default)]
 pub(crate) struct MergeCache {
     projects: Mutex<BTreeMap<ProjectName, Documents>>,
     hits: AtomicU64,
     misses: AtomicU64,
-    /// The changes to the documents, for watchers.
+    /// The cached changes to effective documents, which watchers share.
     pub(super) changes: DerivedChanges,
 }
 
@@ -40,7 +39,7 @@ struct Documents {
 }
 
 impl MergeCache {
-    /// Merges the layers, which are listed from the environment down.
+    /// Merges the layers. They are ordered from the environment itself down through its bases.
     pub(crate) fn merged(&self, layers: &[ConfigRevision]) -> Result<Content, MergeFault> {
         let Some(first) = layers.first().filter(|first| first.mode != LayerMode::Replace) else {
             return merged(layers);

@@ -1,4 +1,7 @@
-//! Changes to effective documents, derived from the changes to layers when they are read.
+//! Changes to effective documents. They are not stored, but derived from the changes to layers when a watcher reads
+//! them.
+//!
+//! The chain of an environment is the environment itself, its base, the base of that base, and so on.
 
 use super::derived::{ChangeKey, Derivation, DerivedChange, PendingChange};
 use super::{MergeCache, ResolvedConfig, past};
@@ -27,7 +30,7 @@ pub(crate) fn is_relinked(view: &View, id: &EnvironmentId, since: Revision) -> b
 
 /// The changes to the effective documents of an environment with a base, in complete revisions.
 ///
-/// - Changes to layers that change no effective document are left out.
+/// - A change to a layer is left out if the effective document stays the same.
 /// - The position in `wanted` must be the end of a revision, and no base may have changed since.
 pub(crate) async fn layered_changes(
     view: &View,
@@ -73,7 +76,8 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
                     ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
                 found.entry(ChangeKey { revision: change.place.revision, id }).or_insert(change.config);
             }
-            // A truncated read continues only to the end of its last revision, so the result must end there too.
+            // If the read stopped early, end the result at the revision that it reached. The loop reads the rest of
+            // that revision.
             end = end.min(up_to.revision);
             after = up_to;
         }
@@ -82,8 +86,8 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
     Ok(Some((found, end)))
 }
 
-/// The change to a config at the revision at which `layer` changed. All watchers of the environment need it, but only
-/// one of them derives it.
+/// The change to a config at the revision at which `layer` changed. One watcher derives the change, and the other
+/// watchers of the environment reuse it.
 async fn change(
     view: &View,
     key: &ChangeKey,

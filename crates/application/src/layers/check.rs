@@ -1,7 +1,7 @@
 //! Checks the effects of a change on effective documents before it is proposed.
 //!
-//! The change is applied to a copy of the state. It must be possible to merge every changed document, and the change
-//! must not make a valid document invalid. Equal documents of several environments are checked once.
+//! The change is applied to a copy of the state. The layers of every changed document must still merge, and no valid
+//! document may become invalid. A document that is the same in several environments is checked once.
 
 use super::compare::{ChangeViews, Comparison};
 use crate::effects::LayerEffects;
@@ -106,8 +106,9 @@ fn concerns_layers(state: &State, command: &Command) -> bool {
     }
 }
 
-/// The config that a new layer hides even though the base does not have that config. A copied layer is exempt, because
-/// the config may have been deleted from the base since.
+/// If the event hides a config that the base does not have, returns that config's id in the base. A layer from a
+/// rollback, promotion or import is exempt, because the base may have deleted the config after the layer was first
+/// written.
 fn hides_nothing(after: &State, event: &Event) -> Option<ConfigId> {
     let Event::ConfigPut(NewConfigVersion { id, mode: LayerMode::Hide, kind, .. }) = event else {
         return None;

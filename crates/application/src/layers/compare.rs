@@ -1,7 +1,8 @@
 //! Compares effective documents before and after a change.
 //!
-//! It must be possible to merge every changed document, and the change must not make a valid document invalid. Equal
-//! documents of several environments are checked once.
+//! The layers of every changed document must still merge, and no valid document may become invalid. A document that is
+//! the same in several environments is checked once. The chain of an environment is the environment and all bases below
+//! it.
 
 use super::archive::EffectiveArchive;
 use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig, present};
@@ -27,7 +28,7 @@ const BATCH_DOCUMENTS: usize = 512;
 const CHANGED_LISTED_MAX: usize = 1000;
 /// Once the listed documents reach this size, in bytes, a dry run lists further documents by name only.
 const CHANGED_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Maximum number of configs without a schema that a response lists.
+/// Maximum number of configs that a response lists as losing their inherited schema.
 const UNBOUND_LISTED_MAX: usize = 100;
 
 /// A schema version by name and number.
@@ -44,9 +45,7 @@ struct DocumentSource {
 
 /// The views before and after a change.
 pub(super) struct ChangeViews<'a> {
-    /// The view before the change.
     pub(super) before: &'a View,
-    /// The view after the change.
     pub(super) after: View,
     /// The revision of an earlier check of the same change, if any.
     pub(super) since: Option<Revision>,
@@ -158,8 +157,8 @@ impl<'a> Comparison<'a> {
         keys
     }
 
-    /// Whether the environment is new, gets another base, or becomes abstract or concrete. A description changes no
-    /// document.
+    /// Whether the environment is new, gets another base, or becomes or stops being abstract. A new description does
+    /// not count, because it changes no document.
     fn is_relinked(&self, id: &EnvironmentId) -> bool {
         let link = |view: &View| {
             view.state.environment(id).map(|found| (found.base().cloned(), found.is_abstract()))
@@ -173,7 +172,7 @@ impl<'a> Comparison<'a> {
         if self.count >= BATCH_DOCUMENTS { self.check_pending().await } else { Ok(()) }
     }
 
-    /// Finds the distinct documents of a key that the change affects.
+    /// Finds the effective documents of this key that the change affects, and groups equal ones.
     async fn add(&mut self, key: &ConfigKey, viewers: &BTreeSet<EnvironmentId>) -> Result<(), Error> {
         let mut distinct: BTreeMap<DocumentSource, Vec<ConfigId>> = BTreeMap::new();
         for viewer in viewers {
@@ -273,8 +272,8 @@ impl<'a> Comparison<'a> {
         Ok(LayerEffects { effects, unbound: self.unbound })
     }
 
-    /// Whether any layer in the document's chain, before or after the change, changed after the revision. The old chain
-    /// matters because an invalid document is accepted only if it was also invalid before the change.
+    /// Whether a layer of the document was modified after `since`. Looks at both the old and the new chain. The old
+    /// chain matters because an invalid document is accepted only if it was also invalid before the change.
     fn changed_after(&self, id: &ConfigId, since: Revision) -> bool {
         let states = [&self.before.state, &self.after.state];
         let chains = states.into_iter().flat_map(|state| state.chain(&id.environment_id()));

@@ -20,7 +20,7 @@ pub(super) struct ChangeKey {
 /// The config at the revision of a change to one of its layers; `None` if its document did not change.
 pub(super) type DerivedChange = Option<Arc<ConfigRevision>>;
 
-/// The state of a change.
+/// The result of looking up a change in the cache.
 #[derive(Clone, Debug)]
 pub(super) enum Derivation {
     /// The caller must derive the change.

@@ -1,4 +1,4 @@
-//! The effective document of some layers, with its metadata.
+//! Builds an effective document and its metadata from the layers of a config.
 
 use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig};
 use domain::{ConfigId, ConfigRevision, Digest, Revision};
@@ -6,7 +6,7 @@ use domain::{ConfigId, ConfigRevision, Digest, Revision};
 /// The layers of a config at one moment, with their documents.
 #[derive(Debug, Default)]
 pub(super) struct LayerRevisions {
-    /// The layers that make the document, from the environment down.
+    /// The layers that make the document, from the environment itself down through its bases.
     pub(super) layers: Vec<ConfigRevision>,
     /// The layer whose binding applies, if it is not one of `layers`.
     pub(super) bound: Option<ConfigRevision>,
@@ -14,8 +14,8 @@ pub(super) struct LayerRevisions {
     pub(super) revision: Revision,
 }
 
-/// The effective document; `None` if there is no layer. The digest is not computed. Without a cache, the content is not
-/// computed either.
+/// The effective document; `None` if there is no layer. Never computes the digest. Computes the content only if a cache
+/// is passed.
 pub(super) fn effective(
     id: &ConfigId,
     found: &LayerRevisions,

@@ -42,8 +42,8 @@ impl From<LayerCause> for EffectiveChange {
     }
 }
 
-/// The changes to a config's effective document before the revision `page.after`, the newest first. Ends at the first
-/// pruned version.
+/// The changes to a config's effective document before the revision `page.after`, the newest first. Stops when it
+/// reaches a pruned version.
 pub(crate) async fn effective_history(
     view: &View,
     id: &ConfigId,

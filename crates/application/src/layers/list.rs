@@ -70,7 +70,8 @@ async fn list_layered(
     Ok(page)
 }
 
-/// The keys of the layers in the chain of the environment. Reads at most `max` keys from each environment.
+/// The config keys that have a layer in the environment or in any base below it. Reads at most `max` keys from each
+/// environment.
 fn candidates(
     view: &View,
     environment: &EnvironmentId,
@@ -96,7 +97,7 @@ fn candidates(
     Ok(CandidateKeys { keys, cut: end.is_some() })
 }
 
-/// A digest of the keys and tags on the first page of a current list. Reads no documents.
+/// A digest of the keys and entity tags on the first page of a current list. Reads no documents.
 pub(crate) fn fingerprint_layered(
     view: &View,
     environment: &EnvironmentId,

@@ -28,8 +28,8 @@ impl From<MergeFault> for ArchiveError {
     }
 }
 
-/// Merges the layers, which are listed from the environment down. A merge patch without a document below applies to
-/// `{}`. Numbers and strings are copied byte for byte.
+/// Merges the layers. They are ordered from the environment itself down through its bases. If the lowest layer is a
+/// merge patch, it applies to `{}`. Numbers and strings are copied byte for byte.
 pub(crate) fn merged(layers: &[ConfigRevision]) -> Result<Content, MergeFault> {
     let text = |layer: &ConfigRevision| layer.content.clone().ok_or(MergeFault::Unreadable);
     if let [only] = layers

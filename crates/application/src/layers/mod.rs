@@ -69,7 +69,6 @@ impl fmt::Display for ConfigTag {
 }
 
 impl ResolvedConfig {
-    /// The entity tag.
     pub fn tag(&self) -> ConfigTag {
         ConfigTag {
             version: self.config.version,

@@ -1,4 +1,4 @@
-//! Effective documents at an earlier moment, made with the bases of that moment.
+//! Effective documents at an earlier moment, merged using the bases that the environments had then.
 
 use super::effective::{LayerRevisions, effective};
 use super::{MergeCache, ResolvedConfig};
@@ -39,8 +39,7 @@ fn link_at<'a>(view: &'a View, id: &EnvironmentId, instant: Instant) -> Option<&
     view.state.environment(id)?.link_at(instant.revision, instant.time)
 }
 
-/// The base of an environment at an instant. Fails if the base was deleted later, because its history was deleted with
-/// it.
+/// The base of an environment at an instant. Fails if that base has since been deleted, because its history is gone.
 pub(crate) fn base_at(
     view: &View,
     id: &EnvironmentId,

@@ -1,4 +1,5 @@
-//! The effective documents of a view. The state names the layers, the archive has their documents.
+//! Reads the current effective documents in a view (a snapshot of the state). The state lists the layers of each
+//! config, and the archive stores their content.
 
 use super::effective::{LayerRevisions, effective};
 use super::{MergeCache, ResolvedConfig};
@@ -33,7 +34,7 @@ pub(crate) fn present(
     Ok(effective(id, &LayerRevisions { layers, bound, revision: stack.revision }, Some(cache))?)
 }
 
-/// The error of a read of current documents. Names the layer if one was pruned during the read.
+/// Converts an archive error from a read of current documents. Names the layer if one was pruned during the read.
 pub(crate) fn read_error(view: &View, error: ArchiveError) -> Error {
     match error.0.downcast_ref::<PrunedLayer>() {
         Some(PrunedLayer(id)) => {

@@ -40,11 +40,10 @@ impl ChangePosition {
 #[derive(Clone, Copy, Debug)]
 pub struct ChangeQuery<'a> {
     pub environment: &'a EnvironmentId,
-    /// The config keys.
     pub filter: &'a KeyFilter,
     /// The position after which to start.
     pub after: ChangePosition,
-    /// The last revision to read. The archive must have reached it.
+    /// The last revision to read. This node must have stored that revision already.
     pub through: Revision,
 }
 
@@ -61,7 +60,7 @@ impl ChangeQuery<'_> {
 pub struct ConfigChange {
     /// Its position in the change order.
     pub place: ChangePosition,
-    /// Whether it is the last requested change in its revision.
+    /// Whether it is the last change in its revision that matches the query.
     pub last_of_revision: bool,
     /// The version that the change created.
     pub config: Arc<ConfigRevision>,
@@ -103,7 +102,7 @@ impl<'a> ChangeSelector<'a> {
     /// Offers the next change.
     ///
     /// - `load` loads the created version; `None` means that it was pruned.
-    /// - Returns whether to offer more.
+    /// - Returns `false` once the selection is full.
     pub fn offer<E>(
         &mut self,
         place: ChangePosition,
@@ -159,12 +158,12 @@ impl<'a> ChangeSelector<'a> {
 /// Notifies one watcher of changes in an environment.
 #[async_trait]
 pub trait ChangeSignal: Send + fmt::Debug {
-    /// The last revision that may have changed the environment. If a view was taken before this call, the environment
-    /// has no change between this revision and the view's revision.
+    /// The last revision that may have changed the environment. A view that was taken before this call contains no
+    /// later change to the environment.
     fn newest(&self) -> Revision;
 
-    /// Waits until the environment or the rights to read it change. Returns at once if they have changed since the last
-    /// call, or since the signal was created.
+    /// Waits until the environment or the rights to read it change. Returns immediately if they have changed since the
+    /// last call, or since the signal was created.
     ///
     /// - Returns `false` if the node is stopping and no more notifications will come.
     /// - Cancel-safe: dropping the future loses no notification.

@@ -18,7 +18,6 @@ pub enum MemberRole {
 /// A member as this node sees it.
 #[derive(Clone, Debug)]
 pub struct ClusterMember {
-    /// The member id.
     pub id: MemberId,
     pub name: String,
     pub role: MemberRole,
@@ -28,7 +27,8 @@ pub struct ClusterMember {
     pub reachable: bool,
     /// The index of its last applied log entry; `None` if unknown.
     pub applied_index: Option<u64>,
-    /// Number of log entries by which this member lags the most advanced member that answered; `None` if unknown.
+    /// How many log entries this member is behind, compared with the most up-to-date member that answered; `None` if
+    /// unknown.
     pub lag: Option<u64>,
     /// The address that the other members connect to.
     pub peer_addr: String,
@@ -79,7 +79,7 @@ pub enum MemberFault {
     Behind,
     /// No voter would remain.
     LastVoter,
-    /// The reachable members that would remain are not a majority.
+    /// After the change, the reachable members would not form a majority.
     QuorumAtRisk,
     /// No other member can currently become leader.
     NoSuccessor,
@@ -93,7 +93,6 @@ pub enum MemberFault {
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 #[error("{detail}")]
 pub struct MemberRefusal {
-    /// The kind.
     pub fault: MemberFault,
     /// The affected members and limits, as a message.
     pub detail: String,
@@ -108,7 +107,7 @@ pub enum MembershipError {
     /// The replicated state rejected the command; nothing changed.
     #[error("{0}")]
     Rejected(Rejection),
-    /// The members or the node do not allow the change.
+    /// The change is not possible with the current members, or with the node to add.
     #[error(transparent)]
     Refused(#[from] MemberRefusal),
 }

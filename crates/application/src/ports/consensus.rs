@@ -14,7 +14,6 @@ pub enum ConsensusError {
     Behind {
         /// The revision of this node.
         at: Revision,
-        /// The requested revision.
         wanted: Revision,
     },
     /// The queue of proposals is full. Nothing was proposed; retry later.

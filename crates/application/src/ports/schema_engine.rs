@@ -6,7 +6,7 @@ use domain::{ConfigId, Content, Dialect, SchemaId, SchemaUse, SchemaVersion, Ver
 use std::fmt;
 use std::sync::Arc;
 
-/// A place in a document that breaks its schema, or in a schema that makes it invalid.
+/// A place where a document breaks its schema, or where a schema itself is invalid.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Violation {
     /// The place in the document, as a JSON Pointer (RFC 6901).

@@ -40,11 +40,11 @@ impl Freshness {
 #[derive(Clone)]
 pub struct View {
     pub state: Arc<State>,
-    /// The archive with the bodies that the state refers to, and older bodies.
+    /// The content of documents and schemas: the versions that the state refers to, and older versions.
     pub archive: Arc<dyn Archive>,
     /// For a stale view: time since this node last heard from a leader, in milliseconds. `None` for a linearizable
-    /// view. If this node has not heard from a leader since it started, the value is `None` for `Stale`, and the time
-    /// since the start for `LinearizableOrStale`.
+    /// view. If this node has not heard from a leader since it started, a `Stale` read gets `None`, and a
+    /// `LinearizableOrStale` read gets the time since the start.
     pub stale_for_ms: Option<u64>,
 }
 

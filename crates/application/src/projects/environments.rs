@@ -14,7 +14,6 @@ use std::ops::Bound;
 /// An environment to create.
 #[derive(Clone, Debug)]
 pub struct CreateEnvironment {
-    /// The environment.
     pub id: EnvironmentId,
     /// The base environment, if any.
     pub base: Option<EnvironmentName>,
@@ -43,13 +42,10 @@ pub enum BaseChange {
 /// A change to an environment; `None` leaves a value unchanged.
 #[derive(Clone, Debug)]
 pub struct UpdateEnvironment {
-    /// The environment.
     pub id: EnvironmentId,
     /// The version that the environment must have; `None` for any.
     pub expected: Option<Version>,
-    /// The change to its base.
     pub base: BaseChange,
-    /// Whether it is abstract.
     pub is_abstract: Option<bool>,
     pub description: Option<Description>,
 }
@@ -88,7 +84,7 @@ impl Projects {
     }
 
     /// Changes the base or the description of an environment. Checks every effective document of this environment and
-    /// of the environments above it.
+    /// of the environments that inherit from it.
     pub async fn update_environment(
         &self,
         ctx: &RequestContext,
@@ -100,7 +96,7 @@ impl Projects {
         self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         let current = |view: &View| {
             let found = view.state.environment(id).ok_or_else(|| Error::no_environment(id))?;
-            // In the command, version 0 means that the environment must be created.
+            // Compare the versions here, because the command would treat an expected version of 0 as a creation.
             match request.expected.filter(|expected| *expected != found.version) {
                 Some(expected) => {
                     let (id, current) = (id.clone(), found.version);

@@ -6,7 +6,7 @@ use crate::{Error, Page, PageRequest, RequestContext, ResourceKind};
 use domain::{Config, ConfigId, Permission, Resource, SchemaId, SchemaVersion};
 
 impl Schemas {
-    /// The versions of a schema before `page.after`, the newest first.
+    /// The versions of a schema, newest first. A page has only versions that are older than `page.after`.
     pub async fn versions(
         &self,
         ctx: &RequestContext,
@@ -28,7 +28,8 @@ impl Schemas {
         Ok(Page { items, next: page.next, revision: page.revision, stale_for_ms: page.stale_for_ms })
     }
 
-    /// The configs that are bound to any version of a schema and readable by the caller, by environment and key.
+    /// The configs that are bound to any version of a schema and that the caller may read, sorted by environment and
+    /// key.
     pub async fn bound(
         &self,
         ctx: &RequestContext,

@@ -30,7 +30,7 @@ pub enum InjectedFault {
     OutcomeUnknownLost,
 }
 
-/// A cluster with one node. Applies proposals at once, in order.
+/// A cluster with one node. Applies proposals immediately, in order.
 #[derive(Debug, Default)]
 pub struct SingleNode {
     inner: Mutex<Inner>,
@@ -48,7 +48,7 @@ struct Inner {
     proposals: u64,
     /// Further members, which exist only in the membership.
     others: Vec<NewMember>,
-    /// The further members that have no vote.
+    /// The members in `others` that have no vote.
     learners: BTreeSet<MemberId>,
     refusal: Option<MemberFault>,
 }

@@ -20,11 +20,9 @@ const BOUND_BYTES_MAX: usize = 8 * 1024 * 1024;
 #[derive(Clone, Debug)]
 pub struct BindConfigs {
     pub environment: EnvironmentId,
-    /// The config keys.
     pub filter: KeyFilter,
     /// The new binding; `None` removes it.
     pub binding: Option<Binding>,
-    /// The change message.
     pub message: Message,
 }
 
@@ -73,7 +71,7 @@ impl Transactions {
                 let (at_least, max) = (steps.len() + 1, TRANSACTION_OPERATIONS_MAX);
                 return Err(Error::TooManyChanges { at_least, max });
             }
-            // If the version is missing, a concurrent write superseded it and it was pruned.
+            // The version is missing only if a concurrent write replaced it and it was then pruned.
             let found = view.archive.config_revision(&config.id, config.version)?.ok_or(Error::Contended)?;
             let content = found.content.unwrap_or_else(Content::empty);
             bytes += content.as_str().len();

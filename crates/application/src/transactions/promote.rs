@@ -1,7 +1,7 @@
 //! Promotions: apply changes from one environment to the layers of another.
 //!
-//! A promotion covers the changes to a layer since its last promotion to the same environment. A three-way merge
-//! applies them, so other values of the target are kept. All changes are one transaction.
+//! A promotion covers the changes to a layer since its last promotion to the same environment. The changes are applied
+//! with a three-way merge, so the target keeps its other values. All changes are one transaction.
 
 mod conflicts;
 mod layer;
@@ -36,14 +36,12 @@ pub enum PromotionStrategy {
     Copy,
 }
 
-/// A promotion.
 #[derive(Clone, Debug)]
 pub struct Promote {
     /// The environment whose changes are applied.
     pub from: EnvironmentId,
     /// The environment that receives the changes.
     pub to: EnvironmentId,
-    /// The config keys.
     pub filter: KeyFilter,
     /// Only changes to the source after this revision are promoted; `None` means since the last promotion.
     pub since: Option<Revision>,
@@ -55,7 +53,6 @@ pub struct Promote {
     pub deletes: bool,
     /// The revision at which the promotion was planned. No config in the promotion may have changed since then.
     pub expected: Option<Revision>,
-    /// The change message.
     pub message: Message,
 }
 
@@ -150,8 +147,9 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
     }
 }
 
-/// Fails if the config of the source changed after the revision of the plan. If the promotion would change the config
-/// `to`, also fails if a layer or a base near `to` changed.
+/// Fails if the source config `from` changed after the plan, which was made at revision `expected`. `to` is set if the
+/// promotion would change the target config. In that case, also checks the target environment and all environments
+/// below and above it: their bases and their layers of this config must be unchanged.
 fn unchanged_since(
     view: &View,
     from: &ConfigId,
@@ -170,8 +168,8 @@ fn unchanged_since(
     }
 }
 
-/// Changes the operation's precondition to cover the effective document, not just the environment's own layer. A change
-/// to a base after this view then also invalidates the plan.
+/// Changes the operation's precondition to cover the effective document, not just the environment's own layer. The
+/// operation then also fails if the config changes in a base between this view and the commit.
 fn guarded(view: &View, mut step: Step) -> Step {
     let id = step.id();
     let tag = view.state.layer_tag(id).filter(|_| is_based(view, &id.environment_id()));

@@ -160,7 +160,8 @@ impl Import {
             } else {
                 BindingChange::Set(binding)
             },
-            // In an environment with a base, a config may exist without a layer.
+            // `Absent` would fail if the config is inherited from a base. Version 0 only requires that the environment
+            // has no layer of its own.
             expected: match write.expected {
                 Precondition::Absent => Precondition::Version(Version(0)),
                 expected => expected,
@@ -192,9 +193,9 @@ impl Import {
     }
 }
 
-/// The number of writes in the batch that come before the writes with the key of `next`. All layers of a key must be
-/// written together, because a single layer may not satisfy the schema. If the layers of this key fill a whole
-/// transaction, returns the size of the batch.
+/// The number of writes to send now. Trailing writes with the same key as `next` are held back: all layers of a key
+/// must be written together, because a single layer may not satisfy the schema. If all writes in the batch have this
+/// key, none is held back.
 fn whole_keys(batch: &[Write], next: &ConfigRecord) -> usize {
     match batch.iter().rposition(|write| write.record.key != next.key) {
         Some(last) => last + 1,

@@ -36,7 +36,8 @@ pub struct Export {
     schemas: VecDeque<(SchemaName, SchemaVersion)>,
     /// Whether `schemas` are in an order in which they can be registered.
     ordered: bool,
-    /// The environments whose configs are not exported yet, grouped by tree. In each tree, bases are first.
+    /// The environments whose configs are not exported yet, grouped by inheritance tree. In each tree, bases come
+    /// first.
     trees: VecDeque<Vec<EnvironmentId>>,
     /// The last exported key of the current tree, which is the first entry of `trees`.
     after: Option<ConfigKey>,
@@ -187,7 +188,7 @@ impl Export {
                 && self.is_effective
                 && is_based(&self.view, environment)
             {
-                // The file contains no bases, so export the effective documents.
+                // The export does not include the environment's bases, so it must contain the effective documents.
                 if let Some(record) = self.effective(environment)? {
                     self.after = Some(record.key.clone());
                     return Ok(Some(record));

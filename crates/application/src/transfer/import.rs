@@ -1,4 +1,4 @@
-//! Importing records: collects a window of records, checks it completely, and only then changes anything.
+//! Imports records in batches, called windows. A window is checked completely before any of its records is applied.
 //!
 //! A file that fits into one window is checked completely before its first change. After the first failure
 //! the remaining records are only checked, so that one report lists all problems.
@@ -74,7 +74,7 @@ pub struct Import {
     pub(super) message: Message,
     pub(super) known: ImportIndex,
     pub(super) report: ImportReport,
-    /// The state with the planned schemas, while they are not registered.
+    /// A copy of the state plus the schemas that are planned but not registered yet.
     pub(super) trial: Option<Trial>,
     /// With `Replace`: the configs not to delete.
     pub(super) configs_to_keep: BTreeSet<ConfigId>,
@@ -178,8 +178,8 @@ impl Import {
         self.window_bytes += bytes + RECORD_BYTES;
     }
 
-    /// Whether the record is another layer of the last key. The layers of a key must be in one window and one
-    /// transaction. A window can therefore grow to twice its normal size.
+    /// Whether the record is another layer of the same config key as the previous record. The layers of a key must be
+    /// in one window and one transaction. A window can therefore grow to twice its normal size.
     fn continues_key(&self, record: &ExportRecord) -> bool {
         let ExportRecord::Config(next) = record else { return false };
         let last = self.window.last();
@@ -188,12 +188,14 @@ impl Import {
         continues && self.window_bytes < 2 * IMPORT_WINDOW_BYTES_MAX
     }
 
-    /// Reports that a line is not a record, so that nothing more is changed. The caller lists the failure.
+    /// Counts a line that is not a valid record as a failure, which stops all further changes. The calling code must
+    /// add the details to the report.
     pub fn note_invalid_line(&mut self) {
         self.report.failed += 1;
     }
 
-    /// Whether the import was stopped by an external failure, so there is no point in adding more records.
+    /// Whether the import was stopped by a failure of the cluster, such as a lost leader. Adding more records is then
+    /// pointless.
     pub fn is_stopped(&self) -> bool {
         self.report.stopped.is_some()
     }
@@ -225,7 +227,7 @@ impl Import {
         self.report
     }
 
-    /// Makes the new environments concrete, which checks their documents.
+    /// Clears the abstract flag of the new environments. This change validates their documents.
     async fn finish_environments(&mut self) {
         for (line, id) in std::mem::take(&mut self.unfinished) {
             if self.ctx.dry_run || self.report.has_failures() {
@@ -319,8 +321,8 @@ impl Import {
         Ok(())
     }
 
-    /// Fails if the config occurred before in the file. Stores only eight bytes of a digest for each config; clients
-    /// cannot choose these bytes.
+    /// Fails if the file has already listed this config. To save memory, stores only the first eight bytes of a hash of
+    /// each config id.
     fn first(&mut self, id: &ConfigId) -> Result<(), Error> {
         let name = [id.environment.as_str().as_bytes(), b"/", id.key.as_str().as_bytes()];
         let digest = Digest::of(&name);

@@ -1,7 +1,7 @@
 //! Export and import of a whole project or environment as records.
 //!
-//! An export reads one view, so it is consistent no matter how long it takes. An import obeys all rules of single
-//! changes. The encoding of records is not defined here.
+//! An export reads one view, so it is consistent no matter how long it takes. An import applies the same checks as
+//! individual changes do. The encoding of records is not defined here.
 
 mod batch;
 mod export;
@@ -75,21 +75,17 @@ pub enum ExportRecord {
     Config(ConfigRecord),
 }
 
-/// An environment.
 #[derive(Clone, Debug)]
 pub struct EnvironmentRecord {
     pub name: EnvironmentName,
     /// The base environment, if any.
     pub base: Option<EnvironmentName>,
-    /// Whether it is abstract.
     pub is_abstract: bool,
     pub description: Description,
 }
 
-/// A schema version.
 #[derive(Clone, Debug)]
 pub struct SchemaRecord {
-    /// The name of the schema.
     pub name: SchemaName,
     /// The version number in the source.
     pub version: SchemaVersion,
@@ -106,7 +102,6 @@ pub struct SchemaRecord {
 #[derive(Clone, Debug)]
 pub struct ConfigRecord {
     pub environment: EnvironmentName,
-    /// The config key.
     pub key: ConfigKey,
     /// The binding. A pinned version uses the version number of its [`SchemaRecord`] in the file.
     pub binding: Option<Binding>,

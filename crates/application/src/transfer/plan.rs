@@ -106,9 +106,9 @@ impl Import {
         Ok((!there).then_some(ImportAction::Environment(new)))
     }
 
-    /// Plans a schema version. Does nothing if the version is already registered. A new version is added only if it
-    /// comes after the newest registered version. Otherwise, documents would have to satisfy an old version until the
-    /// next version is added.
+    /// Plans a schema version. Does nothing if the version is already registered. The file's newest version is always
+    /// added. An older version is skipped unless it directly continues the target's history. If it were added, existing
+    /// documents would have to satisfy this outdated version until the next one is added.
     pub(super) async fn plan_schema(
         &mut self,
         view: &View,
@@ -169,7 +169,8 @@ impl Import {
         Ok(Some(ImportAction::Schema { id, record: record.clone(), new }))
     }
 
-    /// Registers the version in the trial, with the same use case as the real import. Returns its validator.
+    /// Registers the version in the in-memory trial state, with the same use case as the real import. Returns its
+    /// validator.
     async fn try_schema(
         &mut self,
         id: &SchemaId,
@@ -199,8 +200,8 @@ impl Import {
     ) -> Result<Option<ImportAction>, Error> {
         self.within_scope(&record.environment)?;
         let id = self.config_id(record);
-        // The result "unchanged" reveals the document, so it requires read permission. An API key that may read the
-        // whole project need not name an abstract environment in its scope.
+        // Read permission is required, because the result "unchanged" reveals the stored document. Permission to read
+        // the whole project is enough, even for an abstract environment that the API key's scope does not name.
         self.require(view, Permission::DocumentRead, Resource::Config(&id)).or_else(|error| {
             match self.require(view, Permission::DocumentRead, Resource::Project(&self.project)) {
                 Ok(()) => Ok(()),

@@ -61,7 +61,8 @@ impl Import {
         Ok(self.tools.core.state.view(Freshness::LINEARIZABLE).await?)
     }
 
-    /// Deletes the configs of a tree in transactions. Configs that changed concurrently are examined again.
+    /// Deletes the configs of one inheritance tree of environments, in transactions. Configs that changed concurrently
+    /// are examined again.
     async fn delete_configs(&mut self, tree: &[EnvironmentId]) -> Result<(), Error> {
         let mut after: Option<ConfigKey> = None;
         let mut attempts = Attempts::linearizable(&self.tools.core, &self.ctx);

@@ -11,7 +11,7 @@ const EFFECTS_LISTED_MAX: usize = 1000;
 /// Maximum number of violations of each listed failure.
 const REASONS_KEPT_MAX: usize = 10;
 
-/// The number of records of one kind by result.
+/// How many records of one kind were created, updated, unchanged or deleted.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct Counts {
     pub created: u64,
@@ -27,7 +27,6 @@ pub struct Counts {
 pub struct ImportFailure {
     /// The line, from 1.
     pub line: u64,
-    /// The reason.
     pub error: Error,
 }
 
@@ -54,7 +53,7 @@ pub struct ImportReport {
 }
 
 impl ImportReport {
-    /// Reports a refused record or an external failure.
+    /// Reports a refused record or a failure of the cluster.
     pub(super) fn fail(&mut self, line: u64, error: Error) {
         if is_outside(&error) {
             self.stopped.get_or_insert(error);
@@ -90,7 +89,7 @@ impl ImportReport {
     }
 }
 
-/// Whether the error is an external failure rather than a problem of a record.
+/// Whether the error is caused by the cluster, such as a lost leader or a full disk, rather than by a record.
 fn is_outside(error: &Error) -> bool {
     match error {
         Error::NoLeader

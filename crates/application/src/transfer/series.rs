@@ -1,5 +1,5 @@
-//! The mapping of a file's schema versions to the target's schema versions, which may have different numbers. In a dry
-//! run, and until they are registered, versions are only planned.
+//! Maps the schema versions in an imported file to the versions in the target project, whose numbers may differ. A
+//! version is *planned* until it is registered. In a dry run, new versions stay planned.
 
 use crate::Error;
 use crate::ports::{Validator, View};
@@ -36,7 +36,7 @@ impl fmt::Debug for VersionSlot {
 #[derive(Debug, Default)]
 pub(super) struct Series {
     slots: BTreeMap<SchemaVersion, VersionSlot>,
-    /// The version number that the file gives to the last version read.
+    /// The number, in the file, of the version that was read last.
     last: Option<SchemaVersion>,
 }
 
@@ -77,7 +77,7 @@ impl ImportIndex {
         series.slots.get(&series.last?)
     }
 
-    /// The version number that the file gives to the last version read for a schema.
+    /// The number, in the file, of the version of this schema that was read last.
     pub(super) fn last_number(&self, name: &SchemaName) -> Option<SchemaVersion> {
         self.series.get(name)?.last
     }

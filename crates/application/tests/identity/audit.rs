@@ -317,7 +317,7 @@ async fn verification_detects_records_removed_at_the_start() {
     assert_eq!((anchor.cut.number, anchor.end), (0, end));
     world.identity().pruner.prune().await.expect("prunes");
     assert_eq!(audit.anchor().await.expect("known"), Some(anchor), "the anchor is not set by each pruning");
-    // Removes the oldest records in the same way as the program.
+    // Removes the oldest records directly in the store, without moving the anchor.
     let third = world.id.store.audited()[2].clone();
     log.prune(ChainPosition { number: third.number, head: third.head }).await.expect("pruned");
     let bad = audit.verify(&world.test.admin).await.expect("permitted");

@@ -1,4 +1,4 @@
-//! The identity database is compared with the state of a backup.
+//! Tests of the comparison between the identity database and the state in a backup.
 
 use crate::world::*;
 use application::identity::*;

@@ -70,8 +70,8 @@ impl Office {
         Self { world, counted, identity, names, callers: AtomicU64::default() }
     }
 
-    /// The users whose addresses the caller sees in a response for a project, and the number of reads of the store.
-    /// Without a project, the response is for the platform.
+    /// Returns the users whose addresses the caller sees, and the number of store reads. The response is for the given
+    /// project, or for the platform if there is none.
     async fn shown(&self, ctx: &RequestContext, project_name: Option<&str>) -> (Vec<&'static str>, u64) {
         let project = project_name.map(project);
         let before = self.counted.reads.load(Ordering::SeqCst);

@@ -54,7 +54,7 @@ async fn without_a_leader_rights_are_read_from_the_database() {
     let bob = world.new_user("bob").await;
     world.test.node.set_fault(Some(InjectedFault::NoLeader));
     world.give(&ctx, &bob.id, "viewer", in_project("a")).await.expect("the role is in force");
-    // Revoked while the replicated state cannot be reached.
+    // Revoke the role while the cluster has no leader.
     let scope = application::ports::identity::RoleScope::Platform;
     world
         .identity()

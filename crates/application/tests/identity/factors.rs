@@ -265,7 +265,7 @@ async fn must_enrol(world: &World, name: &str) {
     assert_eq!(refused(account.end_all(&ctx, true).await), "SecondFactorRequired");
     let members = world.identity().members.list(&ctx, &in_project("a"), None, 10).await;
     assert_eq!(refused(members), "Forbidden");
-    // Rights that are resolved again are still empty.
+    // After the cached rights expire, a new lookup still finds no rights.
     world.test.clock.advance(11 * 60 * 1000);
     let ctx = world.with_token(&signed).await.expect("valid");
     assert!(ctx.user_rights.as_ref().expect("a user").grants.is_empty());

@@ -1,4 +1,4 @@
-//! Failed sign-ins of others do not delay a user with the right credentials.
+//! Failed sign-ins by other clients do not delay a user who has the right credentials.
 
 use crate::world::*;
 use application::Error;

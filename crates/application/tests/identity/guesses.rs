@@ -203,7 +203,8 @@ async fn a_sign_in_updates_an_outdated_password_hash() {
     assert_eq!(world.epoch(&ann.id), 0, "no rights were revoked");
 }
 
-/// The password is changed while a sign-in with the old password, stored as `kept`, is being checked.
+/// Changes the password while a sign-in with the old password is being checked. `kept` is the stored hash of the old
+/// password.
 async fn changed_meanwhile(kept: &str) {
     let world = World::new().await;
     let ann = world.new_user("ann").await;

@@ -293,8 +293,8 @@ async fn a_recreated_project_has_no_members() {
     let projects = &world.test.application.projects;
     projects.delete(&world.test.admin, project("a")).await.expect("empty");
     projects.create(&world.test.admin, project("a"), DisplayName::default()).await.expect("created again");
-    // The deletion was not reported to the identity services. The projector finds the deletion before the next grant,
-    // at the latest.
+    // The identity services were not notified of the deletion. They detect it at the latest when the next role is
+    // granted.
     let bob = world.new_user("bob").await;
     world.give(&world.test.admin, &bob.id, "viewer", in_project("a")).await.expect("permitted");
     let members = world

@@ -132,7 +132,7 @@ async fn grants_beyond_the_limit_of_a_token_are_looked_up() {
         .get(&ctx, &last, Freshness::STALE)
         .await
         .expect("each project is visible to the user");
-    // The lookup needs the database, once every ten minutes.
+    // The rights are cached for ten minutes. After that, the lookup needs the database.
     let signed = world.signed("ann").await;
     world.id.store.set_unavailable(true);
     world.with_token(&signed).await.expect("looked up a moment ago");

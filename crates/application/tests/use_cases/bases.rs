@@ -47,8 +47,8 @@ async fn counted<T>(future: impl Future<Output = T>) -> (T, usize) {
     (done, polls)
 }
 
-/// The second check must be short, because other changes may be blocked while it runs. A comparison yields after each
-/// config, so the number of polls shows how much was compared.
+/// After a concurrent write, the change is checked again. This second check must be short, because it may block other
+/// changes. The comparison yields after each config, so the number of polls shows how many configs were compared.
 #[tokio::test]
 async fn a_second_check_compares_only_what_changed() {
     let world = World::layered().await;
@@ -98,7 +98,8 @@ async fn an_abstract_environment_may_be_incomplete() {
     assert!(matches!(refused, Err(Error::ChangeBreaksDocuments(_))), "{refused:?}");
 }
 
-/// The project has no layers when the schema is checked again.
+/// A concurrent change makes the only abstract environment concrete. The second check of the schema must cover that
+/// environment, although the project then has no layered environments.
 #[tokio::test]
 async fn a_schema_change_checks_an_environment_that_became_concrete() {
     let world = World::new().await;
@@ -215,7 +216,7 @@ async fn a_new_base_must_not_break_a_document_that_was_repaired_meanwhile() {
     assert!(matches!(moved, Err(Error::ChangeBreaksDocuments(_))), "{moved:?}");
 }
 
-/// A concurrent writer commits before every proposal, until a hold blocks the writer.
+/// A concurrent writer commits before every proposal, until the change takes a hold (a short lock) on the layers.
 #[tokio::test]
 async fn a_change_of_a_base_completes_despite_constant_writes() {
     let world = World::bound_above().await;
@@ -229,7 +230,7 @@ async fn a_change_of_a_base_completes_despite_constant_writes() {
     assert_eq!(held, None, "released");
 }
 
-/// A concurrent writer changes the layer below before every proposal, until a hold blocks the writer.
+/// A concurrent writer changes the layer below before every proposal, until the change takes a hold on the layers.
 #[tokio::test]
 async fn a_change_of_a_layer_completes_despite_constant_writes_below() {
     let world = World::bound_above().await;
@@ -332,7 +333,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     let world = World::layered().await;
     world.put("a", "{}").await;
     assert_eq!(world.patch_overtaken("prod", None).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
-    // Without a base, the environment has no layers whose changes outdate the patch.
+    // The patch must also notice the concurrent write if the environment's base is removed before the patch commits.
     let (id, expected, description) = (environment("eu"), Version(1), Description::default());
     let alone = EnvironmentDefinition { id, expected, base: None, is_abstract: false, description };
     let command = Box::new(Command::DefineEnvironment(alone));
@@ -341,7 +342,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     assert_eq!(world.patch_overtaken("eu", Some(removal)).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
 }
 
-/// The retry finds no receipt, and then the first request commits the change.
+/// The first request commits right after its retry has looked for a receipt and found none.
 #[tokio::test]
 async fn a_concurrent_retry_is_a_replay() {
     let world = World::layered().await;

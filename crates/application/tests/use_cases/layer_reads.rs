@@ -32,7 +32,7 @@ impl World {
     }
 }
 
-/// The key reads inherited values, but not the base itself.
+/// The API key can read inherited values, but not the base environment itself.
 #[tokio::test]
 async fn a_scope_covers_the_inherited_configs_of_its_environments() {
     let world = World::layered().await;

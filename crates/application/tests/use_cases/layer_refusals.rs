@@ -24,7 +24,7 @@ async fn an_environment_of_another_project_is_no_base() {
     assert_eq!(id, environment("shared"), "looked up in the project `p`");
 }
 
-/// The node that receives the deletion has not applied the base of the environment yet.
+/// The node that receives the deletion is behind, and does not know yet that the environment has a base.
 #[tokio::test]
 async fn an_environment_with_inherited_configs_is_not_deleted_by_accident() {
     let world = World::new().await;

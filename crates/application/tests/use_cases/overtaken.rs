@@ -26,7 +26,8 @@ impl World {
     }
 }
 
-/// A concurrent writer commits before every proposal, until a hold blocks the writer.
+/// A concurrent writer commits before every proposal, until the schema change takes a hold: a short lock that blocks
+/// writes of bound documents.
 #[tokio::test]
 async fn a_schema_change_completes_despite_constant_writes() {
     let world = World::new().await;

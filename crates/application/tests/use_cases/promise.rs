@@ -196,7 +196,7 @@ struct Naive {
     binding: Option<Binding>,
 }
 
-/// Folds the layers from the root up, with another implementation of merge patches.
+/// Merges the layers, lowest base first, with an independent implementation of merge patches.
 fn naive(state: &State, archive: &MemoryArchive, id: &ConfigId) -> Naive {
     let found = state.environment(&id.environment_id()).expect("the environment exists");
     let below = found.base().map(|base| ConfigId { environment: base.clone(), ..id.clone() });
@@ -268,7 +268,7 @@ async fn read_back(world: &World, at: Revision, expected: &BTreeMap<ConfigId, Va
     }
 }
 
-/// Replays a watch; its events must give the documents of its last revision.
+/// Applies the events of a watch in order. The result must equal the documents at the last revision.
 async fn follow(world: &World, after: Option<Revision>, expected: &BTreeMap<ConfigId, Value>) {
     for number in 0..ENVIRONMENTS.len() {
         let (environment, filter) = (environment(number), KeyFilter::prefix(""));

@@ -222,7 +222,7 @@ async fn a_change_directly_before_the_commit_outdates_a_plan() {
     assert!(matches!(refused, Err(Error::PlanOutdated { .. })), "{refused:?}");
 }
 
-/// Without this config, the promotion would make fewer changes than the plan.
+/// A planned config is deleted in the source, so the promotion would make fewer changes than the plan showed.
 #[tokio::test]
 async fn a_deletion_in_the_source_outdates_a_plan() {
     let world = World::staged().await;

@@ -317,8 +317,8 @@ fn reads_are_bounded_and_may_split_a_revision() {
     assert_eq!(pieces.iter().map(Vec::len).collect::<Vec<_>>(), [CHANGES_READ_MAX, 5]);
     let lasts: Vec<bool> = pieces.iter().flatten().map(|(.., last)| *last).collect();
     assert!(lasts.iter().rev().skip(1).all(|last| !last) && lasts[lasts.len() - 1], "{lasts:?}");
-    // The last change of a full batch still counts as the end of its revision if the rest of that revision changes only
-    // unwatched keys.
+    // A full batch ends in the middle of a revision, and the rest of the revision changes only unwatched keys. The last
+    // change in the batch must then be marked as the end of the revision.
     let mut full: Vec<(u64, &str, usize)> = (0..CHANGES_READ_MAX).map(|_| (1, "w", 1)).collect();
     full.extend([(1, "x", 1), (2, "w", 1)]);
     let pieces = read_all(&full, 2);

@@ -63,7 +63,6 @@ impl Nodes {
         Ok(Self { pids, tasks, stop })
     }
 
-    /// The process ids.
     pub(super) fn pids(&self) -> &Pids {
         &self.pids
     }

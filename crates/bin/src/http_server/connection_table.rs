@@ -130,7 +130,8 @@ pub(super) struct ConnectionTable {
 #[derive(Debug, Default)]
 struct Inner {
     clients: HashMap<IpAddr, Vec<Arc<ConnectionState>>>,
-    /// Evictions for the same address: the start of the current second, and the count in that second.
+    /// For each address that evicts its own connections: the start of the current second, and the number of evictions
+    /// in that second.
     evictions: HashMap<IpAddr, (Instant, u32)>,
     total: usize,
     probes: VecDeque<Arc<ConnectionState>>,
@@ -220,7 +221,7 @@ impl Inner {
         true
     }
 
-    /// Counts an eviction for the same address; returns whether there were too many within a second.
+    /// Counts that an address evicted one of its own connections. Returns whether it did so too often within a second.
     fn exceeds_eviction_rate(&mut self, key: IpAddr) -> bool {
         let now = Instant::now();
         let (since, count) = self.evictions.entry(key).or_insert((now, 0));

@@ -45,8 +45,8 @@ const HEAD_BYTES_MAX: u32 = 32 * 1024;
 const STREAMS_MAX: u32 = 100;
 /// Maximum HTTP/2 send buffer per stream, in bytes.
 const SEND_BUFFER_BYTES: usize = 64 * 1024;
-/// Limits against "rapid reset" attacks: pending streams that the client has reset, and streams that were reset after
-/// client errors. Above either limit, the connection is closed.
+/// Limits against "rapid reset" attacks. The first limits pending streams that the client has reset. The second limits
+/// streams that the server reset after client errors. Above either limit, the connection is closed.
 const RESETS_MAX: usize = 20;
 const ERROR_RESETS_MAX: usize = 256;
 /// Interval and timeout of HTTP/2 keep-alive pings.

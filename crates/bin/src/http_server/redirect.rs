@@ -15,7 +15,8 @@ pub(crate) fn redirects(port: u16) -> Router {
 }
 
 fn redirect(request: &Request, port: u16) -> Response {
-    // The secret was already sent in plain text. A redirect would hide this mistake from the secret's owner.
+    // Refuse a request with a credential. The credential was sent in plain text, and a redirect would hide this
+    // mistake.
     if request.headers().contains_key(AUTHORIZATION) || request.headers().contains_key(API_KEY) {
         let text =
             "This port has no TLS and accepts no credentials. Use https, and replace the credential.\n";

@@ -35,7 +35,6 @@ pub(super) struct ResponseFlow {
     waker: Mutex<Option<Waker>>,
     /// Released at the end of the response.
     hold: OnceLock<ResponseReservation>,
-    /// The access log record.
     access: AccessRecord,
     log: Arc<AccessLog>,
     began: Instant,

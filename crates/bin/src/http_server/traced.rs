@@ -13,8 +13,8 @@ const TRACERESPONSE: HeaderName = HeaderName::from_static("traceresponse");
 /// The path prefix of all API operations. Probes and metrics scrapes are not traced.
 const API: &str = "/api/";
 
-/// Begins the span of a request. If the span is exported, it replaces the client's span in `traceparent`, so that the
-/// access log and the audit have the id of the exported trace.
+/// Begins the span of a request. If the span is exported, its ids overwrite the request's `traceparent` header. The
+/// access log and the audit then record the id of the exported trace.
 pub(super) fn begin<B>(request: &mut Request<B>) -> Span {
     if !exports_traces() || !request.uri().path().starts_with(API) {
         return Span::none();

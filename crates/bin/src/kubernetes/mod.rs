@@ -1,8 +1,8 @@
 //! Commands that run in a pod, as Jobs of the chart.
 //!
 //! `guardian pki kubernetes` creates the missing Secrets of a cluster and renews certificates. It renews in steps, and
-//! leaves every pod enough time to load the files of each step. It never replaces other contents, so it can run at any
-//! time.
+//! leaves every pod enough time to load the files of each step. It overwrites nothing but certificates and their keys,
+//! so it is safe to run at any time.
 
 pub(crate) mod account;
 mod api;
@@ -25,7 +25,7 @@ use rustls_pki_types::CertificateDer;
 use std::path::Path;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// Time before the expiry at which certificates are renewed, in milliseconds.
+/// How long before their expiry certificates are renewed, in milliseconds.
 const RENEWED_MS: i64 = 365 * DAY_MS;
 /// Minimum time between two steps, in milliseconds. Enough for every pod to receive the files of the first step.
 const SETTLED_MS: i64 = DAY_MS / 2;
@@ -120,7 +120,7 @@ impl ClusterSecrets<'_> {
         };
         let mut authority = self.load(&ca)?;
         if peers.text("ca.crt")? != ca.text("ca.crt")? {
-            // An earlier run was interrupted.
+            // An earlier run was interrupted after it had updated only one of the two Secrets.
             return self.change(&peers, &[("ca.crt", ca.text("ca.crt")?)], "the trusted authorities").await;
         }
         let Some(step) = due(&chain(ca.text("ca.crt")?)?, &chain(peers.text("tls.crt")?)?, self.now)? else {

@@ -13,7 +13,8 @@ pub(super) fn schema() -> Json {
 }
 
 /// Removes unknown and invalid values, so that the remaining values can still be validated. Returns the errors, sorted
-/// by key. Unset values get their default, so that a missing required value is an error.
+/// by key. Unset values get their default before the check. The default of a required value is empty, so the check
+/// reports that value as missing.
 pub(super) fn take_invalid(root: &mut Value) -> Vec<Fault> {
     let mut faults = Vec::new();
     keep(root, &schema(), "", &mut faults);
@@ -71,7 +72,8 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
     }
 }
 
-/// Converts strings from the environment and the command line, and numbers given where a string is expected.
+/// Converts a value to its declared type: parses strings from the environment and the command line, and turns a number
+/// into a string where a string is expected.
 fn convert(value: &mut Value, schema: &Json) {
     let converted = match (&value.kind, schema["type"].as_str()) {
         (ValueKind::String(text), Some("integer")) => text.parse().ok().map(ValueKind::I64),

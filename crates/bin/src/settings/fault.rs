@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 pub struct Fault {
     /// The key, such as `http.listen`.
     pub key: String,
-    /// The error.
+    /// What is wrong with the value.
     pub message: String,
 }
 

@@ -11,7 +11,7 @@ pub(super) const CRON: &str = "cron";
 pub(super) const GROUP_MAPPING: &str = "group-mapping";
 pub(super) const HOST_AND_PORT: &str = "host-and-port";
 pub(super) const HTTP_URL: &str = "http-url";
-/// Checked by the adapter, which makes an exception for loopback addresses.
+/// Not checked here. The OpenID Connect adapter checks these URLs, and may allow plain HTTP for loopback addresses.
 pub(super) const HTTPS_URL: &str = "https-url";
 pub(super) const MEMBER_ID: &str = "member-id";
 pub(super) const NAME: &str = "name";

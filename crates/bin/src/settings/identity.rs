@@ -20,7 +20,7 @@ const SECRET_VARIABLES: [&str; 3] = ["GUARDIAN_SIGNING_KEY", "GUARDIAN_PEPPER", 
 /// Settings of a node with an identity database.
 #[derive(Clone, Debug)]
 pub struct IdentitySettings {
-    /// The database.
+    /// How to connect to the identity database.
     pub database: adapter_sql::DatabaseSettings,
     /// Whether the node migrates the database schema when it starts.
     pub migrate: bool,

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::Path;
 
-/// The prefix of settings in the environment; `__` follows it and separates the parts.
+/// The prefix of environment variables that contain settings, as in `GUARDIAN__SECTION__KEY`.
 pub const ENV_PREFIX: &str = "GUARDIAN";
 const SEPARATOR: &str = "__";
 

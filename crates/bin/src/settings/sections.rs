@@ -210,8 +210,8 @@ pub struct LogSection {
     #[default = "json"]
     #[schemars(extend("enum" = ["json", "text"]))]
     pub format: String,
-    /// The log level, and the levels of individual modules. openraft warns about every heartbeat that a member misses.
-    /// SIGHUP reloads this setting.
+    /// The log level, and the levels of individual modules. The default hides the warnings of openraft, which logs one
+    /// for every missed heartbeat. SIGHUP reloads this setting.
     #[default = "info,openraft=error,chunked_wal=warn,raft_log=warn"]
     pub filter: String,
     /// Access log sampling: one line per this many requests. 0 disables the access log. Otherwise responses with
@@ -300,8 +300,8 @@ pub struct LimitsSection {
     #[schemars(range(max = 1_000_000))]
     pub anonymous_per_second: u32,
     /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
-    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5
-    /// seconds, with at most 16 MiB of the project waiting, and is then refused with 503 `overloaded`.
+    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5 seconds
+    /// and is then refused with 503 `overloaded`. At most 16 MiB of changes per project may wait.
     #[default = 4]
     #[schemars(range(max = 65_536))]
     pub large_mib_per_second: u64,

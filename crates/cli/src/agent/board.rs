@@ -24,7 +24,6 @@ pub enum TargetState {
 }
 
 impl TargetState {
-    /// All states.
     pub const ALL: [Self; 5] =
         [Self::Applied, Self::Rejected, Self::Pending, Self::ReloadFailed, Self::Unauthorized];
 
@@ -61,7 +60,7 @@ pub struct Entry {
     pub status: TargetStatus,
     /// The configs from which the content was made.
     pub applied: Option<Arc<ConfigsByKey>>,
-    /// The generation of the replica that was last handled.
+    /// The last `Replica::generation` (a change counter) that the target has processed.
     pub handled: u64,
     /// The reason why the application could not be reloaded.
     reload_failure: Option<String>,
@@ -75,7 +74,7 @@ pub struct UpdateOutcome {
     pub reason: Option<String>,
     /// The revision, the version and the configs of the new content; `None` if the content did not change.
     pub applied: Option<(u64, Option<u64>, Arc<ConfigsByKey>)>,
-    /// The generation of the replica that was handled.
+    /// The `Replica::generation` that this update processed.
     pub handled: u64,
 }
 

@@ -46,7 +46,7 @@ pub struct Core {
     reloaders: Vec<Arc<Reloader>>,
     tasks: JoinSet<()>,
     savers: JoinSet<()>,
-    /// Makes the savers write a last copy.
+    /// Tells the saver tasks to write the last known good state one final time.
     closing: watch::Sender<bool>,
 }
 
@@ -57,7 +57,6 @@ pub struct FollowedEnvironment {
     pub patterns: Vec<Pattern>,
     /// The targets, as indices on the board.
     pub targets: Vec<usize>,
-    /// The configs.
     pub replica: watch::Receiver<Replica>,
 }
 
@@ -163,15 +162,15 @@ impl Core {
         self.followed.values().all(seen) && self.reloaders.iter().all(|reloader| reloader.is_settled())
     }
 
-    /// Writes a last copy of the state, and ends the agent.
+    /// Saves the last known good state, and ends the agent.
     pub async fn close(mut self) {
         self.closing.send_replace(true);
-        // The earlier copy stays if the disk does not respond.
+        // If the disk does not respond in time, the previously saved state stays.
         let _ = timeout(CLOSE_TIMEOUT, async { while self.savers.join_next().await.is_some() {} }).await;
     }
 }
 
-/// The environments of a plan, with their copies from disk.
+/// The environments of a plan, each with its last known good state from disk.
 fn starts(plan: &Plan, folder: &StateFolder) -> Vec<Start> {
     let mut targets: BTreeMap<String, Vec<(usize, Arc<Target>)>> = BTreeMap::new();
     if !plan.served.is_empty() {

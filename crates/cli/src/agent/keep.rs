@@ -21,7 +21,6 @@ pub struct Keeper {
     pub target: Arc<Target>,
     /// The target's index on the board.
     pub index: usize,
-    /// The configs.
     pub replica: watch::Receiver<Replica>,
     /// The board that tracks the target's state.
     pub board: Arc<Board>,
@@ -85,7 +84,8 @@ impl Keeper {
         }
         let same = self.applied.clone().filter(|applied| **applied == *configs);
         if same.is_none() || !self.verified {
-            // If the agent was killed, its last known good copy may be older than the target file.
+            // If the agent was killed, its last known good copy may be older than the target file. So do not overwrite
+            // the file until a server has confirmed the configs.
             if !replica.is_confirmed() && self.target.path.exists() && !self.is_written(&configs).await {
                 let reason = "it differs from the last copy, and stays until a node can be reached";
                 return outcome(TargetState::Pending, Some(reason.to_owned()));

@@ -68,7 +68,6 @@ pub struct Saver {
     /// The name of the copy.
     pub name: String,
     pub folder: Arc<StateFolder>,
-    /// The environment.
     pub replica: watch::Receiver<Replica>,
     /// The targets of the environment, with their indices on the board.
     pub targets: Vec<(usize, Arc<Target>)>,

@@ -92,7 +92,7 @@ pub struct Reloader {
 /// The progress of changes and reloads.
 #[derive(Debug, Default)]
 struct Progress {
-    /// Number of announced changes.
+    /// Number of file changes that have begun; see `Reloader::announce`.
     announced: u64,
     /// Number of finished changes, successful or not.
     made: u64,

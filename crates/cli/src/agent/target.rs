@@ -37,7 +37,6 @@ pub struct Target {
     pub patterns: Vec<Pattern>,
     /// Whether the target may be removed or emptied.
     pub allow_empty: bool,
-    /// Mode and owner.
     pub attributes: Attributes,
     /// The command that must accept new content.
     pub check: Option<CommandLine>,

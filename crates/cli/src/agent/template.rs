@@ -43,7 +43,7 @@ fn render(source: &str, configs: &ConfigsByKey) -> Result<String, String> {
     let mut syntax = SyntaxConfig::builder();
     syntax.keep_trailing_newline(true);
     environment.set_syntax(syntax.build().map_err(|error| error.to_string())?);
-    // Values are written as in JSON and in most configuration files.
+    // Write booleans and null as `true`, `false` and `null`, like JSON and most configuration formats.
     environment.set_formatter(|out, state, value| match value.kind() {
         ValueKind::Bool => out.write_str(if value.is_true() { "true" } else { "false" }).map_err(Into::into),
         ValueKind::None => out.write_str("null").map_err(Into::into),

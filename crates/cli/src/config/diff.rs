@@ -16,7 +16,7 @@ pub struct DiffArgs {
     /// Key of the config. With --from, the prefix of the keys to compare
     #[arg(required_unless_present = "from", add = complete::keys())]
     key: Option<String>,
-    /// The versions, such as 3..5, or 3.. for the newest one. Default: the last change
+    /// The versions to compare, such as 3..5, or 3.. to compare with the newest version. Default: the last change
     #[arg(value_name = "A..B", value_parser = range, conflicts_with = "from")]
     versions: Option<Range>,
     /// Compare the configs of this environment with those of --to

@@ -1,5 +1,5 @@
-//! `guardian edit`: changes a document in an editor. A refused document is opened again with the reasons, and
-//! the changes of other users are merged.
+//! `guardian edit`: changes a document in an editor. If the server refuses the document, the editor opens again and
+//! shows the reasons. Concurrent changes by other users are merged.
 
 use super::merge::merge;
 use super::{suggest, written};
@@ -23,7 +23,7 @@ pub struct EditArgs {
     /// Key of the config
     #[arg(add = complete::keys())]
     key: String,
-    /// Edit as JSON. Default: YAML, if that keeps the document exactly
+    /// Edit as JSON. Default: YAML, if YAML can represent the document exactly
     #[arg(long)]
     json: bool,
     /// Reason for the change; recorded in the history and the audit

@@ -22,7 +22,7 @@ pub struct HistoryArgs {
     /// All changes to the effective document, including those in the bases
     #[arg(long, conflicts_with = "version")]
     effective: bool,
-    /// The number of versions, newest first
+    /// Maximum number of versions to list, newest first
     #[arg(long, value_name = "N", default_value_t = 50)]
     limit: usize,
 }

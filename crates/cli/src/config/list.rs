@@ -20,7 +20,7 @@ pub struct ListArgs {
     /// List only the environment's own layers, without inherited configs
     #[arg(long)]
     own: bool,
-    /// Include the documents; for JSON and YAML
+    /// Include the documents in JSON and YAML output
     #[arg(long)]
     content: bool,
     /// The state at a time (RFC 3339), such as 2026-11-21T08:00:00Z

@@ -27,10 +27,11 @@ pub struct PatchArgs {
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 struct PatchArg {
-    /// Members to change; null removes a member (JSON Merge Patch, RFC 7396). @FILE and - as in `guardian set`
+    /// Members to change; null removes a member (JSON Merge Patch, RFC 7396). @FILE reads a file, - reads standard
+    /// input
     #[arg(long, value_name = "PATCH")]
     merge: Option<String>,
-    /// Operations to apply in order (JSON Patch, RFC 6902). @FILE and - as in `guardian set`
+    /// Operations to apply in order (JSON Patch, RFC 6902). @FILE reads a file, - reads standard input
     #[arg(long, value_name = "PATCH")]
     json: Option<String>,
 }

@@ -22,7 +22,7 @@ pub struct SetArgs {
     /// Treat the value as a string, not as JSON
     #[arg(long)]
     string: bool,
-    /// Change only the members that the value has
+    /// Change only the members that are in the value, and keep all others
     #[arg(long, conflicts_with_all = ["create", "schema", "no_schema"])]
     merge: bool,
     /// Replace the inherited document as a whole

@@ -20,10 +20,10 @@ enum ContextCommand {
     /// List the contexts
     #[command(after_help = "Example: guardian context list")]
     List,
-    /// Use a context from now on
+    /// Make a context the current one
     #[command(after_help = "Example: guardian context use prod")]
     Use {
-        /// Context
+        /// Name of the context
         name: String,
     },
     /// Create or change a context
@@ -37,14 +37,14 @@ enum ContextCommand {
     /// Delete a context and its session
     #[command(after_help = "Example: guardian context delete old")]
     Delete {
-        /// Context
+        /// Name of the context
         name: String,
     },
 }
 
 #[derive(Args, Debug)]
 struct SetArgs {
-    /// Context
+    /// Name of the context
     name: String,
     /// File with an API key
     #[arg(long, value_name = "FILE")]

@@ -44,7 +44,6 @@ impl Leaf {
         serde_json::from_str(&self.json).unwrap_or_else(|_| self.json.clone())
     }
 
-    /// Whether it is `null`.
     pub fn is_null(&self) -> bool {
         self.json == "null"
     }

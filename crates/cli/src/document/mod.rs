@@ -17,11 +17,8 @@ pub use pointer::at;
 /// How a document is written.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Syntax {
-    /// JSON.
     Json,
-    /// YAML.
     Yaml,
-    /// TOML.
     Toml,
 }
 

@@ -55,7 +55,7 @@ impl Plan {
         for schema in &self.schemas {
             schema.apply(project, message).await?;
         }
-        // The plan could not check the documents until their environments and schemas existed.
+        // Check the documents now: the plan could not do so, because their environments or schemas did not exist yet.
         if !self.environments.is_empty() || !self.schemas.is_empty() {
             self.check_configs(project).await?;
         }

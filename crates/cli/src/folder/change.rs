@@ -14,18 +14,15 @@ use std::path::PathBuf;
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Action {
-    /// The config is created.
     Create,
     /// The config gets a new document or binding.
     Update,
-    /// The config is deleted.
     Delete,
 }
 
 /// A config that differs.
 #[derive(Clone, Debug)]
 pub struct PlannedChange {
-    /// The planned action.
     pub action: Action,
     pub environment: String,
     pub key: String,

@@ -13,7 +13,7 @@ pub struct EnvironmentDifference {
     /// Whether the environment must be created.
     pub is_new: bool,
     base: BaseField,
-    /// `None` if this does not change.
+    /// The new value of the abstract flag; `None` if the flag does not change.
     is_abstract: Option<bool>,
 }
 
@@ -38,8 +38,8 @@ impl EnvironmentDifference {
         differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract })
     }
 
-    /// Makes the changes that must precede the configs, such as setting a new base. A new environment with a base is
-    /// abstract until its own configs are written, because its documents may be incomplete without them.
+    /// Makes the changes that are needed before the configs are written, such as setting a new base. A new environment
+    /// with a base is abstract until its own configs are written, because its documents may be incomplete without them.
     pub async fn prepare(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         if self.is_new {
             let base = if let BaseField::Named(base) = &self.base { Some(base.clone()) } else { None };
@@ -110,7 +110,7 @@ impl Manifest {
             BaseField::Missing | BaseField::Null => None,
         };
         let mut names: Vec<&String> = self.environments.keys().collect();
-        // The server refuses a cycle.
+        // `take` ends the walk if the bases form a cycle. The server refuses such a cycle later.
         names.sort_by_key(|name| successors(Some(*name), below).take(self.environments.len()).count());
         names
     }

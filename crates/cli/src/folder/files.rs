@@ -15,7 +15,6 @@ const DEPTH_MAX: usize = 128;
 #[derive(Clone, Debug)]
 pub struct DocumentFile {
     pub path: PathBuf,
-    /// The document.
     pub content: Document,
     /// How the document combines with the base's document.
     pub mode: LayerModeBody,

@@ -33,7 +33,7 @@ enum FileFormat {
     Yaml,
 }
 
-/// The files that differ from the server.
+/// The numbers of written and removed files.
 #[derive(Default)]
 struct PullCounts {
     written: usize,
@@ -78,8 +78,8 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     for (key, mut found) in bindings {
         match found.pop_first().filter(|_| found.is_empty()) {
             Some(binding) => manifest.bind(&key, binding)?,
-            // The manifest has one binding per key. Picking one would make `apply` change the binding in the other
-            // environments.
+            // The environments bind this key differently, but the manifest has only one binding per key. Picking one
+            // would make `apply` change the binding in the other environments.
             None => note(&format!(
                 "warning: {key} has different bindings in the environments, so none was pulled"
             )),
@@ -104,7 +104,8 @@ async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
         manifest.environments.insert(name, EnvironmentSettings::default());
     }
     if manifest.environments.contains_key(&manifest.schemas) {
-        // Environment names cannot contain `_`, so this avoids the name clash.
+        // An environment has the same name as the schema folder. Appending `_` resolves the clash, because environment
+        // names cannot contain `_`.
         manifest.schemas.push('_');
     }
     Ok(manifest)

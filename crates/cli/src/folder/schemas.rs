@@ -13,7 +13,6 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug)]
 pub struct SchemaDifference {
     pub name: String,
-    /// The file.
     pub path: PathBuf,
     /// The newest version on the server; `None` for a new schema.
     pub before: Option<SchemaVersionBody>,

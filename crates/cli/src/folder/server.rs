@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub struct ServerConfig {
     pub version: u64,
-    /// The document.
     pub content: Document,
     /// How the document combines with the base's document.
     pub mode: LayerModeBody,
@@ -65,7 +64,7 @@ pub async fn configs(
     Ok(Some(ServerConfigs { own, has_base }))
 }
 
-/// The binding of each config, with its pinned version, which may be inherited.
+/// The binding of each config, including its pinned version. A binding may be inherited from a base.
 async fn bindings(project: &ProjectClient, items: &[ConfigItem]) -> Result<BTreeMap<String, ServerBinding>> {
     let pins = pins(project, items).await?;
     let binding = |item: &ConfigItem| {

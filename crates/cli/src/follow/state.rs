@@ -10,16 +10,14 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// After a loss of changes, a cluster skips at least this number of revisions.
+/// A cluster that was recovered and lost changes advances its revision by at least this number.
 const SKIPPED_AFTER_LOSS: u64 = 1 << 24;
 
-/// Configs by key.
 pub type ConfigsByKey = BTreeMap<String, Arc<WatchPut>>;
 
 /// The configs of an environment at one revision.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 pub struct ReplicaState {
-    /// The origin of the configs.
     pub origin: ConfigOrigin,
     pub revision: u64,
     /// The configs, including retained ones.
@@ -142,7 +140,7 @@ impl ReplicaState {
         meant.map(|(key, config)| (key.clone(), config.clone())).collect()
     }
 
-    /// The reason for retaining the first of these configs; `None` if the server has all of them.
+    /// The reason for the first retained config among `configs`; `None` if the server has all of them.
     pub fn retained_among(&self, configs: &ConfigsByKey) -> Option<String> {
         let (key, retained) = self.retained.iter().find(|(key, _)| configs.contains_key(*key))?;
         Some(retained.explain(key))

@@ -1,5 +1,6 @@
-//! `guardian import --from`: moves the configs of another system into a project. The plan shows every changed name. An
-//! interrupted import can be repeated, and makes only the remaining changes.
+//! `guardian import --from`: moves the configs of another system into a project. The plan lists every name that had to
+//! be changed to become a valid config key. An interrupted import can be repeated, and makes only the remaining
+//! changes.
 
 mod key_value;
 mod names;
@@ -26,7 +27,7 @@ pub enum System {
     Etcd,
     /// Consul KV.
     Consul,
-    /// A folder.
+    /// A folder with one file per config.
     Dir,
     /// A folder of Spring Cloud Config.
     Spring,
@@ -35,11 +36,10 @@ pub enum System {
 /// An import from another system.
 #[derive(Debug)]
 pub struct Migration {
-    /// The system.
     pub system: System,
     /// A file, a folder or a URL.
     pub source: PathBuf,
-    /// The prefix of the names, which is removed from the keys.
+    /// Only names with this prefix are imported. The config keys omit the prefix.
     pub prefix: String,
     /// Whether to show only the plan.
     pub dry_run: bool,
@@ -55,7 +55,6 @@ pub struct ForeignConfig {
     /// The environment for the config's Spring profile. `None` means the command's environment, which is the base of
     /// all profile environments.
     pub environment: Option<String>,
-    /// The document.
     pub content: Document,
 }
 

@@ -39,7 +39,8 @@ impl Names {
     }
 }
 
-/// The nearest valid key: each part begins and ends with a letter or digit, and other characters become a hyphen.
+/// Converts a name to a valid key. Characters that are not allowed become hyphens. Each part between slashes is then
+/// trimmed to begin and end with a letter or digit.
 fn key(name: &str) -> String {
     let part = |part: &str| {
         let part: String = part

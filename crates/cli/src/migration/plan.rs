@@ -18,7 +18,7 @@ pub struct Layers {
 }
 
 impl Layers {
-    /// The remaining changes. `base` is the environment of the command.
+    /// Plans the changes that the project still needs. `base` is the environment of the command.
     pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
         let Self { common, profiles } = self;
         let mut plan = Plan { environments: Vec::new(), schemas: Vec::new(), configs: Vec::new(), extra: 0 };
@@ -39,14 +39,14 @@ impl Layers {
             let present = add_environment(&mut plan, project, &profile, base).await?;
             plan.configs.extend(changes(&profile, &files, &present));
         }
-        // A key's layers change together: changing only one could invalidate a document in an environment above.
+        // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.
         plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         Ok(plan)
     }
 }
 
-/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment exists without this
-/// base, because changing its base would also affect configs that are not imported.
+/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment exists and `base`
+/// is not its base, because changing its base would also affect configs that are not imported.
 async fn add_environment(
     plan: &mut Plan,
     project: &ProjectClient,
@@ -64,7 +64,7 @@ async fn add_environment(
         let advice = format!("to inherit all configs of {base}: guardian env update {profile} --base {base}");
         return Err(Failure::new(exit::CONFLICT, reason).advise(advice));
     }
-    // An interrupted import leaves the environment abstract.
+    // An interrupted import may have left the environment abstract. If so, plan to clear that flag.
     plan.environments.extend(EnvironmentDifference::between(&before, &settings));
     Ok(present)
 }

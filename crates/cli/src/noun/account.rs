@@ -56,7 +56,6 @@ pub enum SecondFactorCommand {
     Disable,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
     let anonymous = || invocation.target.client_as(Credential::None);
     match command {

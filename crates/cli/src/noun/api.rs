@@ -30,7 +30,6 @@ fn header(text: &str) -> std::result::Result<(String, String), String> {
     Ok((name.trim().to_owned(), value.trim().to_owned()))
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
     let path = if args.path.starts_with('/') { args.path } else { format!("{BASE}{}", args.path) };
     if path.chars().any(|c| c.is_whitespace() || c.is_control()) {

@@ -35,7 +35,7 @@ pub enum ApiKeyCommand {
 /// The id of an API key.
 #[derive(Args, Debug)]
 pub struct IdArg {
-    /// Id
+    /// Id of the API key, as `guardian api-key list` shows it
     id: String,
 }
 
@@ -63,7 +63,7 @@ pub struct CreateArgs {
 /// `guardian api-key rotate`.
 #[derive(Args, Debug)]
 pub struct RotateArgs {
-    /// Id
+    /// Id of the API key, as `guardian api-key list` shows it
     id: String,
     /// Seconds for which the old secret stays valid. Default: a day
     #[arg(long, value_name = "SECONDS")]
@@ -75,13 +75,12 @@ pub struct RotateArgs {
 /// `guardian api-key revoke`.
 #[derive(Args, Debug)]
 pub struct RevokeArgs {
-    /// Id
+    /// Id of the API key, as `guardian api-key list` shows it
     id: String,
     #[command(flatten)]
     change: ChangeArgs,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     let project = invocation.project()?;
     match command {

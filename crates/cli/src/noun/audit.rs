@@ -18,8 +18,9 @@ pub enum AuditCommand {
     List(ListArgs),
     /// Verify that no record was changed, removed or inserted
     ///
-    /// Asks the cluster. With --config, reads the identity database itself, without a running node, and compares it with
-    /// the anchor in the data folder. Exits with 1 if a record is bad.
+    /// By default, the cluster does the check. With --config, no running node is needed: the command reads the identity
+    /// database and compares it with the audit anchor, a checkpoint in the node's data folder. Exits with 1 if a record
+    /// is bad.
     #[command(after_help = "Example: guardian audit verify")]
     Verify(VerifyArgs),
 }
@@ -36,7 +37,7 @@ pub struct ListArgs {
     /// Action, such as config.put
     #[arg(long, value_name = "ACTION")]
     action: Option<String>,
-    /// Resource
+    /// Only records of this resource. A * at the end matches any suffix
     #[arg(long, value_name = "RESOURCE")]
     resource: Option<String>,
     /// success, denied or failure
@@ -48,7 +49,7 @@ pub struct ListArgs {
     /// End of the time range, exclusive (RFC 3339)
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
-    /// The number of records
+    /// Maximum number of records to list
     #[arg(long, value_name = "N", default_value_t = 100)]
     limit: usize,
 }
@@ -64,7 +65,6 @@ pub struct VerifyArgs {
     pub overrides: Vec<String>,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
     match command {
         AuditCommand::List(args) => list(invocation, args).await,

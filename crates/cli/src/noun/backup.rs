@@ -22,7 +22,7 @@ const VERSION_BYTES: u64 = 850;
 #[derive(Args, Debug)]
 pub struct BackupArgs {
     /// File to create, or `s3://BUCKET/PREFIX`. In a folder or a bucket, the file is named after the cluster and the
-    /// revision. - is standard output
+    /// revision. Use - for standard output
     #[arg(long, value_name = "PATH")]
     to: PathBuf,
     /// Encrypt the backup with the keys in this file
@@ -85,7 +85,7 @@ fn name(download: &Download) -> Result<BackupName> {
     name.ok_or_else(|| Failure::new(exit::FAILED, "the response does not name the cluster and the revision"))
 }
 
-/// The name from the response headers. It comes from the server and must not escape the folder.
+/// Builds the file name from response headers. Validates them, so that a server cannot name a path outside the folder.
 fn name_of(cluster: Option<&str>, revision: Option<&str>) -> Option<BackupName> {
     let is_id = |id: &&str| id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     let cluster = cluster.filter(is_id)?.to_owned();

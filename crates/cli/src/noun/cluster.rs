@@ -67,7 +67,7 @@ pub enum ClusterCommand {
         after_help = "Example: guardian cluster log-filter info,openraft=debug --server http://127.0.0.1:8080"
     )]
     LogFilter {
-        /// A level, with exceptions for modules
+        /// Log level, optionally followed by levels for single modules
         filter: Option<String>,
     },
     /// Write a snapshot on the node at --server, which shortens its log
@@ -93,9 +93,9 @@ pub enum ClusterCommand {
 /// A state that is on or off.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
 pub enum Switch {
-    /// On.
+    /// Refuse changes.
     On,
-    /// Off.
+    /// Accept changes.
     Off,
 }
 
@@ -119,7 +119,6 @@ pub struct UpdateArgs {
     api_url: Option<String>,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
     let (client, out) = (invocation.client()?, &invocation.out);
     let call = |method, path: &[&str]| client.call(method, &[&["cluster"], path].concat());
@@ -150,7 +149,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.value(&changed, &changed.name, || format!("{} has new addresses.", changed.name))
         }
         ClusterCommand::Remove(MemberArg { member }) => {
-            // A node that is admitted but has not joined is not in the list.
+            // A node that is admitted but has not joined is not listed as a member, so accept an unknown id too.
             let is_id =
                 |failure: &Failure| failure.status == exit::NOT_FOUND && member.parse::<u64>().is_ok();
             let id = id(invocation, &member)
@@ -245,7 +244,7 @@ fn find_in<'a>(members: &'a [MemberBody], name: &str) -> Result<&'a MemberBody> 
     })
 }
 
-/// The id of the member that `new` replaces; `None` if an earlier command has replaced it.
+/// The id of the member that `new` replaces; `None` if an earlier command has already made the replacement.
 fn dead_id(members: &[MemberBody], name: &str, new: &NewMemberBody) -> Result<Option<String>> {
     match find_in(members, name) {
         Err(_) if members.iter().any(|member| member.id == new.id) => Ok(None),

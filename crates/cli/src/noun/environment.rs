@@ -78,7 +78,6 @@ pub struct DeleteArgs {
     environment: EnvironmentArgs,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result {
     let project = invocation.project()?;
     match command {

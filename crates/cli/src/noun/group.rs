@@ -50,16 +50,15 @@ pub struct SetArgs {
 /// A user of a group.
 #[derive(Args, Debug)]
 pub struct UserArgs {
-    /// Group
+    /// Name of the group
     group: String,
     /// E-mail address or id of a user
     user: String,
 }
 
-/// The part of the path with the users of a group.
+/// The URL path segment for the users of a group.
 const USERS: &str = "members";
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
     let (client, out) = (invocation.client()?, &invocation.out);
     let call = |method, path: &[&str]| client.call(method, &[&["groups"], path].concat());

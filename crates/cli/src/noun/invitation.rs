@@ -21,7 +21,7 @@ pub enum InvitationCommand {
     /// Revoke an invitation
     #[command(after_help = "Example: guardian invitation revoke 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f")]
     Revoke {
-        /// Id
+        /// Id of the invitation, as `guardian invitation list` shows it
         id: String,
     },
 }
@@ -42,7 +42,6 @@ pub struct CreateArgs {
     in_org: Option<String>,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result {
     let (client, out) = (invocation.client()?, &invocation.out);
     match command {

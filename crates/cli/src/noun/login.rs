@@ -88,7 +88,7 @@ async fn with_password(client: &Client, email: Option<String>) -> Result<SignInR
 }
 
 /// Signs in with a browser. The provider redirects the browser to a page of Guardian, which cannot return the
-/// result to this program. The user therefore copies the address of that page.
+/// result to this program. The user therefore pastes the URL of that page into the terminal.
 async fn at_provider(client: &Client, provider: &str) -> Result<SignInResultBody> {
     let providers: List<ProviderBody> = client.call(Method::GET, &["auth", "providers"]).json().await?;
     if !providers.items.iter().any(|item| item.name == provider) {

@@ -61,7 +61,6 @@ pub struct GrantArgs {
     key_prefixes: Vec<String>,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
     match command {
         MemberCommand::List(scope) => {

@@ -27,11 +27,11 @@ use guardian_client::{Call, PAGE_SIZE_MAX};
 /// The name of something that a command reads, changes or deletes.
 #[derive(Args, Clone, Debug)]
 pub struct NameArg {
-    /// Name
+    /// Name, as the `list` command shows it
     pub name: String,
 }
 
-/// A call that reads a whole list with few requests.
+/// Sets the largest page size, so that reading a whole list needs few requests.
 fn whole(call: Call) -> Call {
     call.query("page_size", PAGE_SIZE_MAX)
 }

@@ -23,7 +23,7 @@ pub enum OrganisationCommand {
     /// List the projects of an organisation
     #[command(after_help = "Example: guardian org projects acme")]
     Projects(NameArg),
-    /// Add a project to an organisation. The organisation's members get their roles in the project
+    /// Add a project to an organisation. Roles in the organisation then also apply to the project
     #[command(after_help = "Example: guardian org add-project acme shop")]
     AddProject(ProjectArgs),
     /// Remove a project from an organisation
@@ -47,14 +47,13 @@ pub struct SetArgs {
 /// A project of an organisation.
 #[derive(Args, Debug)]
 pub struct ProjectArgs {
-    /// Organisation
+    /// Name of the organisation
     organisation: String,
-    /// Project
+    /// Name of the project
     #[arg(id = "owned", value_name = "PROJECT")]
     project: String,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Result {
     let (client, out) = (invocation.client()?, &invocation.out);
     let call = |method, path: &[&str]| client.call(method, &[&["organisations"], path].concat());

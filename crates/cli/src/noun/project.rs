@@ -47,7 +47,7 @@ pub struct CreateArgs {
 /// `guardian project delete`.
 #[derive(Args, Debug)]
 pub struct DeleteArgs {
-    /// Name
+    /// Name of the project
     name: String,
     #[command(flatten)]
     change: ChangeArgs,
@@ -56,7 +56,7 @@ pub struct DeleteArgs {
 /// `guardian project update`.
 #[derive(Args, Debug)]
 pub struct UpdateArgs {
-    /// Name
+    /// Name of the project
     name: String,
     /// Display name
     #[arg(long, value_name = "TEXT")]
@@ -93,7 +93,6 @@ fn quota(text: &str) -> std::result::Result<(String, Limit), String> {
     Ok((name.to_owned(), limit(number)?))
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
     match command {
         ProjectCommand::List => {

@@ -36,12 +36,11 @@ pub struct SetArgs {
     /// Description. Unchanged if omitted
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// Permission. May be repeated; the role loses all others
+    /// Permission. May be repeated. Replaces the current permissions of the role
     #[arg(long = "permission", required = true, value_name = "PERMISSION", add = complete::permissions())]
     permissions: Vec<String>,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
     let client = invocation.client()?;
     match command {

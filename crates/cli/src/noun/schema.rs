@@ -70,7 +70,7 @@ impl SchemaNameArg {
 /// `guardian schema set`.
 #[derive(Args, Debug)]
 pub struct SetArgs {
-    /// Name
+    /// Name of the schema
     #[arg(add = complete::schemas())]
     name: String,
     /// JSON Schema: JSON, @FILE, or - for standard input
@@ -93,7 +93,7 @@ enum Mode {
 /// `guardian schema delete`.
 #[derive(Args, Debug)]
 pub struct DeleteArgs {
-    /// Name
+    /// Name of the schema
     #[arg(add = complete::schemas())]
     name: String,
     #[command(flatten)]
@@ -112,7 +112,7 @@ pub struct BindArgs {
 /// The configs whose binding changes.
 #[derive(Args, Debug)]
 pub struct UnbindArgs {
-    /// Config. May be repeated
+    /// Config key. May be repeated
     #[arg(short, long = "key", value_name = "KEY", required_unless_present = "prefixes", add = complete::keys())]
     keys: Vec<String>,
     /// Key prefix of several configs. May be repeated
@@ -122,7 +122,6 @@ pub struct UnbindArgs {
     change: ChangeArgs,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
     let project = invocation.project()?;
     match command {
@@ -195,7 +194,7 @@ async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNa
     }
 }
 
-/// Creates the schema, or a version after the newest one.
+/// Creates the schema, or adds a version if the schema exists.
 async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) -> Result {
     let schema: Document = document::argument(&args.schema)?;
     let mode = args.mode.map(|mode| match mode {

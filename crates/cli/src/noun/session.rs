@@ -42,7 +42,6 @@ pub struct RevokeArgs {
     user: UserArgs,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: SessionCommand) -> Result {
     match command {
         SessionCommand::List(user) => {

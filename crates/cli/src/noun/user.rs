@@ -96,7 +96,6 @@ pub struct DeactivateArgs {
     revoke_api_keys: bool,
 }
 
-/// Runs the command.
 pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
     let (client, out) = (invocation.client()?, &invocation.out);
     let call = |method, path: &[&str]| client.call(method, &[&["users"], path].concat());

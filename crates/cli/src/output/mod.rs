@@ -52,7 +52,7 @@ pub struct Output {
 }
 
 impl Output {
-    /// Standard output. Without a format, the command decides.
+    /// Wraps standard output. If `format` is `None`, each command uses its default format.
     pub fn new(format: Option<Format>) -> Self {
         Self { format, terminal: Term::stdout() }
     }
@@ -73,8 +73,7 @@ impl Output {
         columns.or_else(|| self.terminal.size_checked().map(|(_, columns)| usize::from(columns)))
     }
 
-    /// Prints text as it is. If the reader has closed the pipe, like `head`, the command ends without a
-    /// failure.
+    /// Prints text as it is. If the reader has closed the pipe, as `head` does, the command ends without a failure.
     pub fn bytes(&self, bytes: &[u8]) -> Result {
         (&self.terminal).write_all(bytes).map_err(|error| match error.kind() {
             io::ErrorKind::BrokenPipe => Failure::silent(exit::DONE),
@@ -137,8 +136,8 @@ impl Output {
         self.bytes(text.as_bytes())
     }
 
-    /// Prints a document. By default, a terminal gets it formatted, and a pipe gets its exact bytes and a line break.
-    /// `-o raw` prints only the bytes.
+    /// Prints a document. By default, pretty-prints it to a terminal, and writes its exact bytes and a line break to a
+    /// pipe. `-o raw` prints only the bytes.
     pub fn document(&self, document: &Document) -> Result {
         match self.format {
             Some(Format::Raw) => self.bytes(document.as_str().as_bytes()),

@@ -14,7 +14,7 @@ pub struct ListTable<T> {
 }
 
 impl<T> ListTable<T> {
-    /// A table of, for example, `projects`. The first column has the names.
+    /// Creates a table whose first column shows the item names. `what` is a plural noun, such as `projects`.
     pub fn new(what: &'static str, heading: &'static str, name: Cell<T>) -> Self {
         Self { what, columns: vec![(heading, name)] }
     }

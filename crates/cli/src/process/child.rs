@@ -22,7 +22,7 @@ pub struct Child {
 }
 
 impl Child {
-    /// Starts a command. The failure has the exit status that shells use.
+    /// Starts a command. On failure, the exit status is 127 (not found) or 126 (not executable), as in a shell.
     pub fn start(mut command: Command) -> Result<Self> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
         orphans::adopt();

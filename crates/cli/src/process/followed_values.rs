@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 /// The name of the copy in its folder.
 const COPY: &str = "values";
-/// Interval at which the age of the copy is stored.
+/// Interval at which the stored age of the copy is updated while the configs do not change.
 const CONFIRM: Duration = Duration::from_secs(30);
 
 /// The configs of a command. Dropping this ends the updates.
@@ -36,7 +36,7 @@ impl FollowedValues {
                 None
             })
         });
-        // The folder may contain the values of another command.
+        // Use the copy only if it has the same keys and prefixes: another command may have written it.
         let names: Vec<String> = patterns.iter().map(ToString::to_string).collect();
         let copy = copy.filter(|((copied, _), _)| *copied == names).map(|((_, state), age)| (state, age));
         let replica = copy.map(|(state, age)| Replica::from_copy(state, age)).unwrap_or_default();
@@ -44,7 +44,7 @@ impl FollowedValues {
         let (mut tasks, upstream) = (JoinSet::new(), (invocation.environment()?, selection(&patterns)?));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica }.run());
         let answered = receiver.wait_for(|replica| replica.is_confirmed() || replica.trouble.is_some()).await;
-        // The follower runs as long as its task exists.
+        // An error is not expected: the follower keeps the channel open while its task exists.
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
         if let (false, Some(trouble)) = (replica.is_confirmed(), &replica.trouble) {
             let Some(age) = replica.age() else { return Err(trouble.as_ref().clone()) };
@@ -67,7 +67,7 @@ impl FollowedValues {
     /// Waits for a change.
     pub async fn changed(&mut self) {
         if self.replica.changed().await.is_err() {
-            // The follower runs as long as `self` exists.
+            // Not expected: the follower keeps the channel open while `self` exists.
             std::future::pending::<()>().await;
         }
     }
@@ -88,7 +88,8 @@ struct ValuesCopy {
 }
 
 impl ValuesCopy {
-    /// Writes the configs if they have changed, and their age. After an error, the previous copy stays.
+    /// Stores the age of the configs, and also the configs if they have changed. After an error, the previous copy
+    /// stays.
     fn update(&mut self, replica: &Replica) {
         let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) else { return };
         let age = replica.age().unwrap_or_default();

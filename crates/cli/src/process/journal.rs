@@ -21,7 +21,8 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Opens the journal in a folder. Fails if it is damaged, because the command would run again for every config.
+    /// Opens the journal in a folder. Fails if the journal is damaged: starting with an empty journal would run the
+    /// command again for every config.
     pub fn open(path: &Path) -> Result<Self> {
         let failed = |error| {
             let failure = Failure::usage(format!("the folder {} cannot be used: {error}", path.display()));

@@ -15,7 +15,7 @@ pub struct Variables {
 }
 
 impl Variables {
-    /// Adds the values of a config: `port` in the config `web` becomes `WEB_PORT`, or `PORT` without the key.
+    /// Adds the values of a config: `port` in the config `web` becomes `WEB_PORT`, or `PORT` if `with_key` is false.
     /// The value of a list is its JSON text. `null` is skipped.
     pub fn add(&mut self, key: &str, document: &Document, with_key: bool) -> Result {
         for leaf in leaves(document, false) {

@@ -152,8 +152,8 @@ fn newest(
             Ok(WatchUpdate::Deleted(deleted)) => &deleted.key,
             Ok(WatchUpdate::Synced { .. }) | Err(_) => return true,
         };
-        // Mark the key as seen now. If its event in the first snapshot is dropped here, the config would otherwise
-        // count as deleted.
+        // Mark the key as seen now, because its event from the first snapshot may be dropped here. A key that is unseen
+        // at the end of that snapshot counts as deleted.
         if let Some(journal) = journal {
             journal.see(key);
         }

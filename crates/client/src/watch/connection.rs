@@ -40,12 +40,13 @@ impl Connection {
         }
     }
 
-    /// Opens the stream at the position, or from the start if the cluster does not have this position.
+    /// Resumes the stream after the last complete revision. Starts a new watch if the cluster does not have that
+    /// revision.
     pub(super) async fn connect(&mut self) -> Result<(), Error> {
         let mut answer = self.open().await;
         if matches!(&answer, Err(error) if error.code() == Some(Code::Behind)) {
-            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. It
-            // needs a leader, so it never returns an outdated state.
+            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. This
+            // cannot return an outdated state, because a new watch needs a leader.
             self.delivered.forget_revisions();
             answer = self.open().await;
         }

@@ -24,7 +24,7 @@ impl DeliveredConfigs {
         self.synced
     }
 
-    /// Returns whether a response is from another cluster than the delivered configs.
+    /// Whether a response and the delivered configs come from different clusters.
     pub(super) fn is_from_other_cluster(&self, origin: &ConfigOrigin) -> bool {
         self.synced.is_some() && self.origin.cluster_id != origin.cluster_id
     }
@@ -36,8 +36,8 @@ impl DeliveredConfigs {
         }
     }
 
-    /// Discards the revisions, because they are from another history. The next snapshot delivers every config again,
-    /// and missing configs as deleted.
+    /// Discards the revisions, because they are from another history. The next snapshot then delivers every config
+    /// again, and reports missing configs as deleted.
     pub(super) fn forget_revisions(&mut self) {
         self.synced = None;
         self.revisions.values_mut().for_each(|revision| *revision = 0);
@@ -85,7 +85,7 @@ impl DeliveredConfigs {
     }
 
     fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<WatchUpdate>) {
-        // An unknown config was already deleted, so this event is a duplicate.
+        // If the key is unknown, its deletion was already delivered, and this event is a duplicate.
         if self.revisions.remove(&meta.key).is_some() {
             out.push_back(WatchUpdate::Deleted(ConfigDeletion {
                 key: meta.key,

@@ -69,9 +69,9 @@ pub struct ConfigDeletion {
     pub key: String,
     /// The revision of the deletion, or a later one.
     pub revision: u64,
-    /// The actor; `None` if the deletion happened during an interruption.
+    /// The actor; `None` if the deletion happened while the watch was disconnected.
     pub deleted_by: Option<String>,
-    /// When the config was deleted; `None` if the deletion happened during an interruption.
+    /// When the config was deleted; `None` if the deletion happened while the watch was disconnected.
     pub deleted_at: Option<String>,
 }
 

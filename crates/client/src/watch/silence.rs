@@ -7,15 +7,15 @@ use tokio::time::Instant;
 /// The timeout until the server's bookmark interval is known: the maximum of `http.watch_heartbeat_ms`, plus a margin
 /// for delays.
 const SILENCE_MAX: Duration = Duration::from_secs(75);
-/// The minimum timeout. A suspended process receives its events in a burst, so it measures too short an interval.
+/// The minimum timeout. A suspended process receives its events in a burst, so the measured interval can be too short.
 const SILENCE_MIN: Duration = Duration::from_secs(30);
 /// The additional time for a slow network.
 const DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Tracks how long a server has been silent.
 ///
-/// Without changes, a server sends a bookmark at a fixed interval. The first bookmark reveals the interval, so a node
-/// that has vanished without closing its connections is detected sooner.
+/// Without changes, a server sends a bookmark at a fixed interval. The first bookmark reveals the interval, and the
+/// timeout is shortened to match. A node that has vanished without closing its connections is then detected sooner.
 #[derive(Debug)]
 pub(super) struct Silence {
     began: Instant,

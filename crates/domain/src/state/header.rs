@@ -31,7 +31,8 @@ pub struct Header {
 }
 
 impl Header {
-    /// `None` in format version 1, whose state must equal that of the previous release.
+    /// The member changes, for updating. `None` in format version 1: the previous release does not record them, and the
+    /// state must be identical on both releases.
     pub(super) fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
         (self.active_version >= 2).then_some(&mut self.member_changes)
     }

@@ -13,8 +13,8 @@ use std::ops::Bound;
 pub struct LayerStack<'a> {
     /// The layers that make the document, from the environment down; empty if the config does not exist.
     pub layers: Vec<&'a Config>,
-    /// The highest revision of any layer, deletion or base link from the environment down to the last of `layers`. The
-    /// value increases with every change to the document.
+    /// The newest revision that wrote or deleted a layer or changed a base, in the environments from the config's own
+    /// down to the lowest one in `layers`. The value increases with every change to the document.
     pub revision: Revision,
     /// The layer whose binding applies. This layer may be below all of `layers`.
     pub bound: Option<&'a Config>,

@@ -68,8 +68,8 @@ pub struct State {
     bound: OrdMap<SchemaId, OrdSet<ConfigId>>,
     /// Derived: the usage of each project; projects without usage have no entry.
     usage: OrdMap<ProjectName, Usage>,
-    /// Derived: the configs that follow each schema, by the revision of their last change. There is one set per schema,
-    /// not per revision: a small set takes as much memory as a set of sixteen entries.
+    /// Derived: the configs that follow each schema, by the revision of their last change. One set per revision would
+    /// waste memory, because even a small set takes as much as a set of sixteen entries.
     followers_by_age: OrdMap<SchemaId, OrdSet<(Revision, ConfigId)>>,
     /// Derived: the stored receipts by their revision, the oldest first.
     answers_by_age: OrdMap<Revision, Digest>,
@@ -139,7 +139,6 @@ impl State {
         self.epochs.keys()
     }
 
-    /// One project.
     pub fn project(&self, name: &ProjectName) -> Option<&Project> {
         self.projects.get(name)
     }
@@ -150,7 +149,6 @@ impl State {
         self.projects.range((start, Bound::Unbounded)).map(|(_, project)| project)
     }
 
-    /// One environment.
     pub fn environment(&self, id: &EnvironmentId) -> Option<&Environment> {
         self.environments.get(id)
     }
@@ -166,7 +164,6 @@ impl State {
         self.environments.range(start..).map(|(_, e)| e).take_while(move |e| e.id.project == *project)
     }
 
-    /// One schema.
     pub fn schema(&self, id: &SchemaId) -> Option<&Schema> {
         self.schemas.get(id)
     }
@@ -194,7 +191,6 @@ impl State {
         false
     }
 
-    /// One config.
     pub fn config(&self, id: &ConfigId) -> Option<&Config> {
         self.configs.get(id).map(Arc::as_ref)
     }
@@ -301,7 +297,6 @@ impl State {
         self.retired_members.contains_key(&id)
     }
 
-    /// One API key.
     pub fn api_key(&self, key: &KeyRef) -> Option<&ApiKey> {
         self.api_keys.get(key)
     }

@@ -80,7 +80,7 @@ impl State {
     pub(super) fn begin_anew(&mut self, cluster_id: &ClusterId, from: Revision, now: Revision) {
         self.header.cluster_id = Some(cluster_id.clone());
         self.header.gaps = self.header.gaps.continued(from.0, now.0);
-        // The audit log in the database may be newer than the backup.
+        // Drop the anchor, because the audit log in the database may be newer than the backup.
         self.header.audit_anchor = None;
         // The maintenance mode and the members of the old cluster do not carry over.
         self.header.read_only = false;

@@ -16,8 +16,8 @@ impl State {
     }
 
     /// The number after `last` in a series of versions. The first version after a restore is at least the revision of
-    /// the restore. A version is never greater than the revision that created it, so no client has seen the new number
-    /// with other contents.
+    /// the restore. No client can have seen that number: the restore's revision is above all earlier revisions, and a
+    /// version is never greater than the revision that created it.
     pub(super) fn next_number(&self, last: u64) -> u64 {
         (last + 1).max(self.header.gaps.resumed_at())
     }

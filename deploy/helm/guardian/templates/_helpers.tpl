@@ -35,7 +35,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if .Values.http.tls.secretName }}https{{ else }}http{{ end -}}
 {{- end }}
 
-{{/* The URL of a host, from a list of the context and the host. */}}
+{{/* The URL of a host. Takes a list: the template context and the host. */}}
 {{- define "guardian.url" -}}
 {{- $context := first . -}}
 {{- printf "%s://%s:%d" (include "guardian.scheme" $context) (last .) (int $context.Values.http.port) -}}
@@ -46,7 +46,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- include "guardian.url" (list . (printf "%s.%s.svc" (include "guardian.name" .) .Release.Namespace)) -}}
 {{- end }}
 
-{{/* The request of a probe, from a list of the context and the path. */}}
+{{/* The request of a probe. Takes a list: the template context and the path. */}}
 {{- define "guardian.probe" -}}
 path: {{ last . }}
 port: http
@@ -96,7 +96,7 @@ capabilities:
 {{- if .Values.backup.volume }}/var/backups/guardian{{ else }}{{ trimSuffix "/" .Values.backup.bucket }}{{ end -}}
 {{- end }}
 
-{{/* The settings that all nodes have. Only the environment of a pod differs. */}}
+{{/* The settings that all nodes share. Values that differ between pods are environment variables. */}}
 {{- define "guardian.settings" -}}
 {{- $own := dict
   "cluster" (dict "id" (include "guardian.clusterId" .))
@@ -141,7 +141,7 @@ api_url = "{{ include "guardian.url" (list $ $host) }}"
 {{- .Values.extraSettings }}
 {{- end }}
 
-{{/* The environment of a node. */}}
+{{/* The environment variables of a node. */}}
 {{- define "guardian.env" -}}
 {{- $pod := printf "$(GUARDIAN__NODE__NAME).%s" (include "guardian.podDomain" .) -}}
 - name: GUARDIAN__NODE__NAME
@@ -179,7 +179,7 @@ api_url = "{{ include "guardian.url" (list $ $host) }}"
 - name: secrets
   mountPath: /etc/guardian/secrets
   readOnly: true
-# No subPath: such files would not follow the Secret.
+# No subPath: files mounted that way are not updated when the Secret changes.
 - name: peer-tls
   mountPath: /etc/guardian/peer-tls
   readOnly: true
@@ -204,7 +204,7 @@ api_url = "{{ include "guardian.url" (list $ $host) }}"
 {{- end }}
 {{- end }}
 
-{{/* The pod of a Job, from a list of the context, its component and its arguments. */}}
+{{/* The pod of a Job. Takes a list: the template context, the component name and the command's arguments. */}}
 {{- define "guardian.jobPod" -}}
 {{- $component := index . 1 }}
 {{- $arguments := last . }}

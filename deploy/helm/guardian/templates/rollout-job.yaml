@@ -1,4 +1,4 @@
-{{- /* After an upgrade, restarts one pod at a time, where Kubernetes cannot do it. */ -}}
+{{- /* With the update strategy OnDelete, this Job restarts one pod at a time after an upgrade. */ -}}
 {{- if eq (include "guardian.updateStrategy" .) "OnDelete" }}
 {{- $name := printf "%s-rollout" (include "guardian.name" .) }}
 apiVersion: v1

@@ -1,4 +1,4 @@
-{{- /* Creates the Secrets that are missing, and renews certificates every day if it is time. */ -}}
+{{- /* Creates missing Secrets. A daily run renews the certificates that are due. */ -}}
 {{- $certificates := eq .Values.peerTls.source "job" }}
 {{- if or $certificates (not .Values.secrets.existingSecret) }}
 {{- $name := printf "%s-pki" (include "guardian.name" .) }}
@@ -39,7 +39,7 @@ subjects:
     name: {{ $name }}
     namespace: {{ .Release.Namespace }}
 ---
-# Jobs cannot be changed, so another version of it has another name.
+# Jobs are immutable, so the name contains a hash of the pod: a changed pod creates a new Job.
 apiVersion: batch/v1
 kind: Job
 metadata:

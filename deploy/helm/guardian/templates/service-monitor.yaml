@@ -9,7 +9,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The Service that also contains nodes that are not ready.
+  # Selects the peer Service, because it also includes nodes that are not ready.
   selector:
     matchLabels:
       app.kubernetes.io/name: guardian

@@ -13,7 +13,7 @@ spec:
   # The nodes form the cluster together, so none is ready before all have started.
   podManagementPolicy: Parallel
   {{- if eq (include "guardian.updateStrategy" .) "RollingUpdate" }}
-  # The partition must be written out: without it, Kubernetes 1.37 creates an unavailable pod again at the old revision.
+  # Set the partition explicitly. Without it, Kubernetes 1.37 recreates an unavailable pod at the old revision.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:

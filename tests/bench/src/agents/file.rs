@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep};
 const DEADLINE: Duration = Duration::from_mins(2);
 /// Pause between two checks of the files.
 const PAUSE: Duration = Duration::from_millis(20);
-/// Maximum error of a file's time, in microseconds. The kernel uses the last tick of its clock, so the time may be too
-/// early.
+/// Maximum error of a file's timestamp, in microseconds. The kernel uses the time of its last clock tick, so the
+/// timestamp may be too early.
 const TICK_US: u64 = 10_000;
 
 /// Microseconds since 1970.
@@ -26,8 +26,8 @@ pub fn document(number: u64, bytes: usize) -> String {
     format!("{{\"number\":{number},\"padding\":\"{}\"}}", "x".repeat(bytes))
 }
 
-/// Waits until each file has the document with this number, which was written after `since_us`. Returns the
-/// times of the files, in microseconds since 1970.
+/// Waits until each file has the document with this number, which was written after `since_us`. Returns the timestamps
+/// of the files, in microseconds since 1970.
 ///
 /// Agents rename each file to its final path, which sets its change time (ctime). So no file watcher is needed.
 pub async fn wait(files: &[PathBuf], number: u64, since_us: u64) -> Result<Vec<u64>> {

@@ -11,7 +11,7 @@ use super::Settings;
 use crate::guardian::Guardian;
 use crate::scale::server::{End, Server};
 
-/// The name of the settings in the folder of an agent.
+/// The name of the settings file in the folder of an agent.
 const SETTINGS: &str = "agent.toml";
 
 /// The running agents.
@@ -23,7 +23,7 @@ pub struct Fleet {
 }
 
 impl Fleet {
-    /// Starts the agents. The key of each config contains the number of agents that follow it.
+    /// Starts the agents. Each config is named after the number of agents that subscribe to it.
     pub fn start(settings: &Settings, guardian: &Guardian) -> Result<Self> {
         let (folder, agents) = (settings.agents_dir.clone(), settings.agents);
         let mut fleet = Self { folder, agents, processes: Vec::new() };
@@ -48,7 +48,7 @@ impl Fleet {
         Ok(fleet)
     }
 
-    /// The files of the config that this number of agents follow.
+    /// The files to which the agents write the config that has `receivers` subscribed agents.
     pub fn files(&self, receivers: usize) -> Vec<PathBuf> {
         let agents = (0..self.agents).filter(|agent| receives(*agent, receivers, self.agents));
         agents.map(|agent| self.home(agent).join(file(&key(receivers)))).collect()
@@ -67,7 +67,7 @@ impl Fleet {
     }
 }
 
-/// The key of the config that this number of agents follow.
+/// The key of the config that has `receivers` subscribed agents.
 pub fn key(receivers: usize) -> String {
     format!("agents.{receivers}")
 }
@@ -82,7 +82,7 @@ fn receives(agent: usize, receivers: usize, agents: usize) -> bool {
     (agent + 1) * receivers / agents > agent * receivers / agents
 }
 
-/// Writes the settings of an agent that has one file for each key. Returns their path.
+/// Writes the settings of an agent that has one file for each key. Returns the path of the settings file.
 pub fn write_settings(folder: &Path, guardian: &Guardian, keys: &[String]) -> Result<PathBuf> {
     fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
     fs::write(folder.join("api.key"), guardian.api_key())?;

@@ -2,7 +2,7 @@
 //! measures the memory of a single agent.
 //!
 //! In production, each agent runs on a separate machine. Here, all agents share the cores with the nodes. Their files
-//! should be in memory, because in production 1,000 agents do not flush to one disk.
+//! should be on an in-memory file system, because in production 1,000 agents do not flush to one disk.
 
 mod alone;
 mod file;
@@ -25,7 +25,7 @@ pub use settings::Settings;
 
 /// Size of the padding in a changed document.
 const PADDING_BYTES: usize = 232;
-/// Pause after a change. Agents write their copies within a second.
+/// Pause after a change. Within a second, each agent also saves the change in its copy of the state on disk.
 const PACE: Duration = Duration::from_millis(1500);
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 120_000_000;
@@ -97,14 +97,14 @@ fn print_header(settings: &Settings) -> Result<()> {
     Ok(())
 }
 
-/// The CPU seconds per second of the idle nodes.
+/// The CPU usage of the idle nodes, in CPU seconds per second.
 async fn idle_share(guardian: &Guardian, seconds: f64) -> Result<f64> {
     let (before, began) = (cpu::total_seconds(guardian.pids())?, Instant::now());
     sleep(Duration::from_secs_f64(seconds)).await;
     Ok((cpu::total_seconds(guardian.pids())? - before) / began.elapsed().as_secs_f64())
 }
 
-/// Repeatedly changes the config that this number of agents follow, and prints a line of results.
+/// Repeatedly changes the config that has `receivers` subscribed agents, and prints a line of results.
 async fn row(
     settings: &Settings,
     guardian: &Guardian,

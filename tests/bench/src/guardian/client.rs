@@ -51,7 +51,6 @@ impl GuardianClient {
         Ok((head.status, body))
     }
 
-    /// Sends a GET request.
     pub async fn get(&mut self, uri: Uri) -> Result<(StatusCode, Bytes)> {
         self.send(Method::GET, uri, self.headers.read.clone(), Bytes::new()).await
     }

@@ -89,7 +89,6 @@ impl Guardian {
         self.register(SCHEMA, &schema()).await
     }
 
-    /// Registers a schema.
     pub async fn register(&self, name: &str, schema: &Value) -> Result<()> {
         let path = format!("{}/schemas", self.project_path()).parse()?;
         let schema = guardian_api::Document::new(schema.to_string())?;
@@ -112,17 +111,14 @@ impl Guardian {
         format!("servers = {urls:?}\nproject = {project:?}\nenvironment = {environment:?}\n")
     }
 
-    /// The environment's name.
     pub fn environment(&self) -> &str {
         &self.dev.environment
     }
 
-    /// The project's path.
     pub fn project_path(&self) -> String {
         format!("/api/v1/projects/{}", self.dev.project)
     }
 
-    /// The environment's path.
     pub fn environment_path(&self) -> String {
         format!("{}/environments/{}", self.project_path(), self.dev.environment)
     }
@@ -147,7 +143,7 @@ impl Guardian {
         authority(&self.dev.nodes[node].url)
     }
 
-    /// The address of a node, and the request that watches a key there.
+    /// The address of a node, and the HTTP request that watches a key prefix on that node.
     pub fn watch_request(&self, node: usize, prefix: &str) -> Result<(&str, String)> {
         let Dev { api_key, nodes, .. } = &self.dev;
         let authority = authority(&nodes[node].url)?;

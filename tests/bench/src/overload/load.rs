@@ -22,14 +22,15 @@ use crate::guardian::{Guardian, text};
 
 /// Number of configs of a tenant.
 const CONFIGS: usize = 100;
-/// Load before the measurement. Longer than a node delays a refusal.
+/// Duration of the load before the measurement. It exceeds the time for which a node may delay a refusal.
 const WARM_UP: Duration = Duration::from_secs(5);
-/// The elements of a costly document, and the rules that its schema has for each. A check takes tens of milliseconds.
+/// Number of array elements in a costly document, and number of schema rules for each element. Validating such a
+/// document takes tens of milliseconds.
 const COSTLY_ELEMENTS: usize = 1000;
 const COSTLY_RULES: usize = 1000;
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 60_000_000;
-/// A request that is this late is not sent, because the connection is still busy.
+/// A request is skipped if its connection is still busy this long after the request was due.
 const LATE_MAX: Duration = Duration::from_secs(1);
 /// Time limit of a request. The nodes answer earlier.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
@@ -44,7 +45,7 @@ static NEXT_VALUE: AtomicU64 = AtomicU64::new(0);
 pub struct Tenant {
     configs: String,
     authorization: String,
-    /// The elements of each document after the first.
+    /// The text of all array elements but the first in a document. Empty unless writes are costly.
     padding: String,
 }
 
@@ -123,7 +124,7 @@ pub struct Sample {
     pub refused: u64,
     /// Refusals without `Retry-After`.
     pub unannounced: u64,
-    /// All other failures, and the first of them.
+    /// The number of all other failures. `failure` describes the first one.
     pub failed: u64,
     pub failure: Option<String>,
     /// Time from when a request was due until it succeeded.
@@ -136,7 +137,7 @@ impl Sample {
         Ok(Self { offered: 0, good: 0, refused: 0, unannounced: 0, failed: 0, failure: None, latency_us })
     }
 
-    /// Adds another turn.
+    /// Adds the results of another measurement of the same load.
     pub fn add(&mut self, other: Self) -> Result<()> {
         self.offered += other.offered;
         self.good += other.good;
@@ -172,8 +173,8 @@ pub async fn send(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sa
     send_to(nodes(guardian)?, tenant.clone(), pace).await
 }
 
-/// As [`send`], on a separate thread, so that the latencies contain no waiting for the requests of another tenant in
-/// this process.
+/// As [`send`], but on a separate thread. Otherwise the latencies would include the time that this process spends on
+/// another tenant's requests.
 pub async fn send_apart(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sample> {
     let sending = send_to(nodes(guardian)?, tenant.clone(), pace);
     let thread =

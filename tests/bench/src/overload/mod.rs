@@ -1,8 +1,9 @@
 //! Measures a cluster under a load of many times its capacity.
 //!
 //! A busy tenant sends writes and reads in an open loop, and a second tenant sends a few requests per second. The
-//! generator shares the cores with the nodes. It cannot send ten times as many cheap writes as the nodes can answer, so
-//! most of them wait for their connection. With costly writes, the whole load reaches the nodes.
+//! generator shares the cores with the nodes. If writes are cheap, the generator cannot send ten times as many as the
+//! nodes can answer, so most writes wait for a free connection. If writes are costly (slow to validate), the whole load
+//! reaches the nodes.
 
 mod load;
 mod settings;
@@ -27,8 +28,8 @@ const NAIVE_RETRIES: u32 = 3;
 const COSTLY_CONNECTIONS_MAX: usize = 18_000;
 /// The fraction of the intended load that must reach the nodes if writes are costly.
 const OFFERED_MIN: f64 = 0.9;
-/// The time between two requests of one connection if writes are costly, in seconds. Longer than a node delays a
-/// refusal, so that no request waits for its connection.
+/// The time between two requests of one connection if writes are costly, in seconds. It exceeds the time for which a
+/// node may delay a refusal, so that no request waits for its connection.
 const COSTLY_INTERVAL_SECONDS: f64 = 5.0;
 
 /// Measures and prints one line for each load. Fails if a limit is exceeded.
@@ -61,7 +62,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
             let reached = float(flood.busy.offered) / float(results.peak.good);
             println!("  {reached:.1} times the highest throughput reached the nodes");
             let mut faults = results.faults(flood, settings);
-            // A naive client is still busy with its retries when its next request is due.
+            // Loads with retries are exempt: such a client is still retrying when its next request is due.
             if is_costly && flood.retries == 0 && reached < OFFERED_MIN * settings.factor {
                 faults.push("too few requests reached the nodes".to_owned());
             }
@@ -82,7 +83,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
 struct Results {
     /// The other tenant without any load.
     alone: Sample,
-    /// The busy tenant in a closed loop, beside the other tenant.
+    /// The busy tenant in a closed loop, while the other tenant also sends requests.
     peak: Sample,
     floods: Vec<Flood>,
 }

@@ -68,7 +68,6 @@ impl EtcdNode {
         Ok(node)
     }
 
-    /// The node's version.
     pub async fn version(&self) -> Result<String> {
         self.etcd.version().await
     }

@@ -33,13 +33,13 @@ const SETTLES_WITHIN: Duration = Duration::from_mins(5);
 /// Duration of the puts before a SIGKILL. The node replays them when it restarts.
 const BEFORE_KILL: Duration = Duration::from_secs(1);
 
-/// A node that grows, and one that keeps the first size.
+/// A node whose number of configs grows, and a baseline node that stays at the first size.
 struct Pair<N> {
     grown: N,
     base: N,
     /// Number of configs in the growing node.
     configs: usize,
-    /// Number of configs in the other node.
+    /// Number of configs in the baseline node.
     base_configs: usize,
 }
 
@@ -112,7 +112,7 @@ async fn grow(settings: &Settings, report: &mut Report) -> Result<()> {
     Ok(())
 }
 
-/// Creates the missing configs up to `size`. The first call also fills the other node.
+/// Creates the missing configs up to `size`. The first call also fills the baseline node.
 async fn fill<N: Node>(settings: &Settings, pair: &mut Pair<N>, size: usize) -> Result<Growth> {
     if pair.configs == 0 {
         create(settings, &pair.base, 0, pair.base_configs).await?;
@@ -155,7 +155,7 @@ async fn put_in_turns<N: Node>(settings: &Settings, pair: &Pair<N>, growth: &mut
     Ok(())
 }
 
-/// Puts to random configs of a node from all clients.
+/// All clients update random configs of one node.
 async fn put<N: Node>(settings: &Settings, node: &N, keys: usize, measured: Duration) -> Result<Outcome> {
     let mut clients = Vec::new();
     for _ in 0..settings.clients {

@@ -128,7 +128,6 @@ impl Puts {
 #[derive(Debug)]
 pub struct Listing {
     pub what: String,
-    /// The number of configs.
     pub configs: usize,
     pub read: Read,
     pub seconds: f64,

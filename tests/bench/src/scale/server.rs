@@ -76,7 +76,6 @@ impl Server {
         Ok(())
     }
 
-    /// The memory of the process.
     pub fn memory(&self) -> Result<Memory> {
         let path = format!("/proc/{}/status", self.pid);
         let status = fs::read_to_string(&path).with_context(|| path.clone())?;
@@ -91,7 +90,6 @@ impl Server {
         Ok(Memory { resident: field("VmRSS:")?, anonymous: field("RssAnon:")?, peak: field("VmHWM:")? })
     }
 
-    /// Resets the peak.
     pub fn reset_peak(&self) -> Result<()> {
         fs::write(format!("/proc/{}/clear_refs", self.pid), RESET_PEAK).context("reset the memory's peak")
     }

@@ -82,8 +82,8 @@ pub struct Events {
     _open: oneshot::Sender<()>,
 }
 
-/// The single request of a watch, in a stream that stays open as long as the watch does. If the stream never
-/// ended, the connection would never close.
+/// The request stream of a watch. It yields one request and stays open until the watch is dropped. It must end then, or
+/// the connection would never close.
 struct Requests {
     create: Option<WatchRequest>,
     ended: oneshot::Receiver<()>,

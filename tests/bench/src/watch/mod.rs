@@ -26,9 +26,9 @@ use crate::settings::Settings;
 
 /// The watched key.
 const KEY: &str = "watched";
-/// Bytes around the number in each value.
+/// Bytes of padding in each value, in addition to the number of the write.
 const PADDING_BYTES: usize = 232;
-/// Writes in one cell.
+/// Number of writes in one measurement.
 const WRITES: u64 = 100;
 /// Minimum interval between two writes.
 const PACE: Duration = Duration::from_millis(100);
@@ -44,10 +44,10 @@ trait Watchable: Cluster + Sync {
     /// An open watch.
     type Watch: Watch;
 
-    /// Writes the number to the watched key.
+    /// Writes `value` to the watched key.
     fn write(&self, client: &mut Self::Client, value: String) -> impl Future<Output = Result<()>>;
 
-    /// Opens a watch at a node; ready for the next write when this returns.
+    /// Opens a watch at a node. The watch receives every write that is made after this call returns.
     fn watch(&self, node: usize) -> impl Future<Output = Result<Self::Watch>>;
 }
 

@@ -74,8 +74,9 @@ async fn refused(stage: &mut Stage, tail: &Tail, damaged: usize, what: &str) -> 
 /// F13: the tail of a dead node's log is torn: truncated within the unflushed bytes, or followed by zeros.
 /// The node must start and get the lost entries from the others.
 ///
-/// Only unflushed bytes are truncated; they are found by cutting the power of a node with slow flushes. A crash affects
-/// no other bytes, and a member that loses acknowledged entries must not rejoin (see F13-acked).
+/// Only unflushed bytes are truncated. To find them, the scenario slows down the flushes of a node and cuts its power.
+/// Flushed bytes stay, because a crash cannot affect them, and because a member that loses acknowledged entries must
+/// not rejoin (see F13-acked).
 ///
 /// If the last sector is zeroed and the zeros begin inside a complete record, the node must refuse to start: it cannot
 /// distinguish this from a damaged acknowledged record. Real power cuts leave zeros too (ext4 extends a file to the
@@ -116,8 +117,8 @@ pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Whether zeroing the file from offset `at` leaves a partial record. Records begin with zero bytes, so the record must
-/// have a non-zero byte before `at`.
+/// Whether zeroing the file from offset `at` leaves a partial record. The record at `at` is partial only if it keeps a
+/// non-zero byte before `at`, because the first bytes of a record are zero anyway.
 fn splits(tail: &Tail, at: usize) -> bool {
     let inside = |record: &&WalRecord| record.bytes.contains(&at);
     let record = tail.records.iter().find(inside);

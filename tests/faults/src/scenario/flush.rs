@@ -126,7 +126,8 @@ pub async fn full(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Another program keeps writing, and takes the reserve that the node releases for a checkpoint.
+/// The node has a reserve file, whose space it releases for a checkpoint. Here, another program keeps writing and uses
+/// up that space.
 async fn takes_the_reserve(stage: &mut Stage) -> anyhow::Result<()> {
     /// Longer than the time between two checkpoints.
     const FILL_TIME: Duration = Duration::from_secs(7);
@@ -165,8 +166,8 @@ async fn serves_all_the_same(stage: &mut Stage, key: &str) -> anyhow::Result<()>
     stage.demand(status == 200, || format!("reading on a full disk: {status}"));
     let any = Some(("If-Match", "*"));
     let (status, answer) = stage.cluster.ask(SMALL, Method::DELETE, &path, any, None).await?;
-    // Without the reserve, deletions may be refused too. If a checkpoint releases the reserve, the ballast file takes
-    // its space.
+    // A node that has lost its reserve file may refuse deletions too. That happens if a checkpoint releases the
+    // reserve, and the test's ballast file then takes the space.
     let has_reserve = stage.cluster.node(SMALL).data_dir().join("reserve").exists();
     stage.demand(status == 200 || status == 204 || status == 507 && !has_reserve, || {
         format!("deleting on a full disk: {status} {answer}")

@@ -66,7 +66,6 @@ const DISKS: ClusterOptions = ClusterOptions { disks: Some((&[0, 1, 2], 256)), s
 /// A snapshot every few entries.
 const SNAPSHOTS: ClusterOptions = ClusterOptions { disks: None, snapshot_every: Some(snapshot::EVERY) };
 
-/// All scenarios.
 pub const SCENARIOS: &[Scenario] = &[
     Scenario {
         id: "F1",

@@ -12,7 +12,7 @@ const SHORT_RUN: Duration = Duration::from_secs(10);
 /// During a pause of at least this length, the other nodes must elect a new leader.
 const ELECTED_MS: u64 = 2500;
 const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
-/// Time between the request to the paused leader and its resumption.
+/// Time between sending a request to the paused leader and resuming the leader.
 const QUEUED: Duration = Duration::from_millis(50);
 
 /// F3: SIGSTOP of the leader for 0.1 to 10 s, then SIGCONT.

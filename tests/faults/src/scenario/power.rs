@@ -53,8 +53,8 @@ async fn power_off(stage: &mut Stage, victims: &[usize]) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// P1: every flush of every node reports success without being performed, and then all nodes lose power. The
-/// writes since then are lost, and the checker must report them: a control of the whole harness.
+/// P1: every flush of every node reports success without being performed, and then all nodes lose power. The unflushed
+/// writes are lost, and the checker must report them. This shows that the whole harness can detect data loss.
 pub async fn lying(stage: &mut Stage) -> anyhow::Result<()> {
     for at in 0..NODES {
         stage.cluster.node(at).signal(Signal::TERM)?;

@@ -120,7 +120,8 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
         received += usize::from(damaged.is_some());
         let ready = stage.cluster.ready(away).await;
         if stage.cluster.node(away).ended().is_some() {
-            // The bit was flipped between the check and the end of the installation.
+            // The node exited because the bit was flipped after it had verified the file, but before the installation
+            // ended.
             stage.cluster.restart(away).await?;
         } else {
             ready.context("after a damaged snapshot")?;
@@ -132,7 +133,7 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Kills the leader, damages the snapshot file that it keeps for other members (if any), and restarts it.
+/// Kills the leader, damages the snapshot file that it keeps for other members (if any), and restarts the node.
 async fn own(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.cluster.leader().await?;
     stage.cluster.node(at).kill()?;

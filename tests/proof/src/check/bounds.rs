@@ -99,7 +99,7 @@ impl<'a> RevisionBounds<'a> {
         }
     }
 
-    /// A response contains neither later changes nor anything beyond the final state.
+    /// A response must not reflect a change that was requested later, or a revision beyond the final state.
     fn check_future(&self, event: &Event, findings: &mut Findings) {
         let Some(revision) = event.outcome.revision().filter(|_| event.end.is_some()) else { return };
         if let Some(Bound { revision: made, event: Some(other) }) = self.next_change(event)
@@ -127,8 +127,8 @@ fn first_attempts(events: &[Event]) -> BTreeMap<(u64, Option<u64>), &Event> {
     firsts
 }
 
-/// The largest revision that must exist, given a response. If a refusal names a version, the revision of that version
-/// must exist.
+/// The largest revision that a response proves to exist. A refusal that names a version also proves the revision of
+/// that version.
 fn shown(event: &Event, world: &World<'_>) -> Option<u64> {
     let own = event.outcome.revision();
     let named = match (&event.operation, &event.outcome) {

@@ -142,8 +142,8 @@ impl<'a> Commits<'a> {
     }
 
     /// Every deletion in the history that was not acknowledged must match a delete request with an unknown outcome. A
-    /// request that named a version can only match the successor of that version. The others are matched in the order
-    /// of revisions. This finds an assignment if one exists, although there may be several.
+    /// request that named a version can only match the successor of that version. The other requests are matched in the
+    /// order of revisions. This finds an assignment if one exists, although there may be several.
     pub(super) fn check_orphans(
         &self,
         events: &[Event],

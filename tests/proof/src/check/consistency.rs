@@ -1,4 +1,5 @@
-//! Checks of the truth alone: versions without gaps, increasing revisions, and no contradictions.
+//! Checks of the truth (the history that the cluster reports) in itself: versions without gaps, increasing revisions,
+//! and no contradictions.
 
 use super::commits::Commits;
 use super::report::{Findings, Rule};

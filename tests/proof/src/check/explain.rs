@@ -61,7 +61,7 @@ pub(super) fn explains(met: &StateRange<'_>, event: &Event) -> bool {
         Operation::Schema { name, guard, maximum, .. } => match code.as_str() {
             "schema_version_conflict" => met.schema_conflict(name, *guard, *current),
             "schema_breaks_documents" => met.breaks(name, *maximum, failures),
-            // A document that follows the schema was written, or a sibling version was registered.
+            // A document that follows the schema was written, or another version of the schema was registered.
             "contended" => met.changed(None),
             _ => false,
         },
@@ -176,7 +176,7 @@ impl StateRange<'_> {
     }
 
     /// Whether the key or any schema changed within this range of revisions. `None` stands for any key. One change is
-    /// enough, because the API does not specify how many changes cause the refusal.
+    /// enough, because the API does not specify how many changes cause a `contended` refusal.
     fn changed(&self, key: Option<&str>) -> bool {
         let inside = |revision: u64| self.low < revision && revision <= self.high;
         let mut schemas = self.world.truth.schemas.values().flatten();
@@ -185,8 +185,9 @@ impl StateRange<'_> {
             || keys.any(|(_, versions)| versions.iter().any(|one| inside(one.revision)))
     }
 
-    /// Whether in some state all named documents had these versions, followed the schema, and violated its new version.
-    /// Other documents are ignored, because after a conflict the server checks only the changed documents again.
+    /// Whether some state explains `failures`: each listed document had the listed version, followed the schema, and
+    /// violated the new schema version. Other documents are ignored, because after a conflict the server checks only
+    /// the changed documents again.
     fn breaks(&self, name: &str, maximum: u64, failures: &[(String, u64)]) -> bool {
         let (mut low, mut high) = (self.low, self.high);
         for (key, version) in failures {

@@ -36,7 +36,7 @@ use replays::Replays;
 use report::Findings;
 use world::World;
 
-/// Checks a history against the truth. `events` must be complete: nothing else changed the project of the scene.
+/// Checks a history against the truth. `events` must be complete: nothing else may have changed the test project.
 pub fn check(events: &[Event], truth: &Truth) -> Report {
     let mut findings = Findings::default();
     let world = World::new(truth);

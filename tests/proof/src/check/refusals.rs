@@ -1,8 +1,8 @@
 //! Refusals: some state that the operation may have observed must explain each of them.
 //!
-//! Refusals currently have no revision, so a range of revisions is searched. It starts at the revisions returned before
-//! the operation began. It ends at the changes that began after the operation ended. A refusal with a revision is
-//! checked at that revision.
+//! Refusals currently have no revision, so a range of revisions is searched. The range starts at the highest revision
+//! returned before the operation began. It ends before the first change that began after the operation ended. A refusal
+//! with a revision is checked at that revision.
 
 use super::bounds::RevisionBounds;
 use super::explain::{StateRange, explains};
@@ -33,7 +33,8 @@ pub(super) fn check(events: &[Event], bounds: &Bounds<'_>, bindings: &Bindings<'
         // A stale read may return any state, even before the creation of the project.
         let low = if fresh.stale { asked } else { time.floor(event).max(asked) };
         let (low, mut high) = revision.map_or((low, time.ceiling(event)), |exact| (exact, exact));
-        // Once another attempt has made the change, a retry is replayed without a check of its precondition.
+        // Once another attempt has made the change, a retry is replayed without a check of its precondition. So a
+        // version conflict must come from a state before that change.
         if code.ends_with("version_conflict")
             && let Some(made) = replays.made(event)
         {

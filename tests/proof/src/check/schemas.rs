@@ -1,7 +1,7 @@
 //! Documents and schemas: the history is replayed and validated without a schema library.
 //!
-//! A binding follows the newest version of a schema or is pinned to one. The history does not say which, so it is read
-//! from the operation that wrote the version.
+//! A binding follows the newest version of a schema or is pinned to one. The history does not say which, so the binding
+//! is read from the operation that wrote the version.
 
 use super::commits::Commits;
 use super::report::{Findings, Rule};
@@ -83,7 +83,7 @@ impl BoundVersion {
     }
 }
 
-/// Whether a document satisfies a schema version; true for versions not made by this crate.
+/// Whether a document satisfies a schema version; true for schema versions that this crate did not make.
 pub(super) fn is_satisfied(world: &World<'_>, schema: &SchemaRef, limit: Option<u64>) -> bool {
     let version = world.schema_version(&schema.name, schema.version);
     version.and_then(|one| one.maximum).is_none_or(|maximum| satisfies(limit, maximum))
@@ -121,7 +121,8 @@ pub(super) fn check(world: &World<'_>, bindings: &Bindings<'_>, findings: &mut F
     }
 }
 
-/// A document satisfies its schema version at the time of the write, and names it.
+/// A config version must name the schema version that applied when it was written, and its document must satisfy that
+/// schema version.
 fn check_written(
     world: &World<'_>,
     bindings: &Bindings<'_>,

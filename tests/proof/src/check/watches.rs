@@ -168,7 +168,7 @@ impl<'a> Checker<'a> {
             .copied();
         if let Some((revision, key)) = missing {
             self.wrong(at, format!("revision {revision} ({key}) is missing"));
-            // Not received before.
+            // Mark the change as received, so that it is reported only once.
             self.inside.insert((revision, key));
         }
     }

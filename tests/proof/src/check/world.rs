@@ -1,4 +1,4 @@
-//! Queries of the truth by revision.
+//! Queries by revision on the truth, which is the history that the cluster reports.
 
 use crate::event::ReturnedVersion;
 use crate::truth::{Pruning, SchemaVersion, Truth, Version};

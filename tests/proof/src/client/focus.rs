@@ -1,4 +1,5 @@
-//! Races that random choice rarely produces. While the driver sets a focus, all clients run its workload.
+//! Races that random choice rarely produces. A focus selects one such race. While the test driver has set a focus, all
+//! clients run the workload of that race.
 
 use super::choose::{Choice, Intent, bodiless};
 use crate::document::{MAXIMA, MAXIMUM_EVER, digest, document, schema_body};
@@ -35,8 +36,8 @@ impl Focus {
         }
     }
 
-    /// Whether a client starts its operations at random times. Otherwise all clients that waited for one
-    /// confirmation would start again at the same time.
+    /// Whether a client starts its operations at random times. Otherwise all clients that waited for the same
+    /// confirmation from the leader would start again at the same time.
     pub fn scatters(self, client: usize) -> bool {
         matches!(self, Self::Reads { .. }) && reads(client)
     }
@@ -90,7 +91,7 @@ impl Choice<'_> {
         Some(Intent { operation, contents: vec![body] })
     }
 
-    /// An unconditional put; half of the documents with a schema are too wide for its narrow versions.
+    /// An unconditional put; half of the bound documents exceed the maximum of their schema's narrow versions.
     fn raced_put(&mut self, key: &Key) -> Intent {
         let live = self.knowledge.key(&key.name).live;
         let guard = if live { Precondition::Present } else { Precondition::Absent };

@@ -30,7 +30,7 @@ const PAGES_MAX: usize = 1000;
 
 /// Probability that a change gets an idempotency key, if it can have one.
 const PROMISES: f64 = 0.4;
-/// Probability of an immediate retry of a change with a key and an unknown outcome.
+/// Probability that a change with an idempotency key is retried immediately after an unknown outcome.
 const INSISTS: f64 = 0.8;
 /// Probability of repeating an earlier request instead of a new one.
 const RECALLS: f64 = 0.05;
@@ -75,8 +75,8 @@ struct KeyedRequest {
 }
 
 impl<C: Caller> Client<C> {
-    /// A client that uses any of `callers`. Clients of one history have different numbers, or run one after
-    /// the other.
+    /// A client that uses any of `callers`. Clients that record into the same history concurrently must have different
+    /// numbers.
     pub fn new(number: usize, callers: Vec<C>, scene: Scene, recorder: Recorder, random: StdRng) -> Self {
         let knowledge = ClientView::new(&scene);
         let caller = number % callers.len().max(1);
@@ -147,7 +147,8 @@ impl<C: Caller> Client<C> {
             return (has_token.then(|| self.recorder.token()), intent);
         }
         let intent = choice.operation();
-        // The writer of a change without a serial number can be identified only by its response.
+        // Reuse an idempotency key for a different request only if both requests have serial numbers. Without them, the
+        // history does not show which request made a change.
         let numbered = |intent: &Intent| intent.operation.is_change() && intent.operation.serial().is_some();
         match insists {
             Some(earlier) => {

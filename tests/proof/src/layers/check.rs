@@ -1,4 +1,4 @@
-//! Compares the documents that clients read from environments with bases against the history of the layers.
+//! Checks reads from environments that have a base: each document must follow from the history of the layers.
 
 use super::client::LayerRead;
 use super::history::{LayerHistory, Members};

@@ -29,7 +29,7 @@ pub struct LayerHistory {
     pub(super) layers: BTreeMap<(String, String), Versions>,
     /// The bases of each environment with their first revisions, oldest first.
     pub(super) bases: BTreeMap<String, Vec<(u64, Option<String>)>>,
-    /// Whether the schema forbids the additional member, by the first revision of each version.
+    /// Whether each schema version forbids the member `extra`, keyed by the revision that created the version.
     pub(super) forbids: BTreeMap<u64, bool>,
 }
 
@@ -85,7 +85,7 @@ fn layer(version: &Value) -> Option<Layer> {
 }
 
 impl LayerHistory {
-    /// Adds the bases from the cluster's audit entries, because no response contains their history.
+    /// Adds the bases from the cluster's audit entries, because the API does not return the history of bases.
     pub fn complete(&mut self, records: &[String]) {
         let project = layer_scene().project;
         for record in records {

@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 
 /// The environments, each after its base.
 const TREE: [&str; 4] = ["common", "staging", "prod", "moving"];
-/// The environments that are only bases, whose documents may lack the member.
+/// The environments that are only bases, whose documents may lack the required member.
 const ABSTRACT: [&str; 2] = ["common", "staging"];
 /// The bases of `moving`.
 const MOVES: [&str; 2] = ["common", "prod"];
@@ -31,7 +31,7 @@ const FIRST_BASES: [(&str, Option<&str>); 4] =
 /// The environments whose layers are bound to the schema. The other environments inherit the binding.
 const BOUND: [&str; 2] = ["common", "prod"];
 const KEYS: [&str; 2] = ["k0", "k1"];
-/// The schema, and the member that it requires.
+/// The name of the schema, and also of the JSON member that it requires.
 const ON: &str = "on";
 /// The member that some versions of the schema forbid.
 const EXTRA: &str = "extra";

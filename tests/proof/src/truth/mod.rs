@@ -71,9 +71,9 @@ pub struct Content {
     pub digest: String,
     /// The serial number of the change that first wrote it.
     pub serial: Option<u64>,
-    /// The serial number that its writer had seen before.
+    /// The serial number of the previous version, as its writer knew it.
     pub prev: Option<u64>,
-    /// The value that schemas limit.
+    /// The member `limit` of the document. Schemas set a maximum for it.
     pub limit: Option<u64>,
 }
 

@@ -1,7 +1,7 @@
 //! An in-memory server that satisfies the API contract, with optional bugs.
 //!
-//! It keeps every version with its revision, so any earlier state can be read. A node consists only of a
-//! number, the revision that it has applied.
+//! It keeps every version with its revision, so any earlier state can be read. The only state of a node is the revision
+//! that it has applied.
 
 mod changes;
 mod http;
@@ -18,7 +18,6 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The number of nodes.
 pub const NODES: usize = 3;
 /// The probability that a bug occurs where it can.
 const BUG_SHOWS: f64 = 0.12;

@@ -17,7 +17,7 @@ impl Nemesis {
         self.members.iter().map(|at| self.machines[*at].clone()).collect()
     }
 
-    /// Whether the operator has finished and every empty disk was refused.
+    /// Whether the operator has finished and every node that restarted on an empty disk has refused to run.
     pub fn settled(&self) -> bool {
         self.operator_log.idle() && self.coming_back.is_empty() && self.doomed.is_empty()
     }

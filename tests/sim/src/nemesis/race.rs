@@ -74,8 +74,9 @@ impl Nemesis {
         }
     }
 
-    /// Reads through a distant follower while others write through the leader. Some reads start while an
-    /// earlier one waits for the leader's confirmation, after a write that this confirmation does not cover.
+    /// Reads through a distant follower while others write through the leader. While one read waits for the leader's
+    /// confirmation, a write completes and a second read starts. The confirmation does not cover that write, so the
+    /// second read must not reuse it.
     fn race_reads(&mut self, sim: &mut Sim<'_>, trace: &mut Trace, focus: Focus, ms: u64) {
         let Focus::Reads { reader, .. } = focus else { return };
         self.repair(sim, trace);

@@ -1,4 +1,4 @@
-//! Bodies of API keys. Only the responses of creation and rotation contain a secret.
+//! Bodies of API keys. Only creation and rotation return a secret.
 
 use super::invalid;
 use crate::problem::Problem;

@@ -1,4 +1,4 @@
-//! Bodies of sign-ins and second factors. Each secret is only in the response that issues it.
+//! Bodies of sign-ins and second factors. Each secret is returned only once.
 
 use super::user::user_body;
 use super::{email, invalid, label};

@@ -1,7 +1,7 @@
 //! Conversion between the types of `guardian-api` and those of the use cases: one file per kind of resource.
 //!
 //! - Responses: `*_body`, `*_item` and so on build a wire type from a domain type.
-//! - Requests: functions named after the use case check a body and build its request. Refusals name the member.
+//! - Requests: functions named after the use case check a body and build its request. Refusals name the field.
 
 pub(crate) mod account;
 pub(crate) mod actor;
@@ -35,7 +35,7 @@ fn document(content: &Content) -> Document {
     Document::from_checked(content.shared())
 }
 
-/// The refusal of an invalid member.
+/// The refusal of an invalid field.
 fn invalid(field: impl Into<String>, rule: &str) -> Problem {
     let field = field.into();
     Problem::new(Code::InvalidBody, format!("{field} {rule}")).with("field", field)

@@ -1,5 +1,5 @@
-//! Data of the access log. The connection puts an [`AccessRecord`] into the extensions of the request and the edge
-//! fills it in. The record is logged when the last byte is sent or the client disconnects.
+//! Data of the access log. The connection adds an [`AccessRecord`] to the request extensions; the HTTP middleware fills
+//! it in. The record is logged when the last byte is sent or the client disconnects.
 
 use crate::request_info::RequestInfo;
 use axum::extract::{MatchedPath, Request};
@@ -69,7 +69,7 @@ pub struct LoggedResponse {
 }
 
 impl AccessRecord {
-    /// The request; `None` if it did not reach the edge.
+    /// The request; `None` if it did not reach the middleware.
     pub fn request(&self) -> Option<&LoggedRequest> {
         self.0.request.get()
     }
@@ -85,7 +85,7 @@ impl AccessRecord {
 
     pub(super) fn set_request(&self, request: &Request, info: &Arc<RequestInfo>) {
         let (method, route) = (request.method().clone(), request.extensions().get().cloned());
-        // Set once: a request passes the edge once.
+        // Cannot fail: a request passes the middleware only once.
         let _ = self.0.request.set(LoggedRequest { info: info.clone(), method, route });
     }
 

@@ -96,7 +96,7 @@ where
         };
         Box::pin(async move {
             let operation = info.operation.map(|known| known.id.as_str());
-            // The subscriber would allocate the span even if the request is not sampled.
+            // Create the span only for a traced request; the subscriber would allocate it for every request.
             let span = if Span::current().is_none() {
                 Span::none()
             } else {
@@ -144,8 +144,7 @@ async fn to_its_end<T: Send + 'static>(
     tokio::time::timeout(limit, DetachOnDrop(Some(change))).await
 }
 
-/// A future that moves to a spawned task if it is dropped before completion. So a task is needed only after a timeout
-/// or a disconnect.
+/// A future that moves to a spawned task if a timeout or a disconnect drops it before completion.
 struct DetachOnDrop<T: Send + 'static>(Option<BoxFuture<'static, T>>);
 
 impl<T: Send + 'static> Future for DetachOnDrop<T> {
@@ -194,8 +193,8 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Counts a request by address before it is processed. A request with a credential is counted during authentication. On
-/// an operation without authentication, a credential does not bypass the address limit.
+/// Applies the rate limit of the client address. Skips a request with a credential if the operation authenticates:
+/// authentication counts that request.
 fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let checked = || info.operation.is_some_and(|known| known.identifies);
     let class = match info.handling() {
@@ -223,7 +222,7 @@ fn count_address(api: &Api, info: &RequestInfo, class: Class) -> Result<(), Prob
     Ok(())
 }
 
-/// If clients use TLS, refuses browser requests that come from a page without TLS. Sign-ins and requests with cookies
+/// Refuses HTTPS requests that a browser sends from a plain-HTTP page. Sign-ins and requests with cookies
 /// count as browser requests.
 fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let headers = request.headers();

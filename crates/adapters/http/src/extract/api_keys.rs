@@ -26,7 +26,7 @@ pub(crate) struct CreatedByQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct OverlapQuery {
-    /// How long the previous secret stays valid, in seconds; 0 revokes it at once.
+    /// How long the previous secret stays valid, in seconds; 0 revokes it immediately.
     #[param(value_type = Option<u64>, minimum = 0, maximum = 2_592_000, default = 86400, example = 86400)]
     #[serde(deserialize_with = "overlap_seconds")]
     overlap_seconds: Option<u64>,

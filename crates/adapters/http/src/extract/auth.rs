@@ -1,4 +1,4 @@
-//! Query parameters and request heads of sign-ins.
+//! Query parameters and headers of sign-ins.
 
 use super::query::{flag, one_of, parsed};
 use crate::cookie;
@@ -59,7 +59,7 @@ impl ModeQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct ExceptCurrentQuery {
-    /// `true`: the current session stays. It needs a refresh, because its access token becomes invalid.
+    /// `true`: keep the current session. Its access token becomes invalid, so refresh the session.
     #[param(value_type = Option<bool>, example = true)]
     #[serde(deserialize_with = "flag")]
     pub(crate) except_current: bool,

@@ -32,7 +32,7 @@ impl FromRequestParts<Api> for Caller {
         let info = info(parts)?;
         let ctx = match identify(api, info, parts).await {
             Ok(ctx) => ctx,
-            // The edge has already counted requests without a credential.
+            // The middleware has already applied the rate limit to requests without a credential.
             Err(problem) if !has_credential(&parts.headers, &parts.extensions) => return Err(problem),
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
@@ -54,7 +54,7 @@ impl FromRequestParts<Api> for Anonymous {
     }
 }
 
-/// Authenticates the caller. Does not count the request.
+/// Authenticates the caller. Applies no rate limit.
 async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<RequestContext, Problem> {
     let found = match credential(&parts.headers)? {
         Some(secret) if is_token(api, secret) => user_context(api, info, secret).await,
@@ -111,7 +111,7 @@ fn info(parts: &Parts) -> Result<&Arc<RequestInfo>, Problem> {
     parts.extensions.get().ok_or_else(|| Problem::internal("the request did not come through the edge"))
 }
 
-/// Counts a request with an invalid credential as anonymous. Internal errors are not counted.
+/// Applies the anonymous rate limit to an invalid credential, unless the error is internal.
 fn count_as_anonymous(api: &Api, info: &RequestInfo, problem: Problem) -> Problem {
     if !problem.status().is_client_error() {
         return problem;
@@ -122,7 +122,7 @@ fn count_as_anonymous(api: &Api, info: &RequestInfo, problem: Problem) -> Proble
     }
 }
 
-/// Counts a request of an authenticated caller.
+/// Applies the caller's rate limit.
 fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
     // Set once.
     let _ = info.actor.set(actor.clone());

@@ -8,7 +8,7 @@ use domain::{Message, Revision, Timestamp, Version};
 use serde::{Deserialize, Deserializer};
 use utoipa::IntoParams;
 
-/// The moment that a list shows.
+/// The revision or time to list.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]
@@ -17,8 +17,8 @@ pub(crate) struct MomentQuery {
     #[param(value_type = Option<u64>, minimum = 1, example = 1)]
     #[serde(deserialize_with = "revision")]
     revision: Option<Revision>,
-    /// The state at this time (RFC 3339; encode `+` as `%2B`): the newest version of each config that was made then or
-    /// before, by the clocks of the nodes. Not with `revision`.
+    /// The state at this time (RFC 3339; encode `+` as `%2B`): each config's newest version up to that time, by the
+    /// nodes' clocks. Not with `revision`.
     #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T09:30:00Z")]
     #[serde(deserialize_with = "time")]
     at: Option<Timestamp>,
@@ -37,8 +37,8 @@ pub(crate) struct StateQuery {
     #[param(value_type = Option<u64>, minimum = 1, example = 1)]
     #[serde(deserialize_with = "revision")]
     revision: Option<Revision>,
-    /// The state at this time (RFC 3339; encode `+` as `%2B`): the newest version that was made then or before, by the
-    /// clocks of the nodes.
+    /// The state at this time (RFC 3339; encode `+` as `%2B`): the newest version up to that time, by the nodes'
+    /// clocks.
     #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T09:30:00Z")]
     #[serde(deserialize_with = "time")]
     at: Option<Timestamp>,

@@ -13,7 +13,7 @@ use utoipa::IntoParams;
 /// The prefix that distinguishes a group from a user.
 const GROUP: &str = "group:";
 
-/// The pattern of a user id, or of a group name with its prefix. Both have the same characters.
+/// The pattern of a user id or a prefixed group name. Ids and names allow the same characters.
 fn subject_pattern() -> String {
     format!("^({GROUP})?{}", GroupName::PATTERN.trim_start_matches('^'))
 }
@@ -124,7 +124,7 @@ names! {
         /// The organisation's name.
         #[param(value_type = OrganisationNameParam, inline, example = "acme")]
         organisation: OrganisationName = OrganisationName::parse,
-        /// The subject: the id of a user, or `group:` and the name of a group.
+        /// A user id, or `group:` followed by a group name.
         #[param(value_type = SubjectParam, inline)]
         subject: Subject = subject,
     }
@@ -136,7 +136,7 @@ names! {
         /// The project's name.
         #[param(value_type = ProjectNameParam, inline, example = "demo")]
         project: ProjectName = ProjectName::parse,
-        /// The subject: the id of a user, or `group:` and the name of a group.
+        /// A user id, or `group:` followed by a group name.
         #[param(value_type = SubjectParam, inline)]
         subject: Subject = subject,
     }
@@ -145,7 +145,7 @@ names! {
 names! {
     /// A subject with a role on the platform.
     PlatformMemberPath {
-        /// The subject: the id of a user, or `group:` and the name of a group.
+        /// A user id, or `group:` followed by a group name.
         #[param(value_type = SubjectParam, inline)]
         subject: Subject = subject,
     }

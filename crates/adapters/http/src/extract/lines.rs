@@ -45,7 +45,7 @@ pub(crate) struct Lines {
     until: Instant,
     /// Whether the client sent `Expect: 100-continue`.
     waits: bool,
-    /// When the last required progress was reached, and the bytes received by then.
+    /// When the client last completed [`PROGRESS_BYTES_MIN`] bytes, and the total by then.
     progress: (Instant, usize),
 }
 
@@ -103,7 +103,7 @@ impl Lines {
         if self.bytes >= self.progress.1 + PROGRESS_BYTES_MIN {
             self.progress = (now, self.bytes);
         }
-        // The time that the node spent on earlier lines does not count.
+        // The node may have used up the time on earlier lines, so give the client at least `PAUSE_MIN`.
         let waited = (self.progress.0 + PROGRESS_MAX).max(now + PAUSE_MIN);
         let limit = (now + PAUSE_MAX).min(waited).min(self.until);
         let chunk = timeout_at(limit, self.chunks.next()).await.map_err(|_elapsed| too_late())?;

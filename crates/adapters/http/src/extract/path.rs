@@ -1,4 +1,4 @@
-//! Path parameters, parsed at the edge. One definition provides both extraction and documentation.
+//! Path parameters. One definition provides both extraction and documentation.
 
 use crate::problem::{Code, Problem};
 use axum::extract::{FromRequestParts, RawPathParams};

@@ -1,4 +1,4 @@
-//! Query parameters. An operation accepts only the parameters that it documents; the edge refuses all others.
+//! Query parameters. An operation accepts only the parameters that it documents; all others are refused.
 
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::{Code, Problem};
@@ -46,7 +46,7 @@ pub(crate) struct DryRunQuery {
 pub(crate) struct ReadQuery {
     /// `linearizable` (the default): the read sees every acknowledged write. `stale`: the state that this node has
     /// applied, even without a leader. `linearizable-or-stale`: stale only if there is no leader; the response header
-    /// `Guardian-Consistency` names the result.
+    /// `Guardian-Consistency` says which was used.
     #[param(value_type = Option<String>, pattern = "^(linearizable|stale|linearizable-or-stale)$",
         example = "linearizable")]
     #[serde(deserialize_with = "consistency")]
@@ -137,7 +137,7 @@ impl KeyQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct ConfigListQuery {
-    /// `content`: with the documents. A page then ends early when they exceed 8 MiB.
+    /// `content`: with the documents. A page ends early if its documents exceed 8 MiB.
     #[param(value_type = Option<String>, pattern = "^content$", example = "content")]
     #[serde(deserialize_with = "include")]
     pub(crate) include: Include,

@@ -32,8 +32,8 @@ pub(crate) struct WatchQuery {
         example = "linearizable")]
     #[serde(deserialize_with = "consistency")]
     pub(crate) consistency: Consistency,
-    /// The form of the snapshot. `many` (the default): one `put` for each config. `one`: `items` of the `reset`, in one
-    /// line of any length.
+    /// The form of the snapshot. `many` (the default): one `put` for each config. `one`: all configs in the `items` of
+    /// `reset`, in one line of any length.
     #[param(value_type = Option<String>, pattern = "^(many|one)$", example = "many")]
     #[serde(deserialize_with = "snapshot")]
     pub(crate) snapshot: Snapshot,
@@ -54,7 +54,7 @@ pub(crate) enum Snapshot {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct WaitQuery {
-    /// With `If-None-Match`: how long to wait for a change before the response 304, at most `60s`. The entity tag `"0"`
+    /// With `If-None-Match`: how long to wait for a change before returning 304, at most `60s`. The entity tag `"0"`
     /// stands for a config that does not exist.
     #[param(value_type = Option<String>, example = "1s",
         pattern = "^((60|[0-5]?[0-9])s|(60000|[0-5]?[0-9]{1,4})ms)$")]

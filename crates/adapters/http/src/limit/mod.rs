@@ -1,5 +1,5 @@
 //! Rate limits per principal and per address: one limiter per class, each with a bounded number of keys.
-//! Throttling of failed sign-ins is separate: the use cases do it for all nodes together.
+//! Failed sign-ins are throttled separately, by the use cases and cluster-wide.
 
 mod class;
 mod clock;
@@ -21,7 +21,7 @@ use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
-/// Maximum number of principals and addresses that get their own bucket. Near this limit, all of them share
+/// Maximum number of principals and addresses that get their own bucket. Near this limit, all clients share
 /// [`SHARED_KEYS`] buckets.
 const KEYS_MAX: usize = 100_000;
 /// Number of shared buckets.

@@ -235,8 +235,8 @@ fn parameter_name(parameter: &Parameter) -> String {
     if required { format!("Required{name}") } else { name }
 }
 
-/// The component name of a response: the schema name plus `Response` or `Created`. Otherwise, the RFC 9110 reason
-/// phrase without spaces, plus `WithRevision` if the response has the revision.
+/// The component name of a response: its schema name plus `Response` or `Created`. Without a named schema: the RFC 9110
+/// reason phrase, plus `WithRevision` if it has `Guardian-Revision`.
 fn response_name(status: &str, response: &Response) -> String {
     if let Some(RefOr::T(content)) = response.content.values().next()
         && let Some(RefOr::Ref(schema)) = &content.schema

@@ -1,4 +1,4 @@
-//! Properties of operations that the edge uses. They are declared with each operation and read from the
+//! Operation properties for the HTTP middleware (the edge). They are declared with each operation and read from the
 //! `OpenAPI` document.
 
 use http::Method;

@@ -4,11 +4,11 @@
 use domain::{ConfigKey, Email, MemberId, ProjectName, SchemaName};
 use yaml_serde::Mapping;
 
-/// The names and their expressions. The pattern `name` is the same for all labels.
+/// The names and their expressions. `name` serves all names with the syntax of a project name.
 const PATTERNS: &[(&str, &str)] = &[
     ("config key", ConfigKey::PATTERN),
     ("email", Email::INPUT_PATTERN),
-    // For `If-Match`. The "layered entity tag" below also has the version of the effective document.
+    // For `If-Match`. "layered entity tag" below also accepts the tag of an effective document, such as "7.1042".
     ("entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
     ("key prefix", ConfigKey::PREFIX_PATTERN),

@@ -1,12 +1,12 @@
 //! Rewrites the schemas of the document so that client generators name their types well.
 //!
 //! - The items of lists are references.
-//! - An enum whose variants are lines of a file, each an object with one member, becomes one object.
+//! - An enum of one-member objects, such as the lines of an export, becomes one object.
 //! - The variants of a tagged enum become components, with a discriminator.
-//! - A schema that allows objects and booleans allows any value, because generators cannot express the union.
+//! - A union of objects and booleans becomes "any value", because generators cannot express it.
 //! - The name of a pattern is replaced by its regular expression.
-//! - A member of a response that is left out when empty is never `null`.
-//! - Descriptions that repeat a member's name, and `required: false`, which is the default, are left out.
+//! - Optional members of responses are not nullable.
+//! - The default `required: false` is removed, as are descriptions that repeat a member's name.
 //! - `List_ConfigItem` becomes `ConfigItemList`. The suffix `Body`, which distinguishes wire types from domain types,
 //!   is removed.
 
@@ -93,7 +93,7 @@ fn references(value: Option<&Value>) -> Vec<String> {
     }
 }
 
-/// The name of the schema that a reference names.
+/// The name of the referenced schema.
 fn target(reference: &Value) -> Option<&str> {
     reference.as_str()?.strip_prefix(SCHEMAS)
 }

@@ -1,7 +1,7 @@
 //! Problem documents (RFC 9457), the form of every refusal.
 //!
-//! Handlers and extractors create a [`Problem`]. The edge renders the problem and logs its cause once, because only the
-//! edge always has the request id.
+//! Handlers and extractors create a [`Problem`]. The `edge` middleware renders it and logs its cause once, because only
+//! `edge` always has the request id.
 
 mod map;
 
@@ -89,7 +89,7 @@ impl Problem {
         self
     }
 
-    /// This problem in the form that is nested in another problem: code, detail and the members in `names`.
+    /// This problem, for nesting in another problem: code, detail and the members in `names`.
     pub(crate) fn within(&self, names: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();
         members.retain(|name, _| names.contains(&name.as_str()));

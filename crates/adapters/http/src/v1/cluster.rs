@@ -75,8 +75,8 @@ async fn list_members(State(api): State<Api>, Caller(ctx): Caller) -> Result<Res
 /// Add a member to the cluster
 ///
 /// The new node must be running, with `cluster.join` and an empty data folder. It starts as a learner, catches up, and
-/// becomes a voter, unless `learner` is true. Only then is the response sent. After `member_behind`, the leader
-/// continues without a request. A retry is always safe. The id of a removed member cannot be used again.
+/// becomes a voter, unless `learner` is true. Only then is the response sent. After 503 `member_behind`, the leader
+/// finishes the addition itself. A retry is always safe. The id of a removed member cannot be used again.
 #[utoipa::path(post, path = "/api/v1/cluster/members", tag = "cluster", request_body = NewMemberBody,
     responses(
         (status = 201, description = "The new member", body = MemberBody,
@@ -153,8 +153,8 @@ async fn transfer_leadership(
 
 /// Make the cluster read-only, or writable again
 ///
-/// For maintenance. A read-only cluster refuses changes with 503 `read_only`, except upkeep: pruning, revoking API keys
-/// and rights of users, and changes to the members.
+/// For maintenance. A read-only cluster refuses changes with 503 `read_only`, except pruning, membership changes, and
+/// revoking API keys or user rights.
 #[utoipa::path(put, path = "/api/v1/cluster/read-only", tag = "cluster", request_body = ReadOnlyChange,
     responses((status = 204, description = "Set"), SwitchRefusals))]
 async fn set_read_only(

@@ -117,8 +117,8 @@ async fn get_environment(
 
 /// Change an environment
 ///
-/// Changes the base, `abstract` or the description. Every effective document of this environment and of those above it
-/// is validated; the change is refused if a valid document would become invalid. Watches of these environments start
+/// Changes the base, `abstract` or the description. Validates the effective documents here and in all inheriting
+/// environments; the change is refused if a valid document would become invalid. Watches of these environments start
 /// again with a snapshot. `If-Match` is the `ETag` of the environment.
 #[utoipa::path(patch, path = "/api/v1/projects/{project}/environments/{environment}", tag = "projects",
     params(EnvironmentPath,

@@ -23,7 +23,7 @@ use utoipa_axum::routes;
 /// Maximum number of refused lines in a response.
 const REFUSED_LISTED_MAX: usize = 100;
 
-/// The members of a refused line besides code and detail.
+/// Problem members reported per line, besides code and detail.
 const REFUSED_MEMBERS: &[&str] = &["errors", "failures", "field", "limit_bytes"];
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new().routes(routes!(import_project))
@@ -41,8 +41,8 @@ refusals! {
 /// 256 MiB, a line 2 MiB. Every document is validated. The file is processed in parts of 16 MiB: each
 /// part is checked and then committed in transactions of at most 128 documents. After the first refused
 /// line nothing more is committed, and the rest is only checked. Identical items are skipped, so
-/// repeating the request continues an import that ended early. `replace` also deletes what the file does
-/// not contain, in the environment or project that was exported, and needs the `end` line.
+/// repeating the request continues an import that ended early. `replace` needs the `end` line. It also deletes items of
+/// the exported environment or project that the file lacks.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/import", tag = "transfer",
     extensions(("x-handling" = json!("import"))),
     params(ProjectPath, ImportQuery, MessageQuery),

@@ -170,9 +170,9 @@ async fn read_or_wait(
     let until = Instant::now() + wait.wait;
     let slot = first_read(api, &asked.ctx.actor, asked.freshness, wait).await?;
     let mut signal = api.app.watches.follow(asked.environment);
-    // Take the fingerprint before the read, so that a change in between makes the fingerprints differ.
+    // Take the fingerprint (a digest of keys and versions) before the read, so that no change is missed.
     let waits = !wait.wait.is_zero() && if_none_match.is_any();
-    // A node that is behind may not have the environment yet, but the read below waits for it.
+    // Ignore an error: a lagging node may not have the environment yet. The read below waits until it does.
     let mut before = if waits { fingerprint(api, asked).await.ok() } else { None };
     let mut same = match read(api, asked, asked.freshness, if_none_match).await? {
         ListOutcome::Unchanged(same) if waits => same,

@@ -191,7 +191,7 @@ async fn list_bound_configs(
 /// Create a new version of a schema
 ///
 /// With `strict`, every document that follows the schema is validated. If one fails, the response is 422
-/// `schema_breaks_documents` with the first 100, or 10,000 in a dry run. With `ratchet`, the version is
+/// `schema_breaks_documents` with the first 100 failures (10,000 in a dry run). With `ratchet`, the version is
 /// accepted, and failing documents stay until they are next written; a dry run lists them in `failures`. A
 /// schema can change from `ratchet` to `strict` when no document fails.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/schemas/{schema}", tag = "schemas",

@@ -91,7 +91,7 @@ async fn actors_have_addresses_that_the_caller_may_see() {
     check(async |path| with_key(&plain, path).await, &paths, false).await;
     let seeing = key(&server, &[reads.as_slice(), &["project:member:read"]].concat()).await;
     check(async |path| with_key(&seeing, path).await, &paths, true).await;
-    // A removed member is not listed.
+    // After the editor leaves the project, the permission to read members no longer reveals the address.
     let gone = format!("{PROJECT}/members/{}", ed["user"]["id"].as_str().expect("an id"));
     server.send("DELETE", &gone, &[], "").await.is(204);
     check(async |path| with_key(&seeing, path).await, &paths, false).await;

@@ -1,4 +1,4 @@
-//! API keys: rotation with an overlap, a key's view of itself, and the keys of deactivated users. Also keys
+//! API keys: rotation with an overlap, a key that reads itself, and the keys of deactivated users. Also keys
 //! of deleted environments and projects whose names are reused.
 
 use crate::support::{Answer, PROJECT, Server};

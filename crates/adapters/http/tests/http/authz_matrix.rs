@@ -218,7 +218,7 @@ impl World {
         let response = self.server.router.clone().oneshot(request).await.expect("the router never fails");
         let status = response.status().as_u16().to_string();
         drop(response);
-        // Lets the task that generates the body end.
+        // Yield, so that the task that generates the body can end.
         tokio::task::yield_now().await;
         status
     }
@@ -238,7 +238,7 @@ const CANARIES: [(&str, &[Permission]); 9] = [
     // The author of the config and the schema.
     ("canary@example.com", &[Permission::UserRead, Permission::MemberRead]),
     ("canary-organisation", &[Permission::OrganisationRead]),
-    // Members of projects, groups and organisations are users.
+    // A user's name also appears in the member lists of projects, groups and organisations.
     (
         "A user",
         &[Permission::UserRead, Permission::MemberRead, Permission::GroupRead, Permission::OrganisationRead],
@@ -253,7 +253,7 @@ async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
     for permission in Permission::ALL {
         let (status, body) = world.ask_alone(*permission, endpoint, case).await;
         for (canary, readers) in CANARIES {
-            // The API document contains examples of everything.
+            // Skip the API document: its examples may contain these values.
             let quoted = body.contains(canary) && !readers.contains(permission) && endpoint.id != "openapi";
             assert!(!quoted, "{} with {} alone shows {canary}: {body}", endpoint.id, permission.as_str());
         }

@@ -1,4 +1,4 @@
-//! Bodies that are too large, too deep, not JSON, or of another form.
+//! Bodies that are too large, too deep, not JSON, or of the wrong shape.
 
 use crate::support::{CONFIGS, PROJECT, Server};
 use axum::body::Body;

@@ -59,7 +59,7 @@ fn expanded(mut document: Value) -> Value {
         let reference = part["$ref"].as_str().and_then(|text| text.strip_prefix("#/components"));
         if let Some(found) = reference.and_then(|pointer| components.pointer(pointer)) {
             let mut found = found.clone();
-            // A description beside the reference replaces that of the component.
+            // A `description` next to `$ref` overrides the component's description.
             if let Some(description) = part.get("description") {
                 found["description"] = description.clone();
             }
@@ -99,7 +99,7 @@ fn codes(description: &str) -> BTreeSet<&str> {
     description.split('`').skip(1).step_by(2).collect()
 }
 
-/// Whether the introduction lists general codes for an operation under this heading.
+/// Whether the general codes under this heading of the introduction apply to the operation.
 fn is_covered(heading: &str, path: &str, operation: &Value) -> bool {
     let parameters = operation["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
     match heading {

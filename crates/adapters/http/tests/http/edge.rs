@@ -76,7 +76,7 @@ async fn metrics_have_the_format_that_the_client_prefers() {
         ("text/plain;q=0.9,application/openmetrics-text;q=0.5", text),
         ("application/openmetrics-text;q=0", text),
         ("application/openmetrics-text", open),
-        // Prometheus 2.
+        // The `Accept` header of Prometheus 2.
         (
             "application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,\
              text/plain;version=0.0.4;q=0.5,*/*;q=0.1",

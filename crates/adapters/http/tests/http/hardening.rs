@@ -1,4 +1,4 @@
-//! The edge: common headers, origins, proxies and rate limits.
+//! The HTTP middleware: common headers, origins, proxies and rate limits.
 
 use crate::support::{CONFIGS, PROJECT, Server};
 use adapter_http::{EdgeRules, LimitRules, RateLimit};
@@ -29,7 +29,7 @@ async fn every_response_has_the_security_headers() {
     let unknown = server.raw("GET", PROJECT, &[], Body::empty()).await;
     unknown.is_problem(401, "unauthenticated");
     assert_eq!(unknown.header("x-frame-options"), "DENY");
-    // The page needs its own script and style.
+    // The content policy of `/docs` must allow the page's own script and style.
     let page = server.get("/docs").await.is(200);
     assert!(page.header("content-security-policy").contains("script-src 'self'"));
     assert_eq!(page.header("x-frame-options"), "DENY");

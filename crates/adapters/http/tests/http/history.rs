@@ -125,7 +125,7 @@ async fn an_environment_can_be_listed_at_an_earlier_state() {
         let one = json!(1);
         assert_eq!(shown, [(&json!("a"), &one), (&json!("b"), &one), (&json!("c"), &one)]);
         assert_eq!(second.json()["next_page_token"], "");
-        // A token is bound to the moment of its list.
+        // A page token is valid only for the revision or time that the first page asked for.
         for other in [format!("{CONFIGS}?page_size=2"), format!("{CONFIGS}?revision={}", then + 1)] {
             let refused = server.get(&format!("{other}&page_token={token}")).await;
             refused.is_problem(400, "invalid_page_token");

@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep, timeout};
 const IMPORT: &str = "/api/v1/projects/demo/import";
 const HEAD: &str = "{\"export\":{\"format\":1,\"project\":\"demo\",\"revision\":1}}\n";
 
-/// A body with this text that then stalls.
+/// A body that sends this text and then stalls.
 fn stalled(text: &'static str) -> Body {
     Body::from_stream(iter([Ok::<_, Infallible>(text)]).chain(pending()))
 }

@@ -91,7 +91,7 @@ async fn refusals_of_layers_name_the_reason() {
     assert_eq!(refused.is_problem(422, "invalid_body")["limit"], 128);
 }
 
-/// A new layer in a base changes the entity tags of the documents above.
+/// A new layer in a base changes the entity tags of the documents that inherit from it.
 #[tokio::test]
 async fn a_layer_that_appears_below_changes_the_tag() {
     let server = layered().await;

@@ -53,7 +53,7 @@ async fn a_stale_read_needs_no_slot_of_other_requests() {
 #[tokio::test]
 async fn an_unread_response_occupies_no_slot() {
     let server = server().await;
-    // The connection keeps the record until the client has read the response.
+    // A real connection keeps the access log record until the client has read the response.
     let record = AccessRecord::default();
     let request = Request::builder().uri(PROJECT).header("x-api-key", &server.test.admin_secret);
     let request = request.extension(record.clone()).body(Body::empty()).expect("a valid request");

@@ -192,7 +192,7 @@ impl Server {
         Self::ruled(change, request_timeout, watch, EdgeRules::default())
     }
 
-    /// A server with the project `demo` and settings of the edge.
+    /// A server with the project `demo` and these middleware settings.
     pub async fn behind(edge: EdgeRules) -> Self {
         let server = Self::ruled(|_| {}, Duration::from_secs(30), WatchRules::default(), edge);
         server.send("POST", "/api/v1/projects", &[], r#"{"name":"demo"}"#).await.is(201);
@@ -253,7 +253,7 @@ impl Server {
 
     /// Creates a platform key with these permissions; returns its secret. `number` must differ for each key.
     pub fn platform_key(&self, number: usize, permissions: &[Permission]) -> String {
-        // The fake mint accepts this form.
+        // The fake generator of secrets accepts this format.
         let secret = format!("gdn_sk_test{}", 100_000 + number);
         let key = NewApiKey {
             id: ApiKeyId::parse(&format!("key-{number}")).expect("an id"),

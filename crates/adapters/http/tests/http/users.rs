@@ -76,7 +76,7 @@ async fn an_invited_editor_can_write_but_not_a_viewer() {
     let path = format!("{PROJECT}/members/{}", ed["id"].as_str().expect("an id"));
     assert_eq!(server.get(&path).await.is(200).json()["email"], "ed@example.com");
     server.send("PUT", &path, &[], r#"{"role":"viewer"}"#).await.is(200);
-    // The earlier token is invalid, and the next one has the new role.
+    // The role change invalidates the old access token. The token of the next sign-in has the new role.
     put(&signed).await.is_problem(401, "unauthenticated");
     let signed = server.login("ed@example.com").await;
     put(&signed).await.is_problem(403, "forbidden");

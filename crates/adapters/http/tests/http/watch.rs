@@ -127,7 +127,7 @@ async fn a_reset_contains_all_configs() {
     assert_eq!(contents, (0..200).collect::<Vec<_>>());
 }
 
-/// Common line readers stop at 64 KiB, so a snapshot has one event per config.
+/// Many clients limit a line to 64 KiB, so a snapshot has one event per config.
 #[tokio::test]
 async fn a_snapshot_has_one_event_for_each_config() {
     let server = server().await;

@@ -90,7 +90,7 @@ async fn missing_claims_are_read_from_the_userinfo_endpoint() {
 #[tokio::test]
 async fn unused_claims_may_have_any_form() {
     for (name, value) in [
-        // Forms used by Cognito and ADFS, Auth0, and others.
+        // Claim formats used by Cognito and ADFS, Auth0, and others.
         ("email_verified", json!("true")),
         ("phone_number_verified", json!("false")),
         ("updated_at", json!("2026-01-01T00:00:00.000Z")),
@@ -104,7 +104,7 @@ async fn unused_claims_may_have_any_form() {
         let profile = sign_in(&hostile, &providers).await.expect(&shown);
         assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org", "{shown}");
 
-        // The same forms are accepted in the userinfo response.
+        // The same formats are accepted in the userinfo response.
         hostile.set().claims = Box::new(|claims| {
             let claims = claims.as_object_mut().expect("an object");
             claims.retain(|name, _| !["email", "email_verified", "name"].contains(&name.as_str()));

@@ -36,9 +36,8 @@ pub struct Behaviour {
     pub key_set: Spoil,
     /// Modifies the response of the token endpoint.
     pub tokens: Spoil,
-    /// The form of the last token request.
+    /// The form fields of the last token request.
     pub token_form: BTreeMap<String, String>,
-    /// The userinfo response.
     pub userinfo: Value,
     /// Whether the userinfo response is a signed token.
     pub userinfo_signed: bool,

@@ -14,7 +14,6 @@ use application::ports::identity::{ExternalProfile, IdentityProviders as _, Prov
 use domain::{GroupName, ProviderName};
 use hostile::{CLIENT, Hostile, NOW, SECRET};
 
-/// The name of a provider.
 pub fn named(text: &str) -> ProviderName {
     ProviderName::parse(text).expect("a name")
 }
@@ -37,7 +36,7 @@ pub fn providers(all: Vec<ProviderSettings>) -> OidcProviders {
         .expect("valid settings")
 }
 
-/// A provider, and a client with that provider as `idp`.
+/// A local provider, and a client that is configured with it under the name `idp`.
 pub async fn pair() -> (Hostile, OidcProviders) {
     let hostile = Hostile::start().await;
     let providers = providers(vec![settings("idp", &hostile.issuer)]);

@@ -37,8 +37,8 @@ fn decode(bytes: &[u8]) -> io::Result<Proposal<Command>> {
     Ok(proposal)
 }
 
-/// Decodes a command from the log. A failure means that the release is older than the cluster or that the log
-/// is damaged; the node must stop.
+/// Decodes a command from the log. A failure means that a newer release wrote the command, or that the log is damaged;
+/// the node must stop.
 pub fn decode_command(bytes: &[u8]) -> io::Result<Proposal<Command>> {
     let proposal = decode(bytes).map_err(|error| {
         let message = format!("this program cannot decode a committed command ({error}) and must stop");
@@ -81,7 +81,6 @@ pub fn encode_outcome(outcome: &Outcome) -> io::Result<Vec<u8>> {
     row::encode(outcome)
 }
 
-/// Decodes an outcome.
 pub fn decode_outcome(bytes: &[u8]) -> io::Result<Outcome> {
     row::decode(bytes)
 }

@@ -1,5 +1,5 @@
 //! One encoded command of each kind, in the form in which it was first written. The files are never edited:
-//! if one no longer decodes to the same command, clusters with such a log cannot be upgraded.
+//! if a file no longer decodes to the same command, clusters with such a log cannot be upgraded.
 
 mod layers;
 

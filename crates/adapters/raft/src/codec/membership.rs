@@ -33,7 +33,7 @@ impl TryFrom<proto::Membership> for RaftMembership {
     type Error = DecodeError;
 
     fn try_from(membership: proto::Membership) -> Result<Self, DecodeError> {
-        // `new` refuses the empty membership of a node that never joined.
+        // A node that never joined has an empty membership, which `Self::new` would refuse.
         if membership.configs.is_empty() && membership.nodes.is_empty() {
             return Ok(Self::default());
         }

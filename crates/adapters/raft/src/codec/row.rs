@@ -15,7 +15,6 @@ thread_local! {
     static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
-/// Encodes a row.
 pub fn encode<T: Serialize>(row: &T) -> io::Result<Vec<u8>> {
     let mut buffer = BUFFER.take();
     buffer.clear();

@@ -114,7 +114,7 @@ impl FlushCompletion {
         if let Err(cause) = started {
             self.gate.fail(&cause);
         }
-        // Closing the log joins this thread, so another thread must drop the last reference.
+        // Dropping the last reference closes the log, which joins this thread. So drop it on another thread.
         if let Some(last) = Arc::into_inner(shared) {
             std::thread::spawn(move || drop(last));
         }
@@ -148,7 +148,7 @@ impl FlushCompletion {
 
 impl raft_log::Callback for FlushCompletion {
     fn send(mut self, result: io::Result<()>) {
-        // Releases the lock before reporting, because a receiver may close the log at once.
+        // Releases the lock before reporting, because a receiver may close the log immediately.
         if result.is_ok() {
             self.gate.observer.log_flushed(self.appended, self.began.elapsed().as_secs_f64());
             self.next();
@@ -158,8 +158,8 @@ impl raft_log::Callback for FlushCompletion {
 }
 
 impl Drop for FlushCompletion {
-    // The flush thread stops at its first error and drops the queued requests. So `drop` may run while the lock is
-    // held, and must not take the lock.
+    // The flush thread stops at its first error and drops the queued requests. So this `drop` may run while the log's
+    // lock is held, and must not take that lock.
     fn drop(&mut self) {
         if !self.reported {
             self.complete(&Err(io::Error::other("the log's flush thread has stopped")));

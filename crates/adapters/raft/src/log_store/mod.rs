@@ -82,7 +82,6 @@ pub enum LogOpenError {
     /// The entries after the last purged one are missing. The member must be replaced, as with a damaged log.
     #[error("the raft log in {dir} has no entry {index}; replace this member")]
     Gap {
-        /// The directory.
         dir: PathBuf,
         /// The index of the first missing entry.
         index: u64,
@@ -93,7 +92,6 @@ pub enum LogOpenError {
          not of node {node} of cluster {cluster}"
     )]
     Foreign {
-        /// The directory.
         dir: PathBuf,
         /// The cluster in the log.
         found_cluster: String,
@@ -107,7 +105,6 @@ pub enum LogOpenError {
     /// The log cannot be read or written.
     #[error("the raft log in {dir} cannot be opened")]
     Io {
-        /// The directory.
         dir: PathBuf,
         #[source]
         cause: io::Error,
@@ -191,8 +188,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         flushed.await.unwrap_or_else(|_| Err(io::Error::other("the log closed before the vote was saved")))
     }
 
-    // The value is flushed with the next append. After a crash it may be stale, which only delays applying entries
-    // until this node hears from a leader.
+    // The committed log id is flushed with the next append. After a crash it may be stale, which only delays applying
+    // entries until this node hears from a leader.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed.as_ref().map(WalLogId::from) else {
             return Ok(());
@@ -245,7 +242,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         self.change(Some(FlushWaiter::Saved(done)), |log| {
             let state = log.log_state();
             let keep = last_log_id.as_ref().map(|id| id.index + 1);
-            // Purged entries need not be kept.
+            // Truncate no further back than the first entry that is not purged.
             let first = state.purged().map_or(0, |id| id.index + 1);
             let from = keep.unwrap_or(0).max(first);
             if state.last().is_some_and(|last| from <= last.index) {

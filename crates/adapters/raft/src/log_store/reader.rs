@@ -83,8 +83,8 @@ impl openraft::RaftLogReader<TypeConfig> for LogStore {
         self.read_range(start, end, APPEND_BATCH_BYTES_MAX)
     }
 
-    // The default implementation reads the whole range at once. After a restart, the range covers every entry since the
-    // last checkpoint.
+    // Reads in batches. The default implementation would load the whole range into memory, and after a restart the
+    // range covers every entry since the last checkpoint.
     async fn entries_stream<RB>(
         &mut self,
         range: RB,

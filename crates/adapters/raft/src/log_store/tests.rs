@@ -97,7 +97,7 @@ async fn everything_survives_a_restart() {
     assert_eq!(store.read_committed().await.expect("readable"), committed);
 }
 
-/// Records the steps of traced entries.
+/// Records the trace steps (append, flush) of traced entries.
 #[derive(Debug, Default)]
 struct Steps(Mutex<Vec<(String, &'static str, usize)>>);
 
@@ -123,7 +123,7 @@ async fn the_trace_context_of_an_entry_is_only_in_memory() {
     let traced = LogEntry { payload: EntryPayload::Normal(payload), ..entry(1, "b") };
     append(&mut store, vec![entry(0, "a"), traced.clone()]).await;
     assert_eq!(all(&mut store).await, [entry(0, "a"), traced]);
-    // Steps are reported after the response.
+    // The trace steps are reported only after the append completes, so wait for them.
     let reported = async {
         while steps.0.lock().expect("no panics").len() < 2 {
             tokio::time::sleep(Duration::from_millis(1)).await;

@@ -22,7 +22,7 @@ use super::{
 use crate::codec::proto::peer_client::PeerClient;
 use crate::type_config::{NodeId, PeerInfo};
 
-/// Time limit for connecting to the address in the membership. Applies only if the settings have a second address.
+/// Time limit for connecting to the address in the membership. Applies only if there is a fallback address.
 const FIRST_ADDRESS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A gRPC client of one peer.
@@ -129,8 +129,8 @@ async fn dial(
     let name = addresses.server_name(tls.cluster_id()).map_err(io::Error::other)?;
     let (last, first) = addresses.both();
     let Some(first) = first else { return dial_at(&sockets, &connector, &last, name).await };
-    // Fall back to the address in the settings. That address is correct if the member moved while the membership could
-    // not be changed.
+    // Fall back to the address in the settings. The address in the membership is outdated if the member moved while no
+    // membership change was possible.
     match timeout(FIRST_ADDRESS_TIMEOUT, dial_at(&sockets, &connector, &last, name.clone())).await {
         Ok(Ok(stream)) => Ok(stream),
         Ok(Err(_)) | Err(_) => dial_at(&sockets, &connector, &first, name).await,

@@ -124,7 +124,7 @@ fn unreachable(status: &Status) -> RpcError {
     Unreachable::new(status).into()
 }
 
-/// openraft retries at once, on a new stream.
+/// openraft retries immediately, on a new stream.
 fn broken(status: &Status) -> RpcError {
     NetworkError::new(status).into()
 }
@@ -165,7 +165,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         reply.try_into().map_err(|cause| nonsense(&cause))
     }
 
-    // The default implementation grants every pre-vote.
+    // Overridden, because openraft's default implementation grants every pre-vote.
     async fn pre_vote(
         &mut self,
         rpc: VoteRequest<TypeConfig>,
@@ -197,7 +197,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         }
     }
 
-    // The default implementation always fails.
+    // Overridden, because openraft's default implementation always fails.
     async fn transfer_leader(
         &mut self,
         request: TransferLeaderRequest<TypeConfig>,

@@ -11,7 +11,6 @@ pub enum ForwardError {
     /// Not proposed; safe to retry here or elsewhere.
     #[error("not proposed: {why}")]
     NotSent {
-        /// A description of the failure.
         why: String,
         #[source]
         cause: Option<BoxedCause>,
@@ -19,7 +18,6 @@ pub enum ForwardError {
     /// Sent, but the response was lost: the proposal may or may not be committed.
     #[error("the outcome is not known: {why}")]
     Unknown {
-        /// A description of the failure.
         why: String,
         #[source]
         cause: Option<BoxedCause>,
@@ -57,7 +55,6 @@ pub enum PeerError {
     /// The connection failed.
     #[error("node {node} cannot be reached")]
     Unreachable {
-        /// The peer.
         node: NodeId,
         #[source]
         cause: Box<Status>,
@@ -65,7 +62,6 @@ pub enum PeerError {
     /// The peer is not the leader, or has lost its quorum.
     #[error("node {node} is not the leader: {why}")]
     NotLeader {
-        /// The peer.
         node: NodeId,
         /// The reason that it gave.
         why: String,
@@ -73,16 +69,13 @@ pub enum PeerError {
     /// The peer responded with an error.
     #[error("node {node} refused the call")]
     Refused {
-        /// The peer.
         node: NodeId,
-        /// The response.
         #[source]
         cause: Box<Status>,
     },
     /// The response of the peer is malformed.
     #[error("node {node} sent an invalid response")]
     Nonsense {
-        /// The peer.
         node: NodeId,
         #[source]
         cause: crate::codec::DecodeError,
@@ -100,7 +93,7 @@ impl PeerError {
     }
 }
 
-/// Whether the connection failed, rather than the peer refusing the call.
+/// `true` if the connection failed; `false` if the peer refused the call.
 pub(super) fn connection_failed(status: &Status) -> bool {
     // tonic reports connect errors as UNAVAILABLE and broken HTTP/2 streams with the other codes.
     matches!(status.code(), Code::Unavailable | Code::Unknown | Code::Cancelled | Code::DeadlineExceeded)

@@ -31,7 +31,7 @@ pub(super) async fn serve_forwards(
                 }
                 Ok(None) | Err(_) => is_open = false,
             },
-            // The receiver is gone if the stream is broken.
+            // Sending fails only if the stream is broken.
             Some(reply) = pending.next() => drop(replies.send(reply).await),
         }
     }

@@ -91,7 +91,6 @@ impl Peers {
         drop(self.channels(node_id, info));
     }
 
-    /// The ids of the known peers.
     pub fn ids(&self) -> Vec<NodeId> {
         self.known().keys().copied().collect()
     }
@@ -126,8 +125,8 @@ impl Peers {
     }
 
     /// Whether no process listens at any known address of a node: the host refuses the connection or no longer exists
-    /// (a deleted container, for example). False on timeout. If the node accepts the connection, the handshake is
-    /// completed, so that the node does not count a handshake failure.
+    /// (a deleted container, for example). False on timeout. If the node accepts the connection, the TLS handshake is
+    /// completed. Otherwise that node would count a failed handshake.
     pub async fn refuses_connections(&self, node: NodeId, limit: Duration) -> bool {
         let Ok(peer) = self.get(node) else { return false };
         let tls = &self.shared.tls;

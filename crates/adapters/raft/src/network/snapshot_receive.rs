@@ -105,7 +105,8 @@ async fn write(
                 total += chunk.data.len() as u64;
                 let space = space.clone();
                 let written = disk::blocking(move || {
-                    // Free space must stay above the limit, or the cluster would refuse changes.
+                    // The cluster refuses changes if free disk space drops below the limit, so stop before that
+                    // happens.
                     if !space.has_room_above_limit(chunk.data.len() as u64) {
                         return Err(io::ErrorKind::StorageFull.into());
                     }

@@ -45,7 +45,7 @@ pub(super) async fn send(
     let start = delta_start(status.get_ref());
     let head = Head { vote: Some((&vote).into()), meta: Some((&snapshot.meta).into()) };
     let (began, transfer) = (Instant::now(), snapshot.snapshot.transfer());
-    // If openraft drops this transfer, the file is not completed.
+    // Stops writing the snapshot file if openraft drops this transfer.
     let cancelled = CancellationToken::new();
     let _cancels = cancelled.clone().drop_guard();
     let written = disk::blocking(move || {
@@ -82,8 +82,8 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
-    // The member now needs the log entries after the snapshot. Keep those entries for as long again as the transfer
-    // took.
+    // The member now needs the log entries after the snapshot. Keep those entries for an extra period equal to the
+    // duration of the transfer.
     let took = began.elapsed();
     tokio::spawn(async move {
         tokio::time::sleep(took).await;
@@ -92,7 +92,7 @@ pub(super) async fn send(
     Ok(Some(vote.into()))
 }
 
-/// The last change that a member has; `None` if it cannot install a delta.
+/// The last change that a member has, where a delta would start; `None` if the member cannot install a delta.
 fn delta_start(status: &StatusReply) -> Option<DeltaStart> {
     let audit_head = Digest(status.audit_head[..].try_into().ok()?);
     (status.format_version_max >= DELTAS_VERSION)

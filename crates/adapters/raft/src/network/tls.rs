@@ -24,7 +24,6 @@ pub enum TlsError {
     /// The input is not PEM or contains something unexpected.
     #[error("{what} is not valid PEM")]
     Pem {
-        /// The input.
         what: &'static str,
         #[source]
         cause: rustls_pki_types::pem::Error,
@@ -114,7 +113,6 @@ impl PeerTls {
         Ok(())
     }
 
-    /// The cluster of the credentials.
     pub fn cluster_id(&self) -> &str {
         &self.own.cluster_id
     }

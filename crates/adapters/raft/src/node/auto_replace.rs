@@ -22,7 +22,7 @@ use tokio::time::{Instant, sleep};
 const INTERVAL_MAX: Duration = Duration::from_secs(10);
 /// Time limit for the responses of the members.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
-/// The request id of the changes.
+/// The request id under which the audit records a replacement.
 const REQUEST: &str = "auto-replace";
 
 impl RaftNode {
@@ -56,8 +56,8 @@ impl SilentMembers {
         !self.0.is_empty()
     }
 
-    /// Polls the other members. While no leader is known, their state counts as unknown, because this node may be the
-    /// disconnected one.
+    /// Polls the other members. While no leader is known, their state counts as unknown, because this node itself may
+    /// be disconnected.
     pub(super) async fn watch(&mut self, shared: &NodeState) {
         if !shared.knows_leader() {
             return;

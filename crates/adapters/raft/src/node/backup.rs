@@ -34,7 +34,7 @@ impl BackupSource for RaftNode {
             _ => ConsensusError::Failed(error.into()),
         })?;
         let (revision, (sender, chunks)) = (origin.revision, mpsc::channel(CHUNKS_WAITING_MAX));
-        // The view retains its revision on disk until the file is complete or the reader disconnects.
+        // The view keeps the data of its revision on disk until the backup is complete or the reader disconnects.
         tokio::task::spawn_blocking(move || {
             let mut out = ChunkWriter { sender, chunk: Vec::new() };
             let written = backup::write(&*view, &origin, &mut out);

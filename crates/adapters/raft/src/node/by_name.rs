@@ -160,7 +160,8 @@ async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMa
     answers.into_iter().zip(others).map(|(status, info)| Some((id(status)?, info.clone()))).collect()
 }
 
-/// The status of each member; `None` for a member that did not respond. Records those members for the probes.
+/// The status of each member; `None` for a member that did not respond. Records the names of the unresponsive members,
+/// so that the health probes can list them.
 async fn ask(shared: &NodeState, others: &[PeerInfo]) -> Vec<Option<NodeStatus>> {
     let deadline = Instant::now() + ANSWER_TIMEOUT;
     let asked =

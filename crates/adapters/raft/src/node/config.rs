@@ -31,7 +31,6 @@ pub struct NodeConfig {
     pub cluster_id: ClusterId,
     /// The id of this node; must be one of `members`.
     pub node_id: NodeId,
-    /// The data folder.
     pub data_dir: PathBuf,
     /// The listen address for peers.
     pub peer_listen: SocketAddr,

@@ -5,8 +5,9 @@
 //! follower ends the leader's lease and starts an election.
 //!
 //! - It is an ordinary election: pre-vote, a higher term, the check of the log, a majority, and a vote on disk.
-//! - A false hint on one node is harmless: the other nodes refuse the pre-vote while their own leader lease is valid.
-//! - The lease does not protect reads. A read asks the leader, which confirms its leadership with a majority.
+//! - It is harmless if one node wrongly suspects a crash: the other nodes refuse the pre-vote while their own leader
+//!   lease is valid.
+//! - Reads do not depend on the lease. A read asks the leader, which confirms its leadership with a majority.
 //!
 //! A machine that vanishes closes no connections; this case is left to the election timeout.
 
@@ -21,7 +22,8 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// Maximum number of queued hints. Further hints can be dropped, because they would name the same few nodes.
+/// Maximum number of queued crash hints: ids of nodes whose append stream has ended. Further hints can be dropped,
+/// because they would name the same few nodes.
 pub(super) const CRASH_HINTS_MAX: usize = 8;
 /// Number of connection attempts to the leader's address. The kernel may close the listening port later than the
 /// connections.
@@ -86,7 +88,7 @@ async fn has_ended(shared: &NodeState, leader: NodeId) -> bool {
 
 /// Ends the lease of the leader, and starts elections until there is another leader.
 async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
-    // The transfer request names another node as the target, so openraft only ends the lease.
+    // End the lease with a leadership transfer request. Its target is not this node, so openraft starts no election.
     let end_lease = TransferLeaderRequest::new(vote, leader, None);
     if shared.raft.handle_transfer_leader(end_lease).await.is_err() {
         return;

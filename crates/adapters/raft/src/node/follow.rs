@@ -1,5 +1,5 @@
-//! Follows the membership: updates the addresses of members, and detects the removal of this node and members
-//! that do not respond.
+//! Follows the membership: updates the addresses of members, detects unresponsive members, and detects the removal of
+//! this node.
 
 use super::NodeState;
 use super::config::NodeMember;
@@ -68,7 +68,7 @@ fn report_maintenance(shared: &NodeState, known: &mut bool) {
     }
 }
 
-/// The settings of members that differ from the membership.
+/// One warning for each name or address in the settings that differs from the stored membership.
 pub(super) fn differences(stored: &StoredMembership, members: &[NodeMember]) -> Vec<String> {
     let differing = |member: &NodeMember| {
         let known = stored.membership().get_node(&member.id)?.clone();
@@ -112,7 +112,7 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
         return Some(shared.node_id);
     }
     let silence_ms = shared.stale_for_ms().unwrap_or_else(|| shared.elapsed_ms());
-    // The leader of a cluster with one voter receives no messages.
+    // Silence is normal for the leader of a cluster with one voter, because it receives no messages.
     if silence_ms < LEADER_SILENCE_MS_MAX || shared.raft.is_leader() && shared.knows_leader() {
         return None;
     }

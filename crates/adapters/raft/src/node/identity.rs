@@ -1,9 +1,9 @@
 //! The identity of the data folder. Written on the first start, and checked on all later ones.
 //!
 //! A node id must never come back with an empty log, because it could vote twice in one term. So a new folder
-//! starts as *fresh* and does not participate. It becomes *ready* only when all declared members are fresh or
-//! ready, that is, before the cluster exists. A fresh folder in an existing cluster means that a disk was
-//! lost and replaced; the node reports that and stops.
+//! starts as *fresh* and does not participate. It becomes *ready* only before the cluster exists, when all declared
+//! members are fresh or ready. A fresh folder in an existing cluster means that a disk was lost and replaced; the node
+//! reports that and stops.
 //!
 //! A folder with a restored backup starts as *restored*. The other members must be new. The restored node becomes ready
 //! only after all of them are ready, and then copies its state to them.
@@ -69,11 +69,10 @@ pub enum DataFolderError {
          not to node {node} of cluster {cluster}"
     )]
     Foreign {
-        /// The folder.
         dir: PathBuf,
-        /// The cluster that owns it.
+        /// The cluster that owns the folder.
         found_cluster: ClusterId,
-        /// The node that owns it.
+        /// The node that owns the folder.
         found_node: NodeId,
         /// The expected cluster.
         cluster: ClusterId,
@@ -83,9 +82,8 @@ pub enum DataFolderError {
     /// A newer release wrote the folder.
     #[error("the data folder {dir} has format {found}, this program reads {FORMAT}")]
     Newer {
-        /// The folder.
         dir: PathBuf,
-        /// Its format.
+        /// The format of the folder.
         found: u32,
     },
     /// A backup can only be restored into a new folder.
@@ -94,7 +92,6 @@ pub enum DataFolderError {
     /// The folder cannot be read or written.
     #[error("the data folder {dir} cannot be used")]
     Io {
-        /// The folder.
         dir: PathBuf,
         #[source]
         cause: io::Error,
@@ -162,7 +159,6 @@ impl DataFolder {
         self.lock.clone()
     }
 
-    /// The phase of the folder.
     pub fn phase(&self) -> Phase {
         self.record.phase
     }

@@ -30,8 +30,8 @@ impl RaftNode {
         self.shared.store.published().position()
     }
 
-    /// Whether a position is in the part of the cluster's history that this node has applied. A recovery removes lost
-    /// changes from the history.
+    /// Whether a position is in the part of the cluster's history that this node has applied. After a recovery from a
+    /// lost majority, the history no longer contains the lost changes.
     pub fn has_position(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         is_in_history(&self.shared.store.published(), position)
     }

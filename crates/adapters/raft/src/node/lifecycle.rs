@@ -275,8 +275,8 @@ async fn compact(shared: &NodeState) -> io::Result<()> {
     disk::blocking(move || store.compact(&|bytes| space.has_room(bytes))).await
 }
 
-/// Measures the disk at regular intervals, and frees space when little is left. A checkpoint may be waiting for this
-/// space.
+/// Measures the disk at regular intervals, and frees space when little is left. A checkpoint may be waiting for the
+/// freed space.
 async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
     let measuring = async {
         loop {

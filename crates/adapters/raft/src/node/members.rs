@@ -1,7 +1,8 @@
 //! Membership changes on the leader: one at a time, each in repeatable steps.
 //!
-//! First the replicated state decides who may join or must leave, then openraft changes the membership. The leader
-//! finishes a change that was interrupted in between. A retry does the same.
+//! First the replicated state decides who may join or must leave, then openraft changes the membership. If a change is
+//! interrupted between these two steps, the leader finishes it, either in the background or when the request is
+//! retried.
 
 mod admit;
 mod finish;
@@ -223,7 +224,7 @@ impl MembershipChange<'_> {
         self.shared.store.published().state.header().member_changes.clone()
     }
 
-    /// Fails if the removal of another member is unfinished, because the state records only one.
+    /// Fails if the removal of another member is unfinished, because the state records only one removal at a time.
     fn check_no_other_removal(&self, membership: &RaftMembership, id: NodeId) -> Result<(), ChangeError> {
         match to_remove(&self.recorded(), membership) {
             Some(other) if other != id => {
@@ -233,7 +234,8 @@ impl MembershipChange<'_> {
         }
     }
 
-    /// Checks that this node can remove the member. If it is this node, transfers the leadership and fails.
+    /// Checks that this node can remove the member. If the member is this node, transfers the leadership and fails, so
+    /// that the new leader does the removal.
     async fn check_removal(&self, id: NodeId) -> Result<(), ChangeError> {
         let (shared, stored) = (self.shared, self.membership().await?);
         let membership = stored.membership();

@@ -115,7 +115,8 @@ impl PeerHandler for Handler {
             audit_head: Bytes::copy_from_slice(&published.state.header().audit_head.0),
             api_url: self.0.api_url.clone(),
             takes_part: self.takes_part(),
-            // Otherwise, the new members of a restored cluster would assume that they lost their disks.
+            // A restored node that still waits for the other members reports no cluster. Otherwise these new members
+            // would assume that they lost their disks.
             initialized: self.0.is_initialized() && !self.0.restored.load(Ordering::Acquire),
             requester_is_member: self.0.is_member(requester),
             requester_was_removed: self.was_removed(requester),

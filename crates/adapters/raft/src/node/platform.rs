@@ -13,7 +13,6 @@ use std::sync::Arc;
 /// Opens the storage of a node and connects the node to its peers. Other files (identity, snapshots) are in the data
 /// folder on any platform.
 pub trait Platform: Send + Sync {
-    /// The type of the log.
     type Log: RaftLogStorage<TypeConfig>;
 
     /// Opens or creates a log.

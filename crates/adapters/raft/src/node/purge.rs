@@ -1,7 +1,7 @@
 //! Purges the log, by the number of its entries and by their size. A few entries with large documents can fill a disk.
 //!
-//! openraft's own purge policy counts only entries, and is turned off. That policy could lower the target of a
-//! size-based purge that is still waiting for a slow follower, which would fail an assertion in openraft.
+//! openraft's own purge policy counts only entries, and is turned off. A purge by size may have to wait for a slow
+//! follower. Meanwhile, that policy could lower the index to purge up to, which would fail an assertion in openraft.
 
 use super::config::NodeConfig;
 use super::{NodeState, StoredBytes};
@@ -50,7 +50,7 @@ async fn purge_after_snapshots(shared: Arc<NodeState>, stop: CancellationToken, 
             let index = *built.borrow_and_update();
             let Some(purge_to) = index.checked_sub(retained) else { continue };
             let wait = shared.raft.wait(Some(SNAPSHOT_WAIT));
-            // After a timeout, openraft purges only up to the previous snapshot.
+            // If this wait times out, openraft purges only up to the previous snapshot.
             drop(wait.metrics(|now| now.snapshot.is_some_and(|id| id.index >= index), "a snapshot").await);
             if shared.raft.trigger().purge_log(purge_to).await.is_err() {
                 return;

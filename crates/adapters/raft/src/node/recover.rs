@@ -31,7 +31,6 @@ const ASK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The member whose data is used.
 #[derive(Clone, Debug)]
 pub struct SurvivorConfig {
-    /// The cluster.
     pub cluster_id: ClusterId,
     /// The id of the member.
     pub node_id: NodeId,

@@ -219,7 +219,7 @@ async fn log_began(log: &mut impl RaftLogStorage<TypeConfig>) -> io::Result<bool
         || log.get_log_state().await?.last_log_id.is_some())
 }
 
-/// Measures the disk before the start, so that a node on a full disk has its reserve.
+/// Measures the disk before the start, so that a node on a full disk can use its reserved space.
 async fn open_space(platform: &impl Platform, config: &NodeConfig) -> io::Result<Arc<Space>> {
     let Some(disk) = platform.disk() else { return Ok(Arc::default()) };
     let space =
@@ -248,8 +248,8 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         election_timeout_min: ELECTION_MS_MIN,
         election_timeout_max: ELECTION_MS_MAX,
         enable_pre_vote: Some(true),
-        // A crashed leader must be elected again. If it resumed its term, it would confirm reads at a commit index from
-        // before the crash, and could write a different entry at the index of an entry that its disk lost.
+        // A crashed leader must be elected again. If it resumed its term, it would confirm reads at an outdated commit
+        // index. It could also reuse the index of an entry that its disk lost for a different entry.
         #[cfg(not(feature = "simulation"))]
         enable_leader_restore: Some(false),
         #[cfg(feature = "simulation")]

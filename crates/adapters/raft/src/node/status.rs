@@ -46,7 +46,6 @@ pub struct NodeHealth {
     pub leaving: bool,
     /// This node was permanently removed from the cluster.
     pub removed: bool,
-    /// Disk space.
     pub space: SpaceStats,
 }
 
@@ -73,7 +72,6 @@ pub struct NodeStats {
     pub proposals_in_flight: u64,
     /// The size of applied changes that wait for a checkpoint, in bytes.
     pub checkpoint_backlog_bytes: u64,
-    /// Disk space.
     pub space: SpaceStats,
 }
 
@@ -130,7 +128,6 @@ impl RaftNode {
         self.shared.store.audit_records()
     }
 
-    /// The health of the node.
     pub fn health(&self) -> NodeHealth {
         let metrics = self.shared.raft.metrics().borrow_watched().clone();
         let applied = metrics.last_applied.map_or(0, |log_id| log_id.index);
@@ -149,7 +146,6 @@ impl RaftNode {
         }
     }
 
-    /// The metrics of the node.
     pub fn stats(&self) -> NodeStats {
         let metrics = self.shared.raft.metrics().borrow_watched().clone();
         let published = self.shared.store.published();
@@ -188,7 +184,7 @@ impl RaftNode {
             .collect()
     }
 
-    /// The number of API keys that expire after `from` and not after `until`. Iterates over all keys.
+    /// The number of API keys with `from < expiry <= until`. Iterates over all keys.
     pub fn api_keys_expiring(&self, from: Timestamp, until: Timestamp) -> u64 {
         self.shared.store.published().state.api_keys_expiring(from, until)
     }

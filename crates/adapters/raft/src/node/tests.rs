@@ -335,7 +335,7 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
     }
 }
 
-/// A hundred entries between two snapshots may total a hundred bytes or a hundred megabytes.
+/// A limit on the number of entries is not enough: a hundred entries may total a hundred megabytes.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_size_of_the_log_is_bounded() {
     let mut trio = Trio::new();

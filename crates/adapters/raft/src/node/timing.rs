@@ -16,7 +16,8 @@ pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const RETRY_PAUSE: Duration = Duration::from_millis(20);
 /// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower starts an
 /// election after 700 to 800 ms without a leader: the upper bound plus its own random timeout. Other followers refuse
-/// to vote if they heard from the leader within the upper bound. So a pause of half a second causes no election.
+/// to vote if they heard from the leader within the upper bound. So a leader that pauses for half a second causes no
+/// election.
 pub(super) const HEARTBEAT_MS: u64 = 100;
 pub(super) const ELECTION_MS_MIN: u64 = 300;
 pub(super) const ELECTION_MS_MAX: u64 = 400;

@@ -148,7 +148,7 @@ impl Space {
         self.watched.as_ref().is_none_or(|watched| watched.has_room(bytes))
     }
 
-    /// Whether `bytes` can be written without causing any command to be refused. Blocks on disk I/O.
+    /// Whether free space stays above the limit after `bytes` are written. Blocks on disk I/O.
     pub fn has_room_above_limit(&self, bytes: u64) -> bool {
         self.watched.as_ref().is_none_or(|watched| {
             let free = watched.disk.measure(&watched.folder).map(|measured| measured.free);

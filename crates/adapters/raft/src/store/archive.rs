@@ -1,4 +1,5 @@
-//! Reads the archive: first the rows that wait for a checkpoint, then the disk.
+//! Reads the archive (versions, changes and audit entries) from the disk and from the backlogs, which hold the rows
+//! that wait for a checkpoint.
 
 use super::Table;
 use super::backlog::Backlog;
@@ -60,7 +61,7 @@ impl LiveArchive {
         Ok(found.into_values().rev().take(limit).collect())
     }
 
-    /// Reads changes that are too old for the ring: first from the disk, then from the backlogs.
+    /// Reads changes that are too old for the in-memory change ring: first from the disk, then from the backlogs.
     fn read_changes(&self, wanted: &ChangeQuery<'_>) -> io::Result<Changes> {
         if wanted.after.revision.next() < changes_from(self.0.state.revision()) {
             return Ok(Changes::Gone);
@@ -75,7 +76,7 @@ impl LiveArchive {
             go_on = selection.offer(change_place(key)?, &id, load)?;
             Ok(go_on)
         })?;
-        // A later checkpoint may have written some of these changes to disk.
+        // A checkpoint may already have written part of a backlog to disk, so continue after the last change read.
         for backlog in self.backlogs().into_iter().rev() {
             if !go_on {
                 break;

@@ -30,9 +30,8 @@ const TABLES: [Table; 5] = [Table::State, Table::Schemas, Table::Configs, Table:
 /// Where and when a backup was made.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct BackupOrigin {
-    /// The cluster.
     pub cluster_id: ClusterId,
-    /// The revision of its state.
+    /// The revision of the state in the backup.
     pub revision: Revision,
     /// The time at which the backup began.
     pub at: Timestamp,
@@ -75,7 +74,7 @@ pub fn write(view: &dyn EngineView, origin: &BackupOrigin, out: impl Write) -> i
 }
 
 /// Reads and verifies a backup: checksums, digest, audit chain, and the presence of every document that the state
-/// names. The caller must check whether documents satisfy their schemas.
+/// refers to. The caller must check whether documents satisfy their schemas.
 pub struct BackupReader {
     frames: FrameReader,
     path: PathBuf,
@@ -222,7 +221,6 @@ impl VerifiedBackup {
         &self.origin
     }
 
-    /// The state.
     pub fn state(&self) -> &State {
         &self.state
     }

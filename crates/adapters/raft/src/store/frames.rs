@@ -162,7 +162,6 @@ impl FrameReader {
         Self::new(File::open(path)?, path, format)
     }
 
-    /// The file.
     pub(super) fn into_file(self) -> File {
         self.input.into_inner()
     }

@@ -21,7 +21,6 @@ static FORMAT: Format = Format { magic: b"GDNINCR1", name: "increment" };
 /// Which log entries an increment contains.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct IncrementOrigin {
-    /// The cluster.
     pub cluster_id: ClusterId,
     /// The position before the first entry.
     pub after: LogPosition,

@@ -6,9 +6,7 @@ use bytes::Bytes;
 /// An entry to apply.
 #[derive(Debug)]
 pub struct ApplyItem {
-    /// Its log id.
     pub log_id: LogId,
-    /// Its content.
     pub content: LogContent,
 }
 

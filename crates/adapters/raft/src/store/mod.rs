@@ -1,7 +1,7 @@
 //! The replicated state on this node: in memory for applying commands and serving reads, and on disk.
 //!
-//! The log makes changes durable, so the state on disk may lag. Applied entries change the state in memory at once. The
-//! changes wait in a backlog until a checkpoint writes them, together with the last applied log id, in one durable
+//! The log makes changes durable, so the state on disk may lag. Applied entries change the state in memory immediately.
+//! The changes wait in a backlog until a checkpoint writes them, together with the last applied log id, in one durable
 //! transaction. After a crash the log is replayed from the last checkpoint. One disk write therefore contains the
 //! changes of several seconds.
 
@@ -95,7 +95,7 @@ pub struct Store {
 struct Inner {
     dirty: HashSet<RowKey>,
     pending_bytes: usize,
-    /// A checkpoint failed, because of the disk; the node must stop.
+    /// A checkpoint failed with a disk error; the node must stop.
     failed: bool,
 }
 
@@ -277,7 +277,7 @@ impl Store {
         let written = tables::batch(&sealed, dirty).and_then(|batch| self.engine.commit(&batch));
         let mut inner = self.inner();
         if let Err(error) = written {
-            // The sealed backlog stays readable, but is never sealed again.
+            // The rows that were not written stay readable in memory, but no later checkpoint will write them.
             inner.failed = true;
             return Err(error);
         }

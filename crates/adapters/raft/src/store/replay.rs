@@ -56,7 +56,8 @@ impl Replay {
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
-        // If an increment starts at the audit head of its predecessor, the entries between them changed nothing.
+        // An increment may overlap the current state, or start at its audit head. In the second case, any log entries
+        // missing in between changed nothing.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));

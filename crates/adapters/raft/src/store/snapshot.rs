@@ -98,14 +98,14 @@ pub(super) fn end(out: FrameWriter<BufWriter<File>>) -> io::Result<u64> {
     Ok(file.metadata()?.len())
 }
 
-/// Verifies the whole file and returns its marker.
+/// Verifies the whole file and returns its metadata.
 pub fn verify(path: &Path) -> io::Result<SnapshotSummary> {
     let (mut reader, summary) = open(path)?;
     while reader.next_records()?.is_some() {}
     Ok(summary)
 }
 
-/// Verifies the whole file, and that it covers the log up to `expected`.
+/// Verifies the whole file, and checks that it covers the log up to `expected`.
 pub fn verify_covers(path: &Path, expected: Option<LogId>) -> io::Result<()> {
     verify(path)?;
     verify_position(path, expected)

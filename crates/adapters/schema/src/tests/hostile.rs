@@ -138,7 +138,7 @@ async fn exponential_schemas_are_refused() {
     assert!(start.elapsed() < DEADLINE, "took {:?}", start.elapsed());
 }
 
-/// Alternatives for members of different names cost nothing extra, as in the syntax tree of a language.
+/// Recursive alternatives do not multiply the cost if each applies to a different member, as in a syntax tree.
 #[tokio::test]
 async fn recursive_alternatives_are_accepted() {
     let tree = "{\"$ref\":\"#/$defs/e\",\"$defs\":{\"e\":{\"oneOf\":[{\"type\":\"number\"},\
@@ -151,7 +151,7 @@ async fn recursive_alternatives_are_accepted() {
 /// Validates the deepest document against the longest accepted chains of sub-schemas, on a thread of the pool.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_worst_accepted_check_fits_the_stack() {
-    // Each link nests two schemas in place: the definition and its anyOf.
+    // Each link of the chain applies two nested schemas to the same value: the definition and its anyOf.
     let mut definitions = String::new();
     for step in 0..14 {
         let next = format!("{{\"$ref\":\"#/$defs/d{}\"}}", step + 1);

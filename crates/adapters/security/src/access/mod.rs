@@ -2,7 +2,7 @@
 //!
 //! - The header must have exactly `alg`, `typ` and `kid`, each with an expected value. A token that embeds a
 //!   key, names a key URL or requires an extension is refused before its signature is verified.
-//! - Times are compared with the time that the caller passes.
+//! - Time claims are compared with the time that the caller passes, not with the system clock.
 
 mod claims;
 mod roles;

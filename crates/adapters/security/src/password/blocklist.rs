@@ -119,7 +119,7 @@ pub(super) fn is_common(password: &str) -> bool {
 
 /// Replaces digits and symbols that stand for letters.
 fn as_letters(text: &str) -> String {
-    // Trailing digits and symbols are a suffix.
+    // Trailing digits and symbols are a suffix, not substitutes for letters.
     let core = text.trim_end_matches(|c: char| !c.is_alphabetic());
     let letter = |c| match c {
         '0' => 'o',

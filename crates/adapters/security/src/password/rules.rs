@@ -6,7 +6,8 @@ use application::ports::identity::{PasswordFault, PasswordRules};
 use secrecy::zeroize::Zeroizing;
 use secrecy::{ExposeSecret as _, SecretString};
 
-/// The name of the service, which always counts as a context word.
+/// Context words, such as the user's own names, do not count towards a password's length. The name of the service is
+/// always a context word.
 const SERVICE: &str = "guardian";
 /// Minimum length of a context word, in code points; shorter ones occur in many words.
 const CONTEXT_CHARS_MIN: usize = 3;

@@ -70,7 +70,6 @@ pub enum SecretFault {
     Refused {
         /// The source: the setting, and the path if the secret is in a file.
         setting: String,
-        /// The broken rule.
         rule: SecretRule,
     },
     /// The file cannot be read.
@@ -78,7 +77,6 @@ pub enum SecretFault {
     Unreadable {
         /// The source: the setting and the path of the file.
         setting: String,
-        /// The cause.
         #[source]
         error: std::io::Error,
     },

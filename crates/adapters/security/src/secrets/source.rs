@@ -27,7 +27,6 @@ pub struct SecretSource {
     pub setting: String,
     /// Its id, unique among secrets of its kind. For a file, this is the file name without the extension.
     pub id: String,
-    /// Its source.
     pub from: SecretFrom,
 }
 
@@ -83,8 +82,8 @@ pub struct SecretSources {
     pub peppers: Vec<SecretSource>,
     /// The keys that encrypt second factors and derive the successors of refresh tokens.
     pub cluster_keys: Vec<SecretSource>,
-    /// Ids of secrets to use for new data in place of the newest. Keeps an old secret in use until a new one
-    /// is on all nodes.
+    /// Ids of secrets to use for new data in place of the newest. This lets an operator keep an old secret in use until
+    /// all nodes have the new secret.
     pub in_use: Vec<String>,
 }
 

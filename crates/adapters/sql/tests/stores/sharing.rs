@@ -25,7 +25,8 @@ pub fn record(action: &str) -> NewAuditRecord {
     }
 }
 
-/// Three pools on one database act as three processes: SQLite locks its file between connections.
+/// Three pools on one database act as three processes: SQLite's file locks also apply between connections of one
+/// process.
 async fn check_three_share(kind: DatabaseKind<'_>) {
     let databases = TestDatabases::new(kind);
     let settings = databases.migrated().await;

@@ -42,8 +42,8 @@ impl SignIn {
         Ok(PendingLogin { request, found, recent_network })
     }
 
-    /// Checks the password. Neither the response nor its timing reveals whether the user is unknown or deactivated, or
-    /// the password is wrong.
+    /// Checks the password. Neither the response nor its timing reveals the reason for a failure: an unknown user, a
+    /// deactivated user, or a wrong password.
     pub async fn check_password(
         &self,
         caller: &AnonymousCaller,

@@ -58,7 +58,8 @@ impl SignIn {
     ///
     /// - Rights that are too old are looked up again. Only that lookup needs the database and can fail with
     ///   [`Error::IdentityUnavailable`].
-    /// - Does not check the epoch: every use case checks it against the replicated state.
+    /// - Does not check whether the token was revoked: every use case checks the token's epoch against the replicated
+    ///   state.
     pub async fn authenticate(&self, token: &str) -> Result<AuthenticatedUser, Error> {
         self.steps.sessions.tokens.authenticate(token).await
     }

@@ -12,9 +12,9 @@ use domain::UserId;
 use secrecy::SecretString;
 
 impl SignIn {
-    /// Exchanges a refresh token for new tokens. Presenting a used token ends its session. The exception is a grace
-    /// period, in which the same client gets the same new refresh token again, because the first response may have been
-    /// lost.
+    /// Exchanges a refresh token for new tokens. Presenting a used token ends its session. The exception is a retry by
+    /// the same client within the grace period. That client gets the same new refresh token again, because the first
+    /// response may have been lost.
     pub async fn refresh(&self, caller: &AnonymousCaller, request: Refresh) -> Result<SessionTokens, Error> {
         let address = &caller.origin.address;
         let (rotation, next) = match self.steps.sessions.rotate(caller, &request.token).await {

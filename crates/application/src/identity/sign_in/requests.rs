@@ -10,7 +10,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     pub token: SecretString,
-    /// The e-mail address.
     pub email: Email,
     /// The display name.
     pub name: KeyLabel,
@@ -20,7 +19,6 @@ pub struct Bootstrap {
 /// A registration.
 #[derive(Clone, Debug)]
 pub struct Register {
-    /// The e-mail address.
     pub email: Email,
     /// The display name.
     pub name: KeyLabel,
@@ -104,9 +102,7 @@ pub struct SessionTokens {
 pub struct AuthenticatedUser {
     pub user: UserId,
     pub session: SessionId,
-    /// The user's rights.
     pub user_rights: Arc<UserRights>,
-    /// The time of expiry.
     pub expires_at: Timestamp,
 }
 

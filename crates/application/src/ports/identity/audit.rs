@@ -1,8 +1,8 @@
 //! The audit log: who did what, and with what outcome.
 //!
-//! Changes to the replicated state are copied from its audit chain, exactly once each. Sign-ins and other
-//! changes to users are recorded where they happen. All records form one hash chain in the order of their
-//! insertion.
+//! The replicated state has its own audit chain. Each change in that chain is copied into this log exactly once.
+//! Sign-ins and other changes to users are recorded where they happen. All records form one hash chain in the order of
+//! their insertion.
 
 use super::{ActionName, ActorName, DeletedResource, IdentityError};
 use async_trait::async_trait;
@@ -19,8 +19,8 @@ pub enum AuditOutcome {
     Failure,
 }
 
-/// An audit record before it has a number. Its fields are text, because the chain hashes them exactly as
-/// written, and because a record must stay readable after the rules for ids or actions have changed.
+/// An audit record before it has a number. Its fields are text for two reasons. The chain hashes them exactly as
+/// written. Also, a record must stay readable after the rules for ids or actions have changed.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct NewAuditRecord {
     /// The time of the action.
@@ -51,7 +51,6 @@ pub struct NewAuditRecord {
 pub struct AuditRecord {
     /// The number in the chain, from 1 without gaps.
     pub number: u64,
-    /// The content.
     pub record: NewAuditRecord,
     /// SHA-256 over the previous head and this record.
     pub head: Digest,
@@ -60,7 +59,7 @@ pub struct AuditRecord {
 /// A position in the chain; the default is before the first record.
 pub type ChainPosition = AuditPosition;
 
-/// A page of the chain, with the start and the end of the whole chain in the same database snapshot.
+/// A page of the chain, plus the start and the end of the whole chain. All are read from one database snapshot.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ChainPage {
     /// The last pruned record.

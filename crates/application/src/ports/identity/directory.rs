@@ -1,4 +1,6 @@
 //! Registration and invitations, and the outbox of epochs to raise.
+//!
+//! A user's epoch is a counter in the replicated state. Raising it invalidates the user's access tokens on all nodes.
 
 use super::{IdentityError, NewUser, RoleScope, User};
 use async_trait::async_trait;
@@ -15,9 +17,7 @@ pub struct Invitation {
     pub role: Option<(RoleName, RoleScope)>,
     /// The actor that sent the invitation.
     pub invited_by: Actor,
-    /// The time of its creation.
     pub created_at: Timestamp,
-    /// The expiry time.
     pub expires_at: Timestamp,
 }
 

@@ -1,4 +1,4 @@
-//! The e-mail addresses of many users at once.
+//! The e-mail addresses of many users in one read.
 
 use super::IdentityError;
 use async_trait::async_trait;
@@ -26,7 +26,7 @@ pub trait EmailStore: Send + Sync {
     /// The addresses of the given users that exist and are visible.
     ///
     /// - `users` is at most one page of ids.
-    /// - Only roles of the user itself count, not roles of its groups, as in lists of members.
+    /// - As in lists of members, only roles granted directly to a user count, not roles granted to the user's groups.
     /// - Reads the database once.
     async fn emails(
         &self,

@@ -18,7 +18,8 @@ pub struct SecondFactor {
     pub recovery_left: u32,
 }
 
-/// Stores second factors. Confirming or removing one raises the user's epoch.
+/// Stores second factors. Confirming or removing one raises the user's epoch, which invalidates the user's access
+/// tokens.
 #[async_trait]
 pub trait SecondFactorStore: Send + Sync {
     /// The second factor of a user.
@@ -71,8 +72,8 @@ pub struct TotpSecret {
 
 /// Generates secrets and checks codes. Pure computation.
 pub trait Totp: Send + Sync {
-    /// Generates a secret for the user. Authenticator apps label the secret with `account`. The secret is sealed for
-    /// this user only.
+    /// Generates a secret for the user. Authenticator apps label the secret with `account`. The secret is encrypted
+    /// (sealed) so that it works only for this user.
     fn generate(&self, user: &UserId, account: &str) -> TotpSecret;
 
     /// Checks a code and returns its time step. The step may differ by at most one from the step of the time `at`.

@@ -11,11 +11,10 @@ pub struct Group {
     pub label: KeyLabel,
     /// The group that contains this one. Members of this group also have the roles of the parent.
     pub parent: Option<GroupName>,
-    /// The time of its creation.
     pub created_at: Timestamp,
 }
 
-/// The changes to a user's groups that mirroring made.
+/// The changes to a user's groups from a synchronisation with an identity provider.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct GroupChanges {
     /// The groups that the user joined.
@@ -24,7 +23,8 @@ pub struct GroupChanges {
     pub left: Vec<GroupName>,
 }
 
-/// Stores groups. A change of rights adds every affected user to the epoch outbox in the same transaction.
+/// Stores groups. A change of rights adds every affected user to the epoch outbox in the same transaction. This
+/// invalidates their access tokens.
 #[async_trait]
 pub trait GroupStore: Send + Sync {
     /// Creates or changes a group. Fails with `Missing(Group)` if the parent does not exist, with

@@ -14,7 +14,7 @@ pub enum Observation {
     Suspicious,
     /// Number of audit records that were lost because the queue was full.
     AuditDropped(u64),
-    /// Number of users whose epochs are still to be raised.
+    /// Number of users whose access tokens must still be invalidated by raising their epochs.
     EpochsPending(u64),
 }
 

@@ -13,7 +13,6 @@ pub struct Organisation {
     pub label: KeyLabel,
     /// Whether every user with a role in the organisation must use a second factor.
     pub second_factor_required: bool,
-    /// The time of its creation.
     pub created_at: Timestamp,
 }
 
@@ -54,9 +53,10 @@ pub enum OwnerChange {
 
 /// Stores organisations.
 ///
-/// - A change of rights adds every affected user to the epoch outbox in the same transaction.
-/// - So does a change that forces users to set up a second factor: making an organisation require a second factor, or
-///   moving a project to such an organisation.
+/// - A change of rights adds every affected user to the epoch outbox in the same transaction. This invalidates their
+///   access tokens.
+/// - The same applies to a change that forces users to set up a second factor: making an organisation require a second
+///   factor, or moving a project to such an organisation.
 #[async_trait]
 pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
@@ -93,7 +93,7 @@ pub trait OrganisationStore: Send + Sync {
     /// same name.
     ///
     /// - Project: its owner, and all roles and invitations in it.
-    /// - Environment: it is removed from the roles in its project. A role that had no other environment is
-    ///   removed.
+    /// - Environment: its name in the role bindings of its project. A binding that was limited to this one environment
+    ///   is deleted.
     async fn forget(&self, gone: &DeletedResource) -> Result<(), IdentityError>;
 }

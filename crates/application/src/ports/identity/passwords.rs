@@ -66,7 +66,7 @@ pub enum PasswordFault {
     /// The password is in a list of common passwords.
     #[error("the password is common or easily guessed; combine several unrelated words")]
     Common,
-    /// The password consists mostly of the name of the user, the service or a project.
+    /// The password consists mostly of a name: the user's, the service's or a project's.
     #[error(
         "the password is mostly the name or address of the user, or the name of the service or a project"
     )]

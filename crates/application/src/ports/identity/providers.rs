@@ -28,7 +28,7 @@ pub struct ExternalProfile {
 /// A sign-in that was redirected to a provider and has not returned.
 #[derive(Clone, Debug)]
 pub struct PendingSignIn {
-    /// The digest of `state`, which the redirect returns.
+    /// The digest of the `state` parameter, which the provider sends back in its callback.
     pub state: Digest,
     pub provider: ProviderName,
     /// The nonce that the provider's token must contain.
@@ -62,8 +62,8 @@ pub trait IdentityProviders: Send + Sync {
     /// The names of the configured providers.
     fn names(&self) -> Vec<ProviderName>;
 
-    /// Begins a sign-in: returns the URL to redirect the user to, and the pending sign-in. `state` is the
-    /// text that the redirect returns.
+    /// Begins a sign-in: returns the URL to redirect the user to, and the pending sign-in. The provider sends `state`
+    /// back in its callback.
     async fn begin(
         &self,
         provider: &ProviderName,
@@ -91,7 +91,7 @@ pub trait ExternalIdentityStore: Send + Sync {
     /// The user with this identity.
     async fn find(&self, identity: &ExternalIdentity) -> Result<Option<UserId>, IdentityError>;
 
-    /// Stores a pending sign-in. The oldest are removed beyond [`crate::identity::PENDING_MAX`].
+    /// Stores a pending sign-in. If there are more than [`crate::identity::PENDING_MAX`], the oldest are removed.
     async fn keep(&self, pending: &PendingSignIn) -> Result<(), IdentityError>;
 
     /// Removes and returns a pending sign-in that has not expired. If several calls race, exactly one gets the sign-in.

@@ -30,7 +30,6 @@ pub enum Subject {
 /// A role granted to a subject in a scope.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct RoleBinding {
-    /// The holder.
     pub subject: Subject,
     /// The role. On the platform, any role except `viewer`, `editor` and `admin` is allowed. Elsewhere, any role except
     /// `platform-admin` is allowed.
@@ -51,7 +50,6 @@ pub struct RoleBinding {
 pub struct CustomRole {
     /// The name, which must not be that of a built-in role.
     pub name: RoleName,
-    /// The description of its purpose.
     pub description: String,
     pub permissions: BTreeSet<Permission>,
     /// The time of the last change.
@@ -77,8 +75,8 @@ pub enum GrantHorizon {
     Ever,
 }
 
-/// Stores custom roles and role bindings. A change of rights adds every affected user to the epoch outbox in
-/// the same transaction.
+/// Stores custom roles and role bindings. A change of rights adds every affected user to the epoch outbox in the same
+/// transaction. This invalidates their access tokens.
 #[async_trait]
 pub trait RoleStore: Send + Sync {
     /// The grants of an active user, including those through groups and organisations, with custom roles resolved. In
@@ -93,7 +91,7 @@ pub trait RoleStore: Send + Sync {
     /// the platform would have no active administrator.
     async fn unbind(&self, subject: &Subject, scope: &RoleScope) -> Result<bool, IdentityError>;
 
-    /// The subjects with a role in exactly this scope after `after`, in order, at most `limit`.
+    /// The subjects with a role in exactly this scope, in order. Starts after `after` and returns at most `limit`.
     async fn members(
         &self,
         scope: &RoleScope,

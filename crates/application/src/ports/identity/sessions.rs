@@ -39,7 +39,7 @@ pub struct Session {
 pub struct PresentedCredentials {
     /// The stored hash of the checked password; `None` if no password was checked.
     pub password: Option<PasswordHash>,
-    /// Whether a second factor was checked. If not, the user must not have one.
+    /// Whether a second factor was checked. If `false`, opening the session fails for a user who has a second factor.
     pub second_factor: bool,
 }
 
@@ -50,7 +50,6 @@ pub const NETWORKS_MAX: u32 = 64;
 #[derive(Clone, Debug)]
 pub struct NewSession {
     pub session: Session,
-    /// The presented credentials.
     pub credentials: PresentedCredentials,
     /// The digest of the first refresh token.
     pub refresh: Digest,
@@ -87,13 +86,15 @@ pub enum Rotation {
         /// Whether the token was used before, within the grace period.
         repeated: bool,
     },
-    /// The token was used before and may be stolen. The session was ended and the user's epoch raised.
+    /// The token was used before and may be stolen. The session was ended, and the user's access tokens were
+    /// invalidated.
     Reused(Session),
     /// The token is unknown, or its session has ended.
     Unknown,
 }
 
-/// Stores sessions. Ending a session adds its user to the epoch outbox in the same transaction.
+/// Stores sessions. Ending a session adds its user to the epoch outbox in the same transaction. This invalidates the
+/// user's access tokens.
 #[async_trait]
 pub trait SessionStore: Send + Sync {
     /// Opens a session. Returns the sessions that ended to make room.
@@ -118,8 +119,8 @@ pub trait SessionStore: Send + Sync {
     /// Whether the session is live at the time `at`.
     async fn is_live(&self, session: &SessionId, at: Timestamp) -> Result<bool, IdentityError>;
 
-    /// The networks from which the user has signed in since `since`: the latest ones, at most
-    /// [`NETWORKS_MAX`].
+    /// The networks from which the user has signed in since the time `since`. Returns at most the [`NETWORKS_MAX`] most
+    /// recent ones.
     async fn networks(&self, user: &UserId, since: Timestamp) -> Result<Vec<String>, IdentityError>;
 
     /// Deletes at most `limit` sessions that expired before `before`. Returns the number.

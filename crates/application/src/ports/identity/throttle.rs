@@ -28,7 +28,7 @@ pub struct ThrottledAttempt {
     /// The counters of the attempt, each with its rule. A key is a digest of kind, name and network, never
     /// the name itself.
     pub keys: Vec<(String, ThrottleRule)>,
-    /// The key whose failures a success resets.
+    /// The key whose failure count is reset if the attempt succeeds.
     pub reset_on_success: Option<String>,
     /// The time of the attempt.
     pub at: Timestamp,
@@ -40,12 +40,12 @@ pub struct ThrottledAttempt {
 /// Counts failures by key in a sliding window.
 #[async_trait]
 pub trait ThrottleStore: Send + Sync {
-    /// Counts the attempt as failed until its outcome is reported, unless one of its keys is delayed.
+    /// Begins an attempt. It counts as failed until its outcome is reported.
     ///
     /// - Returns the remaining delay in milliseconds if a key is delayed; then nothing is counted.
     /// - Runs in one transaction, so concurrent attempts are all counted.
-    /// - If a key is delayed only by pending attempts, waits for their outcome, up to a deadline. Concurrent sign-ins
-    ///   with correct credentials must not count as failures.
+    /// - If a key is delayed only by pending attempts, waits for their outcome, up to a deadline. Otherwise concurrent
+    ///   sign-ins with correct credentials would throttle each other.
     async fn begin(&self, attempt: &ThrottledAttempt) -> Result<Option<i64>, IdentityError>;
 
     /// Reports success: resets the key `reset_on_success`, and withdraws this attempt from the other keys.

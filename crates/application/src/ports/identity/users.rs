@@ -26,7 +26,6 @@ pub struct User {
     pub status: UserStatus,
     /// Whether this user must use a second factor.
     pub second_factor_required: bool,
-    /// The time of its creation.
     pub created_at: Timestamp,
     /// The time of the last change.
     pub updated_at: Timestamp,
@@ -36,7 +35,6 @@ pub struct User {
 #[derive(Clone, Debug)]
 pub struct NewUser {
     pub id: UserId,
-    /// The e-mail address.
     pub email: Email,
     /// The display name.
     pub name: KeyLabel,
@@ -54,7 +52,6 @@ pub struct NewUser {
 /// A change to a user account; `None` leaves a field unchanged.
 #[derive(Clone, Debug, Default)]
 pub struct UserChange {
-    /// The new e-mail address.
     pub email: Option<Email>,
     /// The new display name.
     pub name: Option<KeyLabel>,
@@ -100,7 +97,7 @@ pub trait UserStore: Send + Sync {
     /// The stored password of a user.
     async fn password(&self, id: &UserId) -> Result<Option<PasswordHash>, IdentityError>;
 
-    /// Replaces the stored password `before`, which was current when the caller checked it.
+    /// Replaces the stored password hash. `before` is the hash that the caller last read.
     ///
     /// - Returns false and changes nothing if the stored password is no longer `before`.
     /// - Raises the epoch if it ends sessions.

@@ -1,4 +1,4 @@
-//! E-mail addresses in bulk.
+//! Looks up the e-mail addresses of many users in one call.
 
 use super::MemoryIdentityStore;
 use crate::ports::identity::{EmailStore, IdentityError, RoleScope, Subject, VisibleEmails};

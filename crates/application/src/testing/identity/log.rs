@@ -16,7 +16,7 @@ use std::task::Poll;
 /// How many times the fake polls for pending attempts before it gives up.
 const POLLS_MAX: u32 = 1000;
 
-/// The delay after these failures, in milliseconds; 0 for none.
+/// The remaining throttle delay at the time `at`, in milliseconds; 0 if there is none.
 fn wait(failures: &[Failure], rule: ThrottleRule, at: Timestamp, with_pending: bool) -> i64 {
     let counts = |one: &&Failure| with_pending || !one.pending || at.0 - one.at.0 >= PENDING_MS_MAX;
     let counted: Vec<&Failure> =

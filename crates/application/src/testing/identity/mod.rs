@@ -1,4 +1,4 @@
-//! Fakes of all identity ports, and the identity services on them.
+//! Fakes of all identity ports, and the identity services built on these fakes.
 
 mod access;
 mod emails;
@@ -24,19 +24,17 @@ use std::sync::Arc;
 pub struct TestIdentity {
     /// The use cases.
     pub services: Box<Identity>,
-    /// The ports of the services.
     pub ports: IdentityPorts,
     /// All stores.
     pub store: Arc<MemoryIdentityStore>,
     /// The password hasher.
     pub passwords: Arc<PlainPasswords>,
-    /// The identity provider.
     pub provider: Arc<ScriptedProvider>,
     /// The recorded metrics.
     pub observed: Arc<Notebook>,
 }
 
-/// The identity services for an application on fakes, with its replicated state and clock.
+/// Builds the identity services for a test application. They share its replicated state and its clock.
 pub fn identity(test: &TestApplication, rules: IdentityRules) -> TestIdentity {
     let store = Arc::new(MemoryIdentityStore::default());
     let (passwords, provider) = (Arc::new(PlainPasswords::default()), Arc::new(ScriptedProvider::default()));

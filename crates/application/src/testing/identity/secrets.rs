@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Stores the password after `new:`; a hash with the prefix `old:` counts as outdated.
+/// A fake hasher: the hash is `new:` followed by the password. A hash with the prefix `old:` counts as outdated.
 #[derive(Debug, Default)]
 pub struct PlainPasswords {
     checks: AtomicU64,
@@ -70,7 +70,6 @@ impl PasswordHasher for PlainPasswords {
 pub struct CommonPassword;
 
 impl CommonPassword {
-    /// The common password.
     pub const TEXT: &'static str = "passwordpassword";
 }
 
@@ -182,7 +181,7 @@ impl Sealer for Drawer {
     }
 }
 
-/// Fake codes: the code of a time step of 30 s is its number, and the secret is the account name.
+/// Fake TOTP: the code is the number of the 30-second time step, and the secret is the account name.
 #[derive(Clone, Copy, Debug)]
 pub struct CountingTotp;
 

@@ -209,13 +209,13 @@ impl Tables {
         }
     }
 
-    /// The users with a role through a matching binding.
+    /// The users who get a role from a role binding that `meant` accepts.
     pub(super) fn users_by(&self, meant: impl Fn(&RoleBinding) -> bool) -> BTreeSet<UserId> {
         let bindings = self.bindings.values().filter(|binding| meant(binding));
         bindings.flat_map(|binding| self.users_of(&binding.subject)).collect()
     }
 
-    /// The depth of a group, the outermost being 1; more than the limit for a cycle.
+    /// The nesting depth of a group; 1 for a top-level group. For a cycle, the result exceeds `GROUP_DEPTH_MAX`.
     pub(super) fn depth(&self, name: &GroupName) -> u32 {
         let (mut depth, mut at) = (1, self.groups.get(name));
         while let Some(parent) = at.and_then(|group| group.parent.as_ref()) {
@@ -303,8 +303,8 @@ impl Tables {
         }
     }
 
-    /// Removes an environment from the role bindings of its project. A binding without any other environment
-    /// is removed.
+    /// Removes an environment from the role bindings of its project. A binding that named only this environment is
+    /// removed.
     pub(super) fn narrow(&mut self, id: &EnvironmentId) {
         let scope = RoleScope::Project(id.project.clone());
         let names_it = |binding: &RoleBinding| {

@@ -35,9 +35,8 @@ use std::sync::Arc;
 /// The stores of one installation, which share their data.
 #[derive(Clone)]
 pub struct Stores {
-    /// User accounts.
     pub users: Arc<dyn UserStore>,
-    /// E-mail addresses in bulk.
+    /// Bulk lookup of e-mail addresses.
     pub emails: Arc<dyn EmailStore>,
     /// Registration and invitations.
     pub admissions: Arc<dyn AdmissionStore>,
@@ -45,11 +44,9 @@ pub struct Stores {
     pub outbox: Arc<dyn EpochOutbox>,
     /// Custom roles and role bindings.
     pub roles: Arc<dyn RoleStore>,
-    /// Groups of users.
     pub groups: Arc<dyn GroupStore>,
     pub organisations: Arc<dyn OrganisationStore>,
     pub sessions: Arc<dyn SessionStore>,
-    /// Second factors.
     pub factors: Arc<dyn SecondFactorStore>,
     /// External identities and pending sign-ins.
     pub external: Arc<dyn ExternalIdentityStore>,
@@ -57,7 +54,6 @@ pub struct Stores {
     pub throttle: Arc<dyn ThrottleStore>,
     /// The last uses of API keys.
     pub key_uses: Arc<dyn KeyUseStore>,
-    /// The audit log.
     pub audit: Arc<dyn AuditLog>,
 }
 

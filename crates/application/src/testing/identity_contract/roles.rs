@@ -110,7 +110,7 @@ async fn check_custom_roles(stores: &Stores) {
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty(),
         "no user has the new one"
     );
-    // Otherwise, an invitation with a deleted role would grant a later role of the same name.
+    // An invitation with a deleted role must not grant a later role of the same name.
     let invited = super::admissions::invitation("t", "bob", Some(("deployer", in_project("shop"))));
     stores.admissions.invite(&invited).await.expect("an invitation");
     stores.roles.delete_custom(&deployer.name).await.expect("deleted");

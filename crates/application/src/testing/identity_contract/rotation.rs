@@ -19,7 +19,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
     check_ended_sessions(&open().await).await;
 }
 
-/// The use of token `n` of a session by the client that opened it.
+/// A request to rotate token `n` of a session, sent by the client that opened the session.
 fn presented(name: &str, n: u32, ms: i64) -> Rotate {
     Rotate {
         presented: digest(&format!("{name}-{n}")),

@@ -25,7 +25,7 @@ pub(super) fn client() -> ClientInfo {
     ClientInfo { address: "192.0.2.1".into(), user_agent: "test".into(), device: "laptop".into() }
 }
 
-/// A session of a user opened at `ms`, with the refresh token `<name>-0`; at most three for each user.
+/// A session that is opened at `ms`, with the refresh token `<name>-0`. A user may have at most three sessions.
 pub(super) fn new_session(name: &str, user: &str, ms: i64) -> NewSession {
     NewSession {
         session: Session {

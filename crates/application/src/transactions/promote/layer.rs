@@ -204,12 +204,12 @@ impl PromotedLayer<'_> {
     }
 }
 
-/// Whether both versions are the same layer.
+/// Whether both versions have the same mode and the same content.
 fn is_same(one: &ConfigRevision, other: &ConfigRevision) -> bool {
     (one.mode, &one.content) == (other.mode, &other.content)
 }
 
-/// Whether both versions are the same layer, apart from the order of members.
+/// Like `is_same`, but ignores the order of object members.
 fn is_equal(one: &ConfigRevision, other: &ConfigRevision) -> bool {
     let same = match (tree(Some(one)), tree(Some(other))) {
         (Some(one), Some(other)) => one.equals(&other),

@@ -68,7 +68,6 @@ impl AgentResponse {
             .header(HeaderName::from_static("guardian-stale-for-ms"), ms)
     }
 
-    /// The response.
     pub fn into_response(self) -> Response<Full<Bytes>> {
         self.0
     }
@@ -85,7 +84,6 @@ impl Refusal {
         Self { status, code, title, detail: detail.into() }
     }
 
-    /// The HTTP status.
     #[cfg(test)]
     pub fn status(&self) -> StatusCode {
         self.status

@@ -11,7 +11,6 @@ use hyper::StatusCode;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The status of the agent.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct Status {
     pub project: String,
@@ -31,7 +30,7 @@ pub struct EnvironmentStatus {
     pub stale_for_ms: Option<u64>,
     /// The reason why the environment cannot be followed.
     pub reason: Option<String>,
-    /// The retained configs that the server no longer has, each with the reason.
+    /// The configs that the agent retains although the server no longer has them, each with the reason.
     pub retained: Vec<String>,
 }
 

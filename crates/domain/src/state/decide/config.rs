@@ -78,7 +78,8 @@ impl Decision<'_> {
             BindingChange::Inherit => (None, environment.base().is_some()),
         };
         let schema = self.state.effective_schema(id, binding.as_ref())?;
-        // The hold applies even without layers, because the blocking request may make this environment a base.
+        // Another request may be blocking layer changes. This applies even to an environment without layers, because
+        // that request may make the environment a base.
         self.not_held(&id.project)?;
         let near = if self.is_layered(environment) {
             self.near_schemas(id, binding.as_ref())?

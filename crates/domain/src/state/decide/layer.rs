@@ -64,8 +64,9 @@ impl Decision<'_> {
         }
     }
 
-    /// The schemas that documents near the config may follow after the change. Rejects the change if it was not
-    /// checked, or if a layer near the config, a base or one of these schemas changed since the check.
+    /// The schemas that the config's key may follow after the change, in its environment and in the environments above
+    /// and below. Rejects the change if it was not checked. Also rejects it if one of these schemas, or the key's layer
+    /// or the base in one of these environments, changed since the check.
     pub(super) fn near_schemas(
         &self,
         id: &ConfigId,

@@ -27,7 +27,8 @@ impl Decision<'_> {
         Ok(vec![Event::MemberUpdated { member: member.clone() }])
     }
 
-    /// May be repeated, because an earlier removal may have been interrupted before the membership changed.
+    /// Accepts an already retired member, because an earlier removal may have been interrupted before the membership
+    /// changed.
     pub(super) fn retire_member(&self, id: MemberId) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
         if !self.state.is_retired_member(id) {

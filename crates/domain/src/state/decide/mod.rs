@@ -22,7 +22,7 @@ use std::collections::BTreeSet;
 /// have been revoked since the request was admitted.
 pub fn decide(state: &State, proposal: &Proposal<Command>) -> Result<Vec<Event>, Rejection> {
     let events = Decision { state, proposal, checked: None }.events(&proposal.command)?;
-    // This check comes last, so that callers without a permission learn nothing.
+    // This check comes last, so that unauthorised callers do not learn that the cluster is read-only.
     if state.header.read_only && !proposal.command.is_upkeep() {
         Err(Rejection::ReadOnly)
     } else {
@@ -106,8 +106,9 @@ impl Decision<'_> {
         Ok(if replaced { Vec::new() } else { vec![Event::AuditAnchored { anchor }] })
     }
 
-    /// Also activates the format version that this command requires, because the log now contains the command. This is
-    /// safe: the only member supports that version, and nodes with an older release cannot join.
+    /// Decides [`Command::Recover`]. Also activates the format version that this command requires, because the log now
+    /// contains the command. This is safe: a recovered cluster has one member, which supports that version, and nodes
+    /// with an older release cannot join.
     fn recover(&self) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let Some(cluster_id) = self.state.header.cluster_id.clone() else { return Ok(Vec::new()) };

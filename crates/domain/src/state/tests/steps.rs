@@ -256,7 +256,8 @@ impl CommandRecipe {
         }
     }
 
-    /// A base for the environment: the one before it in the alphabet, itself, or none.
+    /// Usually gives `top` the base `prod`, and other environments the base `default`. Sometimes uses `top`, or no
+    /// base.
     fn define_environment(&self, state: &State, id: crate::EnvironmentId) -> Command {
         let base = ["default", "prod", "top"].map(|name| environment("p0", name).name);
         let [default, prod, top] = base;

@@ -96,7 +96,7 @@ fn a_retry_changes_nothing_and_gets_the_stored_receipt() {
     let rejection = Rejection::IdempotencyKeyReused;
     assert_eq!(other, Outcome::Rejected { revision: state.revision(), rejection });
     assert_eq!(rows(&state), before);
-    // A day later, the retry is a new request. The receipt has the recorded time, which never decreases.
+    // A day later, the receipt has expired, so the retry is a new request. The day counts from the recorded time, 1000.
     let late = state.apply(&keyed(request(), "k", "other", 1000 + RECEIPT_LIFETIME_MS)).outcome;
     assert!(matches!(late, Outcome::Accepted { .. }));
 }

@@ -1,4 +1,4 @@
-# `helm test`: a node answers through the Service that it is ready.
+# `helm test`: checks through the Service that a node is ready.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,7 +1,7 @@
 //! Turns: clients that take the same turn at the same time change the layers of the same key.
 //!
-//! Random changes rarely conflict. In a *race*, two clients make changes that are valid alone and invalid together. A
-//! cluster that overlooks the first change when it commits the second leaves an invalid document.
+//! Random changes rarely conflict. In a *race*, two clients make changes that are valid alone and invalid together. If
+//! the cluster commits the second change without considering the first, the result is an invalid document.
 
 use super::{LayerClient, hidden};
 use crate::client::Step;
@@ -12,8 +12,9 @@ use crate::wire::Caller;
 const TURNS: u64 = 5;
 /// Number of clients in a race: one prepares the layers, two change them.
 const PARTS: u64 = 3;
-/// Number of rounds in a cycle. The first `RACES_PER_CYCLE` rounds begin with a race. One change to a base follows, and
-/// the rest of the cycle is idle. So a later change cannot hide that a watcher missed this change.
+/// Number of rounds in a cycle. The first `RACES_PER_CYCLE` rounds begin with a race. The next round changes a layer in
+/// a base environment, and the rest of the cycle is idle. If a watcher misses that change, no later change hides the
+/// miss.
 const CYCLE: u64 = 10;
 const RACES_PER_CYCLE: u64 = 8;
 

@@ -107,7 +107,7 @@ async fn finish_provider_sign_in(
     Ok(response)
 }
 
-/// The digest of the state that the cookie contains.
+/// The digest of `state`; the cookie stores it.
 fn state_digest(state: &str) -> String {
     Digest::of(&[b"guardian sign-in\0", state.as_bytes()]).to_string()
 }

@@ -124,7 +124,7 @@ async fn deactivate_user(
 
 /// List the API keys that a user created
 ///
-/// Covers all projects, and keys that those keys created. They all stay valid when the user is deactivated. Only keys
+/// In all projects, including keys created by the user's keys. All stay valid when the user is deactivated. Only keys
 /// that the caller may read are listed; `more` counts the others.
 #[utoipa::path(get, path = "/api/v1/users/{user}/api-keys", tag = "users", params(UserPath),
     responses((status = 200, description = "The API keys", body = UserApiKeysBody), ReadRefusals))]

@@ -34,7 +34,8 @@ impl MembershipChange<'_> {
         if votes && (admission.learner || leaving.is_some()) {
             return Err(refused(MemberFault::Exists, format!("member {id} already has a vote")));
         }
-        // `decide` refuses a voter that is retired, but not removed yet.
+        // The node is already a voter, so there is nothing to do. A retired voter continues to `decide`, which refuses
+        // it.
         if votes && !state.is_retired_member(admission.member.id) {
             let (revision, index) = (state.revision().0, stored.log_id().as_ref().map_or(0, |log| log.index));
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
@@ -87,7 +88,8 @@ impl MembershipChange<'_> {
         if stored.membership().get_node(&id).is_none() {
             self.shared.peers.learn(id, &info);
             if !takes_part {
-                // The node must join before it becomes a member: a member that is unexpectedly new has lost its disk.
+                // The node must join before it becomes a member. A new node that finds itself in the membership assumes
+                // that it lost its disk.
                 let joined = self.shared.peers.join(id, self.deadline).await;
                 joined.map_err(|error| refused(MemberFault::NotJoining, format!("member {id}: {error}")))?;
             }
@@ -102,8 +104,8 @@ impl MembershipChange<'_> {
     }
 }
 
-/// Fails if another member has the id, the name or an address, if the member has other values, or if the cluster is
-/// full. The member `leaving` does not count.
+/// Fails if another member has the same name or address, if the id belongs to a member with a different name or
+/// address, or if the cluster is full. The member `leaving` does not count.
 pub(super) fn check_free(
     membership: &RaftMembership,
     id: NodeId,

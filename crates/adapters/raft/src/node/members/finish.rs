@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// Time limit of one attempt. A request waits longer than this for its turn.
+/// Time limit of one attempt. Shorter than the time that a membership request waits for a running change.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Minimum time between two log lines about failed attempts.
 const LOG_INTERVAL: Duration = Duration::from_mins(1);
@@ -85,7 +85,7 @@ impl MembershipChange<'_> {
         let membership = stored.membership();
         if let Some(Admission { member, learner }) = to_add(&changes, membership) {
             let id = member.id.get();
-            // A learner may have new addresses by now.
+            // Prefer the addresses in the membership: they may have changed since the learner was admitted.
             let known = membership.get_node(&id);
             let info = known.cloned().unwrap_or_else(|| peer_info(member));
             check_free(membership, id, &info, None)?;

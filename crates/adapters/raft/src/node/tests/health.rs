@@ -14,7 +14,7 @@ async fn the_lag_includes_entries_that_a_follower_has_not_received() {
     let follower = trio.node((trio.leader().await + 1) % 3);
     let raft = &follower.shared.raft;
     let deadline = Instant::now() + DEADLINE;
-    // The heartbeat of a leader that is far ahead. It is repeated, because an election would make it outdated.
+    // Fake a heartbeat from a leader that is far ahead. Send it in a loop, because an election makes its vote outdated.
     while follower.health().lag <= READY_LAG_ENTRIES_MAX {
         assert!(Instant::now() < deadline, "the lag is {}", follower.health().lag);
         let metrics = raft.metrics().borrow_watched().clone();

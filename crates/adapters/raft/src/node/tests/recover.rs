@@ -49,7 +49,8 @@ async fn the_data_of_one_member_becomes_a_cluster() {
         trio.start(n).await;
     }
     trio.ready().await;
-    // An election after the log is copied would reuse the same term.
+    // Make sure that this node is not the leader. Otherwise an election would follow the copying of its log, and the
+    // recovery from that copy would reuse the term of this election.
     trio.node(2).hand_over().await;
     until("another leader", || !trio.node(2).shared.raft.is_leader()).await;
     trio.stop(2).await;

@@ -1,4 +1,5 @@
-//! The tables in redb. A value is either a row, or the location of a block whose last row has the value's key.
+//! The tables in redb. A value is either a row or the location of a block. A location is stored under the key of the
+//! block's last row.
 
 use crate::store::engine::Table;
 use redb::TableDefinition;

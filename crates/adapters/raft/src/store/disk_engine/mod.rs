@@ -154,7 +154,8 @@ impl Engine for DiskEngine {
         self.delete_leftovers()?;
         let mut compacted = self.compacted.lock().unwrap_or_else(PoisonError::into_inner);
         if compacted.as_ref().is_some_and(|file| file.strong_count() > 0) {
-            // A backup or a snapshot still reads the old files, so more copies would only fill the disk.
+            // A backup or a snapshot still has the old segment files open. Another compaction would use disk space
+            // without freeing any.
             return Ok(());
         }
         let Some(mut compaction) = compaction::Compaction::begin(&self.view.load().segments) else {

@@ -1,4 +1,4 @@
-//! Tests that changes are the same from the ring, from rows that wait for a checkpoint, and from disk.
+//! Tests that a read returns the same changes from the ring, from rows that wait for a checkpoint, and from disk.
 
 use super::*;
 use application::KeyFilter;
