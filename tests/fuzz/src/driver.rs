@@ -1,18 +1,19 @@
 //! Runs one target: first its corpus, then new inputs until the time is up.
 
-use crate::failure::{keep, run, shrunk, trace};
+use crate::files::{save, trace};
+use crate::inputs::inputs;
 use crate::settings::{Settings, again};
 use crate::watch::Watch;
-use crate::{corpus, mutated, print};
-use rand::rngs::StdRng;
-use rand::{Rng as _, RngCore as _, SeedableRng as _};
+use crate::{corpus, print};
+use proptest::strategy::{Just, Strategy as _};
+use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 /// Default maximum size of an input, in bytes.
 const BYTES_MAX: usize = 4096;
-/// The fraction of inputs that are random instead of mutations of the corpus.
-const NEW_SHARE: f64 = 0.3;
+/// Time limit for shrinking a failing input, in milliseconds.
+const SHRINK_MS_MAX: u32 = 10_000;
 
 /// A fuzz target and its inputs.
 #[derive(Clone, Debug)]
@@ -23,7 +24,7 @@ pub struct Target {
 }
 
 /// The folder with the corpus of a target.
-pub fn corpus_folder(target: &str) -> PathBuf {
+fn corpus_folder(target: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("corpus").join(target)
 }
 
@@ -57,55 +58,80 @@ impl Target {
             return property(&input);
         }
         let watch = Watch::new(self.name);
-        let one = |input: &[u8]| {
-            watch.begins(input);
+        let test = |input: Vec<u8>| {
+            watch.begins(&input);
             if settings.trace {
-                trace(self.name, input);
+                trace(self.name, &input);
             }
-            run(property, input)
+            property(&input);
+            Ok(())
         };
-        let kept = corpus::read(&self.folders);
-        for (path, input) in &kept {
-            if let Err(why) = one(input) {
-                panic!("fuzz {}: {why}\n  repeat with: {}", self.name, again(self.name, path));
+        let mut runner = TestRunner::new(Config {
+            rng_seed: RngSeed::Fixed(settings.seed),
+            max_shrink_time: SHRINK_MS_MAX,
+            max_shrink_iters: u32::MAX - 1,
+            failure_persistence: None,
+            ..Config::default()
+        });
+        let files = corpus::read(&self.folders);
+        for (path, input) in &files {
+            if let Err(TestError::Fail(why, _)) = runner.run_one(Just(input.clone()), test) {
+                panic!(
+                    "fuzz {}: {why}
+  repeat with: {}",
+                    self.name,
+                    again(self.name, path)
+                );
             }
         }
+        let inputs = inputs(files.iter().map(|(_, input)| input.as_slice().into()).collect(), self.bytes_max);
         let (deadline, mut round) = (Instant::now() + settings.time, 0);
         while Instant::now() < deadline {
-            let input = self.input(settings.seed, round, &kept);
-            if let Err(why) = one(&input) {
-                let (input, why) = shrunk(property, &input, why);
-                let file = keep(self.name, &input);
+            let case = inputs.new_tree(&mut runner).expect("the strategy rejects no input");
+            if let Err(TestError::Fail(why, input)) = runner.run_one(case, test) {
                 panic!(
-                    "fuzz {}: {why}\n  {} bytes, from seed {} round {round}; repeat with: {}",
+                    "fuzz {}: {why}
+  {} bytes, from seed {} round {round}; repeat with: {}",
                     self.name,
                     input.len(),
                     settings.seed,
-                    again(self.name, &file)
+                    again(self.name, &save(self.name, &input))
                 );
             }
             round += 1;
         }
         print(format_args!(
-            "fuzz {}: {} inputs of the corpus and {round} new inputs hold, seed {}",
+            "fuzz {}: {} inputs of the corpus and {round} new inputs passed, seed {}",
             self.name,
-            kept.len(),
+            files.len(),
             settings.seed
         ));
     }
+}
 
-    /// The input of one round. Depends only on the seed and the round.
-    fn input(&self, seed: u64, round: u64, kept: &[(PathBuf, Vec<u8>)]) -> Vec<u8> {
-        let mut rng = StdRng::seed_from_u64(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ round);
-        if kept.is_empty() || rng.random_bool(NEW_SHARE) {
-            // The length is distributed logarithmically, so that short inputs are as likely as long ones.
-            let length = rng.random_range(0..=self.bytes_max.ilog2());
-            let mut bytes = vec![0; rng.random_range(0..=1_usize << length)];
-            rng.fill_bytes(&mut bytes);
-            return bytes;
-        }
-        let mut pick = || kept[rng.random_range(0..kept.len())].1.as_slice();
-        let (input, other) = (pick(), pick());
-        mutated(&mut rng, input, other, self.bytes_max)
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::panic::catch_unwind;
+    use std::time::Duration;
+
+    /// The message of a run that finds a bug. Only a mutation of the corpus file can trigger the bug.
+    fn failure(seed: u64) -> String {
+        let folder = tempfile::tempdir().expect("a folder");
+        std::fs::write(folder.path().join("valid"), "header length=7 body").expect("a file");
+        let target = Target { name: "driver", bytes_max: 64, folders: vec![folder.path().to_owned()] };
+        let settings = Settings { time: Duration::from_mins(1), seed, replay: None, trace: false };
+        let property = |input: &[u8]| assert!(!input.starts_with(b"header length=0"), "the bug");
+        let panic = catch_unwind(|| target.check_with(&settings, &property)).expect_err("the bug is found");
+        *panic.downcast().expect("a message")
+    }
+
+    #[test]
+    fn a_failing_input_is_saved_and_a_seed_finds_it_again() {
+        let message = failure(17);
+        assert_eq!(message, failure(17));
+        let (_, command) = message.split_once("REPLAY=").expect("a command");
+        let file = crate::settings::workspace().join(command.split(' ').next().expect("a path"));
+        assert!(std::fs::read(file).expect("the input is saved").starts_with(b"header length=0"));
     }
 }

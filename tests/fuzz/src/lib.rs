@@ -1,18 +1,17 @@
-//! A small fuzzer for stable Rust: first the corpus, then mutated and random inputs until the time is up.
+//! Runs fuzz targets with proptest: first the corpus, then mutated and random inputs until the time is up.
 //!
 //! A property is a function of bytes that panics if it fails, so every failure is a file that can be replayed. There is
-//! no coverage guidance: mutations start from the files in `corpus/`. Independent of Guardian.
+//! no coverage guidance: mutations start from the files in `corpus/`. This crate does not depend on Guardian.
 
 mod corpus;
 mod driver;
-mod failure;
-mod mutate;
+mod files;
+mod inputs;
 mod settings;
 mod source;
 mod watch;
 
-pub use driver::{Target, corpus_folder};
-pub use mutate::mutated;
+pub use driver::Target;
 pub use source::Source;
 
 use std::io::Write as _;

@@ -1,6 +1,6 @@
 //! Ends the process if one input takes too long: an endless loop cannot be interrupted, only reported.
 
-use crate::failure::keep;
+use crate::files::save;
 use crate::{print, settings};
 use std::process;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -31,7 +31,7 @@ impl Watch {
                 if let Some((since, input)) = &*held
                     && since.elapsed() > INPUT_TIME_MAX
                 {
-                    let again = settings::again(target, &keep(target, input));
+                    let again = settings::again(target, &save(target, input));
                     print(format_args!(
                         "fuzz {target}: an input took more than {INPUT_TIME_MAX:?}:\n  {again}"
                     ));
