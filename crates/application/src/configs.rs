@@ -25,7 +25,7 @@ use crate::{
     AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig,
 };
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigRevision, Content, LayerMode,
+    BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, DeletionRequest, LayerMode,
     Message, Permission, Precondition, Receipt, Resource, Revision, Version,
 };
 use std::sync::Arc;
@@ -127,7 +127,7 @@ impl Configs {
         request: DeleteConfig,
     ) -> Result<ChangeResult<Version>, Error> {
         let DeleteConfig { id, expected, message } = request;
-        let command = &Command::DeleteConfig(ConfigDeletion { id, expected, message });
+        let command = &Command::DeleteConfig(DeletionRequest { id, expected, message });
         let check = |freshness| async move {
             let view = self.core.state.view(freshness).await?;
             self.layers.check(ctx, &view, command.clone(), None).await

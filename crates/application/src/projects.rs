@@ -9,7 +9,7 @@ use crate::layers::LayerChecks;
 use crate::ports::{Freshness, SchemaEngine};
 use crate::{AtRevision, ChangeResult, Core, Error, Page, PageRequest, RequestContext, ResourceKind};
 use domain::{
-    Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectChange, ProjectName, Quotas, Receipt,
+    Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectName, ProjectUpdate, Quotas, Receipt,
     Resource, Retention, Usage,
 };
 use std::sync::Arc;
@@ -70,7 +70,7 @@ impl Projects {
         // The response contains the whole project, so read permission is needed.
         let (permission, resource) = (Permission::ProjectRead, Resource::Project(&name));
         self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
-        let command = Command::ChangeProject(ProjectChange { name, display_name, quotas, retention });
+        let command = Command::ChangeProject(ProjectUpdate { name, display_name, quotas, retention });
         self.core.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Project(project) => Ok(project),
             _ => Err(Error::unexpected_receipt()),

@@ -63,7 +63,7 @@ impl Command {
     pub fn project(&self) -> Option<&ProjectName> {
         match self {
             Self::CreateProject { name, .. }
-            | Self::ChangeProject(ProjectChange { name, .. })
+            | Self::ChangeProject(ProjectUpdate { name, .. })
             | Self::DeleteProject { name } => Some(name),
             Self::CreateEnvironment { id }
             | Self::DefineEnvironment(EnvironmentDefinition { id, .. })
@@ -75,7 +75,7 @@ impl Command {
             | Self::HoldSchema { id, .. }
             | Self::DeleteSchema { id, .. } => Some(&id.project),
             Self::PutConfig { write: ConfigWrite { id, .. }, .. }
-            | Self::DeleteConfig(ConfigDeletion { id, .. }) => Some(&id.project),
+            | Self::DeleteConfig(DeletionRequest { id, .. }) => Some(&id.project),
             Self::Transact { operations, .. } => operations.first().map(|one| &one.id().project),
             Self::CreateApiKey { project, .. } => project.as_ref(),
             Self::RevokeApiKey { key } | Self::RotateApiKey(KeyRotation { key, .. }) => key.project.as_ref(),
@@ -284,7 +284,7 @@ pub enum Command {
     /// Creates a project with its environment `default`.
     CreateProject { name: ProjectName, display_name: DisplayName },
     /// Changes the display name, the quotas or the retention of a project. `None` leaves a value unchanged.
-    ChangeProject(ProjectChange),
+    ChangeProject(ProjectUpdate),
     /// Deletes a project without configs, together with its environments, schemas and API keys.
     DeleteProject { name: ProjectName },
     /// Creates an environment.
@@ -306,7 +306,7 @@ pub enum Command {
     /// Writes a whole document.
     PutConfig { write: ConfigWrite, message: Message },
     /// Deletes a config; its history stays.
-    DeleteConfig(ConfigDeletion),
+    DeleteConfig(DeletionRequest),
     /// Applies all operations as one revision, or none of them.
     Transact { operations: Vec<Operation>, message: Message },
     /// Permanently removes old versions from the history; the newest version stays. Only the system actor proposes this

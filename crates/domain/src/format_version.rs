@@ -5,8 +5,8 @@
 //! still be downgraded.
 
 use crate::{
-    AdmissionRequest, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigWrite, LayerMode, Operation,
-    Precondition, ProjectChange, Quotas,
+    AdmissionRequest, BindingChange, ChangeKind, Command, ConfigWrite, DeletionRequest, LayerMode, Operation,
+    Precondition, ProjectUpdate, Quotas,
 };
 
 /// The oldest format version. A cluster uses this version until a newer version is activated.
@@ -39,12 +39,12 @@ impl Command {
             | Self::Recover
             | Self::SetReadOnly { .. } => true,
             Self::PutConfig { write, .. } => is_layered(write),
-            Self::DeleteConfig(ConfigDeletion { expected, .. }) => is_tag(expected),
+            Self::DeleteConfig(DeletionRequest { expected, .. }) => is_tag(expected),
             Self::Transact { operations, .. } => operations.iter().any(|operation| match operation {
                 Operation::Put(write) => is_layered(write),
                 Operation::Check { expected, .. } | Operation::Delete { expected, .. } => is_tag(expected),
             }),
-            Self::ChangeProject(ProjectChange { quotas, .. }) => {
+            Self::ChangeProject(ProjectUpdate { quotas, .. }) => {
                 quotas.is_some_and(|Quotas { effective_documents, .. }| effective_documents.is_some())
             }
             Self::AdmitMember(AdmissionRequest { learner, replaces, .. }) => *learner || replaces.is_some(),
@@ -126,7 +126,7 @@ mod tests {
         let tag = Precondition::Tag(LayerTag { version: Version(1), revision: Revision(2) });
         check(ConfigWrite { expected: tag, ..write() }, 2);
         let deletion = |expected| {
-            Command::DeleteConfig(ConfigDeletion { id: write().id, expected, message: Message::default() })
+            Command::DeleteConfig(DeletionRequest { id: write().id, expected, message: Message::default() })
         };
         assert_eq!(deletion(Precondition::Present).format_version(), 1);
         assert_eq!(deletion(tag).format_version(), 2);

@@ -72,8 +72,8 @@ pub use name::{
 pub use number::{Epoch, Revision, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
 pub use payload::{
-    AdmissionRequest, ClusterBootstrap, ConfigDeletion, ConfigWrite, EnvironmentDefinition, KeyRotation,
-    ProjectChange, SchemaCreation, SchemaUpdate,
+    AdmissionRequest, ClusterBootstrap, ConfigWrite, DeletionRequest, EnvironmentDefinition, KeyRotation,
+    ProjectUpdate, SchemaCreation, SchemaUpdate,
 };
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};

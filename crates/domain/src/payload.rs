@@ -90,7 +90,7 @@ pub struct ClusterBootstrap {
 
 /// A change to a project. `None` leaves a value unchanged.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct ProjectChange {
+pub struct ProjectUpdate {
     pub name: ProjectName,
     pub display_name: Option<DisplayName>,
     pub quotas: Option<Quotas>,
@@ -99,7 +99,7 @@ pub struct ProjectChange {
 
 /// A request to delete a config.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct ConfigDeletion {
+pub struct DeletionRequest {
     pub id: ConfigId,
     pub expected: Precondition,
     pub message: Message,

@@ -3,7 +3,7 @@
 use crate::store::marker::Marker;
 use crate::type_config::{LogId, TypeConfig};
 use domain::{
-    BindingChange, Command, ConfigDeletion, ConfigId, ConfigWrite, EnvironmentId, LayerMode, Operation,
+    BindingChange, Command, ConfigId, ConfigWrite, DeletionRequest, EnvironmentId, LayerMode, Operation,
     Precondition, Proposal, Revision, State,
 };
 use openraft::raft::VoteRequest;
@@ -63,7 +63,7 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     let changed: Vec<&ConfigId> = match command {
         Command::DefineEnvironment(_) => return is(Fault::BaseUnchecked),
         Command::PutConfig { write, .. } => vec![&write.id],
-        Command::DeleteConfig(ConfigDeletion { id, .. }) => vec![id],
+        Command::DeleteConfig(DeletionRequest { id, .. }) => vec![id],
         Command::Transact { operations, .. } => operations.iter().map(Operation::id).collect(),
         _ => return false,
     };

@@ -9,7 +9,7 @@ use crate::ports::{Archive, SchemaEngine, View};
 use crate::trial_archive::TrialArchive;
 use crate::{BrokenDocuments, Core, DocumentFailure, Error, RequestContext, StepFailure};
 use domain::{
-    Command, ConfigDeletion, ConfigId, Event, LayerMode, NewConfigVersion, Operation, Outcome, Rejection,
+    Command, ConfigId, DeletionRequest, Event, LayerMode, NewConfigVersion, Operation, Outcome, Rejection,
     Revision, State,
 };
 use std::sync::Arc;
@@ -98,7 +98,7 @@ fn concerns_layers(state: &State, command: &Command) -> bool {
     match command {
         Command::DefineEnvironment(_) => true,
         Command::PutConfig { write, .. } => state.is_layered(&write.id.environment_id()),
-        Command::DeleteConfig(ConfigDeletion { id, .. }) => state.is_layered(&id.environment_id()),
+        Command::DeleteConfig(DeletionRequest { id, .. }) => state.is_layered(&id.environment_id()),
         Command::Transact { operations, .. } => {
             operations.iter().any(|one| state.is_layered(&one.id().environment_id()))
         }

@@ -9,7 +9,7 @@ use crate::ports::{
     StateReader, View,
 };
 use domain::{
-    Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigWrite, Content, Dialect,
+    Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, DeletionRequest, Dialect,
     DisplayName, Message, Outcome, Precondition, Proposal, Rejection, RequestId, Revision, Row,
     SchemaCreation, SchemaId, SchemaMode, SchemaUpdate, SchemaVersion, Timestamp, Version,
 };
@@ -109,7 +109,7 @@ async fn check_history(both: &Both<'_>) {
     both.accept(put(&id, "1", Precondition::Absent)).await;
     both.accept(put(&id, "2", Precondition::Version(Version(1)))).await;
     let message = Message::default();
-    both.accept(Command::DeleteConfig(ConfigDeletion {
+    both.accept(Command::DeleteConfig(DeletionRequest {
         id: id.clone(),
         expected: Precondition::Present,
         message,
@@ -239,7 +239,7 @@ async fn check_changes(both: &Both<'_>) {
     }
     let message = Message::default();
     made.push(
-        both.accept(Command::DeleteConfig(ConfigDeletion {
+        both.accept(Command::DeleteConfig(DeletionRequest {
             id: id.clone(),
             expected: Precondition::Present,
             message,

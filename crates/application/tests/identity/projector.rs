@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;
-use domain::{Command, DisplayName, ProjectChange, Proposal, Revision};
+use domain::{Command, DisplayName, ProjectUpdate, Proposal, Revision};
 
 /// The records projected from the replicated state, by revision and index.
 fn projected(world: &World) -> Vec<AuditRecord> {
@@ -13,7 +13,7 @@ fn projected(world: &World) -> Vec<AuditRecord> {
 /// Makes `count` changes without the use cases.
 fn change(world: &World, count: usize) {
     for n in 0..count {
-        let command = Command::ChangeProject(ProjectChange {
+        let command = Command::ChangeProject(ProjectUpdate {
             name: project("a"),
             display_name: Some(DisplayName::parse(&format!("number {n}")).expect("a name")),
             quotas: None,

@@ -8,7 +8,7 @@ use application::{
     Rollback, WatchPart, WrittenConfig,
 };
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigDeletion, Content, LayerMode, LayerTag, Message, Precondition,
+    BindingChange, ChangeKind, Command, Content, DeletionRequest, LayerMode, LayerTag, Message, Precondition,
     Rejection, Revision, Version,
 };
 
@@ -119,7 +119,8 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
         .layer_with("prod", "a", Some(LayerMode::Replace), "{}", follow("s"), expected)
         .await
         .expect("valid");
-    let delete = Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected, message: message.clone() });
+    let delete =
+        Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id: id.clone(), to_version: Version(1), expected, message };
     let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
@@ -137,7 +138,7 @@ async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schem
     world.put_with("a", "1", BindingChange::Set(None), at(1)).await.expect("accepted");
     let (id, message) = (config("a"), Message::default());
     let delete =
-        Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected: at(2), message: message.clone() });
+        Command::DeleteConfig(DeletionRequest { id: id.clone(), expected: at(2), message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id, to_version: Version(1), expected: Precondition::Absent, message };
     let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
@@ -151,7 +152,7 @@ async fn a_rollback_of_an_environment_accepts_a_concurrent_deletion_of_a_layer()
     let to_revision = world.test.node.state().revision();
     world.layer("prod", "a", LayerMode::Replace, "2").await.expect("accepted");
     let message = Message::default();
-    let delete = Command::DeleteConfig(ConfigDeletion {
+    let delete = Command::DeleteConfig(DeletionRequest {
         id: of("prod", "a"),
         expected: at(1),
         message: message.clone(),

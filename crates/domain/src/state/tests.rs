@@ -17,7 +17,7 @@ mod unchanged;
 
 use super::{Row, RowKey, State};
 use crate::{
-    Actor, BindingChange, ChangeKind, Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content,
+    Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, DeletionRequest,
     Dialect, DisplayName, EnvironmentId, EnvironmentName, Message, Outcome, Precondition, ProjectName,
     Proposal, Rejection, RequestId, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef,
     SchemaUpdate, SchemaVersion, Timestamp,
@@ -128,5 +128,5 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
 
 fn delete(id: &ConfigId) -> Command {
     let (expected, message) = (Precondition::Present, Message::default());
-    Command::DeleteConfig(ConfigDeletion { id: id.clone(), expected, message })
+    Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message })
 }

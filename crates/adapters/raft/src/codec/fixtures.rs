@@ -6,10 +6,10 @@ mod layers;
 use super::command::{decode_command, encode_command, taken};
 use domain::{
     Actor, AdmissionRequest, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterBootstrap, ClusterId,
-    Command, ConfigDeletion, ConfigId, ConfigKey, ConfigWrite, Content, Dialect, Digest, DisplayName,
+    Command, ConfigId, ConfigKey, ConfigWrite, Content, DeletionRequest, Dialect, Digest, DisplayName,
     EnvironmentId, EnvironmentName, Epoch, Grant, Idempotency, KeyLabel, KeyRef, KeyRotation, MemberAddress,
-    MemberId, MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectChange,
-    ProjectName, Proposal, Provenance, PruneRange, Quotas, RequestId, Retention, Revision, RoleName,
+    MemberId, MemberName, Message, NewApiKey, NewMember, Operation, Permission, Precondition, ProjectName,
+    ProjectUpdate, Proposal, Provenance, PruneRange, Quotas, RequestId, Retention, Revision, RoleName,
     SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRef, SchemaUpdate, SchemaUse, SchemaVersion,
     Timestamp, TraceId, UserId, UserRights, Version,
 };
@@ -151,7 +151,7 @@ fn rotate_api_key() -> Command {
 }
 
 fn change_project() -> Command {
-    Command::ChangeProject(ProjectChange {
+    Command::ChangeProject(ProjectUpdate {
         name: project(),
         display_name: Some(DisplayName::parse("The shop").expect("short")),
         quotas: Some(Quotas { documents: Some(5), ..Quotas::default() }),
@@ -257,7 +257,7 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("put_unbound", put(BindingChange::Set(None), Precondition::Present, rollback)),
         (
             "delete_config",
-            Command::DeleteConfig(ConfigDeletion {
+            Command::DeleteConfig(DeletionRequest {
                 id: config(),
                 expected: Precondition::Version(Version(9)),
                 message: Message::default(),

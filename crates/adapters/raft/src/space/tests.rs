@@ -3,8 +3,8 @@
 use super::*;
 use crate::codec::command::encode_command;
 use domain::{
-    Actor, Command, ConfigDeletion, ConfigId, ConfigKey, EnvironmentName, Message, Precondition, ProjectName,
-    Proposal, Provenance, RequestId, Timestamp,
+    Actor, Command, ConfigId, ConfigKey, DeletionRequest, EnvironmentName, Message, Precondition,
+    ProjectName, Proposal, Provenance, RequestId, Timestamp,
 };
 use std::time::Duration;
 
@@ -74,7 +74,7 @@ fn shrinking() -> Vec<u8> {
         environment: EnvironmentName::parse("default").expect("a name"),
         key: ConfigKey::parse("k").expect("a key"),
     };
-    encoded(Command::DeleteConfig(ConfigDeletion {
+    encoded(Command::DeleteConfig(DeletionRequest {
         id,
         expected: Precondition::Present,
         message: Message::default(),

@@ -11,8 +11,8 @@ use crate::codec::command::encode_command;
 use crate::type_config::LeaderId;
 use application::ports::Archive as _;
 use domain::{
-    Actor, BindingChange, ChangeKind, ClusterBootstrap, ClusterId, Command, ConfigDeletion, ConfigId,
-    ConfigKey, ConfigWrite, Content, Digest, DisplayName, EnvironmentId, EnvironmentName, FORMAT_VERSION_MAX,
+    Actor, BindingChange, ChangeKind, ClusterBootstrap, ClusterId, Command, ConfigId, ConfigKey, ConfigWrite,
+    Content, DeletionRequest, Digest, DisplayName, EnvironmentId, EnvironmentName, FORMAT_VERSION_MAX,
     KeyLabel, Message, NewApiKey, Precondition, ProjectName, Proposal, RequestId, SchemaCreation, SchemaId,
     SchemaName, SchemaRef, SchemaUpdate, SchemaVersion, Timestamp, Version,
 };
@@ -117,7 +117,7 @@ fn command() -> impl Strategy<Value = Command> {
     );
     prop_oneof![
         8 => put,
-        2 => (0..6_u8).prop_map(|key| Command::DeleteConfig(ConfigDeletion {
+        2 => (0..6_u8).prop_map(|key| Command::DeleteConfig(DeletionRequest {
             id: config_id(key),
             expected: Precondition::Present,
             message: Message::default(),

@@ -6,7 +6,7 @@ use crate::limits::{
     HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX,
 };
 use crate::{
-    ConfigTombstone, Content, Event, Limit, NewConfigVersion, ProjectBounds, ProjectChange, ProjectName,
+    ConfigTombstone, Content, Event, Limit, NewConfigVersion, ProjectBounds, ProjectName, ProjectUpdate,
     PruneRange, PrunedVersions, Quotas, Rejection, Retention, Version,
 };
 use std::collections::BTreeMap;
@@ -25,8 +25,8 @@ struct Growth {
 }
 
 impl Decision<'_> {
-    pub(super) fn change_project(&self, change: &ProjectChange) -> Result<Vec<Event>, Rejection> {
-        let ProjectChange { name, display_name, quotas, retention } = change;
+    pub(super) fn change_project(&self, change: &ProjectUpdate) -> Result<Vec<Event>, Rejection> {
+        let ProjectUpdate { name, display_name, quotas, retention } = change;
         if display_name.is_some() || retention.is_some() || quotas.is_none() {
             self.require(Permission::ProjectWrite, Resource::Project(name))?;
         }

@@ -4,7 +4,7 @@ use super::Decision;
 use crate::access::{Permission, Resource};
 use crate::limits::TRANSACTION_OPERATIONS_MAX;
 use crate::{
-    Binding, BindingChange, ChangeKind, Config, ConfigDeletion, ConfigId, ConfigTombstone, ConfigWrite,
+    Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigTombstone, ConfigWrite, DeletionRequest,
     Environment, Event, LayerMode, Limit, Message, NewConfigVersion, Operation, Precondition, Rejection,
     SchemaRef, State, Version,
 };
@@ -136,7 +136,7 @@ impl Decision<'_> {
         }
     }
 
-    pub(super) fn delete_config(&self, deletion: &ConfigDeletion) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn delete_config(&self, deletion: &DeletionRequest) -> Result<Vec<Event>, Rejection> {
         Ok(vec![self.deletion(&deletion.id, deletion.expected, &deletion.message)?])
     }
 

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::limits::{HISTORY_ROW_BYTES, PRUNED_VERSIONS_MAX};
-use crate::{ConfigWrite, Limit, Operation, ProjectChange, PruneRange, Quotas, Retention, Version};
+use crate::{ConfigWrite, Limit, Operation, ProjectUpdate, PruneRange, Quotas, Retention, Version};
 
 fn id(key: &str) -> ConfigId {
     config("p", "default", key)
@@ -30,7 +30,7 @@ fn put_text(key: &str, text: &str, expected: Precondition) -> Command {
 }
 
 fn bound(quotas: Quotas) -> Command {
-    Command::ChangeProject(ProjectChange {
+    Command::ChangeProject(ProjectUpdate {
         name: project("p"),
         display_name: None,
         quotas: Some(quotas),
@@ -148,7 +148,7 @@ fn one_command_prunes_a_limited_number_of_versions() {
 fn quotas_and_retention_have_limits() {
     let mut state = with_project();
     let refused = |state: &mut State, quotas: Option<Quotas>, retention: Option<Retention>| {
-        let command = Command::ChangeProject(ProjectChange {
+        let command = Command::ChangeProject(ProjectUpdate {
             name: project("p"),
             display_name: None,
             quotas,

@@ -4,7 +4,7 @@ use super::steps::{CommandRecipe, layered_steps};
 use super::*;
 use crate::limits::{ENVIRONMENTS_PER_CHAIN_MAX, ENVIRONMENTS_PER_TREE_MAX};
 use crate::{
-    Binding, ConfigDeletion, EnvironmentDefinition, LayerMode, LayerTag, Limit, ProjectChange, Quotas,
+    Binding, DeletionRequest, EnvironmentDefinition, LayerMode, LayerTag, Limit, ProjectUpdate, Quotas,
     Receipt, Version,
 };
 use proptest::prelude::*;
@@ -250,7 +250,7 @@ fn a_hold_lets_only_its_request_change_layers() {
 fn a_quota_limits_inherited_documents() {
     let mut state = tree();
     let quotas = Quotas { effective_documents: Some(3), ..Quotas::default() };
-    let command = Command::ChangeProject(ProjectChange {
+    let command = Command::ChangeProject(ProjectUpdate {
         name: project("p"),
         display_name: None,
         quotas: Some(quotas),
@@ -368,7 +368,7 @@ proptest! {
             }
             let ids = match command {
                 Command::PutConfig { write, .. } => vec![&write.id],
-                Command::DeleteConfig(ConfigDeletion { id, .. }) => vec![id],
+                Command::DeleteConfig(DeletionRequest { id, .. }) => vec![id],
                 Command::Transact { operations, .. } => {
                     let writes = operations.iter().filter(|one| !matches!(one, crate::Operation::Check { .. }));
                     writes.map(crate::Operation::id).collect()

@@ -5,9 +5,9 @@ use crate::limits::RECEIPT_LIFETIME_MS;
 use crate::state::State;
 use crate::{
     Actor, AdmissionRequest, ApiKeyId, Binding, BindingChange, ChangeKind, ClusterBootstrap, ClusterId,
-    Command, ConfigDeletion, ConfigWrite, Digest, DisplayName, EnvironmentDefinition, Idempotency, KeyLabel,
+    Command, ConfigWrite, DeletionRequest, Digest, DisplayName, EnvironmentDefinition, Idempotency, KeyLabel,
     KeyRef, KeyRotation, LayerMode, MemberAddress, MemberId, MemberName, Message, NewApiKey, NewMember,
-    Operation, Permission, Precondition, ProjectChange, ProjectName, Proposal, PruneRange, Quotas, RequestId,
+    Operation, Permission, Precondition, ProjectName, ProjectUpdate, Proposal, PruneRange, Quotas, RequestId,
     Retention, Revision, SchemaCreation, SchemaId, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
     SchemaVersion, Timestamp, UserId, Version,
 };
@@ -136,7 +136,7 @@ impl CommandRecipe {
             },
             3 => {
                 let display_name = DisplayName::parse(&format!("name {}", self.detail)).expect("text");
-                Command::ChangeProject(ProjectChange {
+                Command::ChangeProject(ProjectUpdate {
                     name,
                     display_name: Some(display_name),
                     quotas: None,
@@ -151,7 +151,7 @@ impl CommandRecipe {
             21 | 22 => self.transact(state),
             23..=27 => {
                 let (id, message) = (self.config(), Message::default());
-                Command::DeleteConfig(ConfigDeletion { expected: self.precondition(state), id, message })
+                Command::DeleteConfig(DeletionRequest { expected: self.precondition(state), id, message })
             }
             28 | 29 => {
                 Command::CreateApiKey { project: (self.detail > 1).then_some(name), key: self.new_key() }
@@ -278,7 +278,7 @@ impl CommandRecipe {
         let is_layered = match &command {
             Command::DefineEnvironment(_) => true,
             Command::PutConfig { write: ConfigWrite { id, .. }, .. }
-            | Command::DeleteConfig(ConfigDeletion { id, .. }) => state.is_layered(&id.environment_id()),
+            | Command::DeleteConfig(DeletionRequest { id, .. }) => state.is_layered(&id.environment_id()),
             Command::Transact { operations, .. } => {
                 operations.iter().any(|one| state.is_layered(&one.id().environment_id()))
             }
@@ -360,7 +360,7 @@ impl CommandRecipe {
         let quotas = (self.name > 0).then(|| Quotas { documents, ..Quotas::default() });
         let retention = Retention { versions: Some(u64::from(self.detail)), age_ms: None };
         let retention = (self.name < 2).then_some(retention);
-        Command::ChangeProject(ProjectChange { name, display_name: None, quotas, retention })
+        Command::ChangeProject(ProjectUpdate { name, display_name: None, quotas, retention })
     }
 
     /// A transaction with the step's put, a check before it, and sometimes a delete after it.

@@ -2,7 +2,7 @@
 
 use super::super::backup::{self, BackupReader};
 use super::*;
-use domain::{ConfigDeletion, EnvironmentDefinition, Revision};
+use domain::{DeletionRequest, EnvironmentDefinition, Revision};
 
 /// Wraps a command as if it had been checked against the layers of other environments.
 fn layered(command: Command) -> Command {
@@ -48,7 +48,7 @@ pub(super) fn filled(dir: &Path) -> Store {
             put(1, 1, Precondition::Absent),
             put(1, 2, Precondition::Present),
             put(2, 3, Precondition::Absent),
-            Command::DeleteConfig(ConfigDeletion {
+            Command::DeleteConfig(DeletionRequest {
                 id: config_id(2),
                 expected: Precondition::Present,
                 message: Message::default(),
@@ -112,7 +112,7 @@ fn a_backup_does_not_contain_later_changes() {
     let dir = tempfile::tempdir().expect("a folder");
     let (store, file) = (filled(dir.path()), dir.path().join("backup"));
     let (origin, view) = store.backup_view(Timestamp(9)).expect("a view");
-    let gone = layered(Command::DeleteConfig(ConfigDeletion {
+    let gone = layered(Command::DeleteConfig(DeletionRequest {
         id: config_id(1),
         expected: Precondition::Present,
         message: Message::default(),
