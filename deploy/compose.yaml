@@ -5,15 +5,15 @@ x-node: &node
   image: ${GUARDIAN_IMAGE:-guardian:local}
   # Not `always`: a node that was stopped with docker stays stopped.
   restart: unless-stopped
-  # Longer than shutdown.lame_duck_ms and shutdown.drain_ms, together 15 s, so that a node can transfer leadership and
+  # Longer than shutdown.lame_duck_ms plus shutdown.drain_ms (15 s in total), so that a node can transfer leadership and
   # save its state.
   stop_grace_period: 45s
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   environment:
-    # `guardian init` sets the listen port from the API's URL. That is the published port, not the port in the
-    # container.
+    # `guardian init` sets the listen port from the API's URL. That URL has the published port, so this overrides it
+    # with the port in the container.
     GUARDIAN__HTTP__LISTEN: "0.0.0.0:8080"
     GUARDIAN__PEER__LISTEN: "0.0.0.0:9080"
   logging:

@@ -8,8 +8,9 @@ const GLIBC_MIN: (u32, u32) = (2, 36);
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    // 280,000 relocations take 5 MB, which every process reads when it starts. Packed, they take 60 KB. Packing adds no
-    // requirement, because the program already needs the glibc version of the build machine.
+    // The program's 280,000 relocations take 5 MB, which every process reads when it starts. Packed, they take 60 KB.
+    // Packing needs a recent glibc at run time. That is no extra requirement, because the program already needs the
+    // glibc version of the build machine.
     if env::var("HOST") == env::var("TARGET") && glibc().is_some_and(|version| version >= GLIBC_MIN) {
         println!("cargo::rustc-link-arg-bins=-Wl,-z,pack-relative-relocs");
     }
@@ -20,7 +21,7 @@ fn main() {
     if is("OPT_LEVEL", "z") {
         println!("cargo::rustc-link-arg-bins=-Wl,--icf=all,-O2");
     }
-    // The profiles `release` and `dist`.
+    // `PROFILE` is `release` for both profiles, `release` and `dist`.
     if is("PROFILE", "release") {
         println!("cargo::rerun-if-changed=code-order.ld");
         println!("cargo::rustc-link-arg-bins=-T{}/code-order.ld", env!("CARGO_MANIFEST_DIR"));

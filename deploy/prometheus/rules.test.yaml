@@ -157,21 +157,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian}
             exp_annotations:
-              summary: One of 100 writes to guardian takes longer than 990ms
+              summary: One in 100 writes to guardian takes longer than 990ms
               runbook: docs/alerts.md#guardianwritesslow
       - eval_time: 20m
         alertname: GuardianReadsSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian}
             exp_annotations:
-              summary: One of 100 linearizable reads of guardian waits longer than 990ms
+              summary: One in 100 linearizable reads of guardian waits longer than 990ms
               runbook: docs/alerts.md#guardianreadsslow
       - eval_time: 20m
         alertname: GuardianDiskSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian, instance: a}
             exp_annotations:
-              summary: One of 100 flushes of a takes longer than 492ms
+              summary: One in 100 flushes of a takes longer than 492ms
               runbook: docs/alerts.md#guardiandiskslow
 
   - name: limits are reached
@@ -353,7 +353,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian}
             exp_annotations:
-              summary: guardian has no backup that is newer than twice the interval of its schedule
+              summary: guardian has had no backup for two intervals of its schedule
               runbook: docs/alerts.md#guardianbackupoverdue
       - {eval_time: 6h, alertname: GuardianBackupOverdue, exp_alerts: []}
 
@@ -371,7 +371,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian}
             exp_annotations:
-              summary: guardian has changes of the last 10m 0s that are in no backup
+              summary: guardian has not backed up the changes of the last 10m 0s
               runbook: docs/alerts.md#guardianrecoverypointold
       - {eval_time: 21m, alertname: GuardianRecoveryPointOld, exp_alerts: []}
 

@@ -98,14 +98,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One of 100 writes to {{ $labels.job }} takes longer than {{ $value | humanizeDuration }}"
+          summary: "One in 100 writes to {{ $labels.job }} takes longer than {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#guardianwritesslow
       - alert: GuardianReadsSlow
         expr: job:guardian_raft_read_barrier_duration_seconds:p99_rate5m > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One of 100 linearizable reads of {{ $labels.job }} waits longer than {{ $value | humanizeDuration }}"
+          summary: "One in 100 linearizable reads of {{ $labels.job }} waits longer than {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#guardianreadsslow
       - alert: GuardianOverloaded
         expr: >-
@@ -147,7 +147,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One of 100 flushes of {{ $labels.instance }} takes longer than {{ $value | humanizeDuration }}"
+          summary: "One in 100 flushes of {{ $labels.instance }} takes longer than {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#guardiandiskslow
       - alert: GuardianCheckpointsBehind
         expr: guardian_checkpoint_backlog_bytes > 48 * 1024 * 1024
@@ -163,7 +163,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has no backup that is newer than twice the interval of its schedule"
+          summary: "{{ $labels.job }} has had no backup for two intervals of its schedule"
           runbook: docs/alerts.md#guardianbackupoverdue
       - alert: GuardianRecoveryPointOld
         expr: >-
@@ -172,7 +172,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has changes of the last {{ $value | humanizeDuration }} that are in no backup"
+          summary: "{{ $labels.job }} has not backed up the changes of the last {{ $value | humanizeDuration }}"
           runbook: docs/alerts.md#guardianrecoverypointold
 
   - name: guardian-security

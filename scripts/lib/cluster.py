@@ -189,7 +189,7 @@ class Cluster:
     def more(self, rounds):
         """Waits until the clients have made this many further writes and reads."""
         goal = self.rounds() + rounds
-        self.wait(lambda: self.rounds() >= goal, "the clients do not continue")
+        self.wait(lambda: self.rounds() >= goal, "the clients make no progress")
 
     def replace(self, program, rounds):
         """Restarts every node with this program, one at a time, the leader last. The clients continue."""

@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 /// Becomes true at the end of the attack.
 pub type Stop = watch::Receiver<bool>;
 
-/// Maximum wait of the attacker for a response.
+/// How long the attacker waits for a response.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 /// Pause before the attacker reopens a closed connection.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
@@ -34,7 +34,6 @@ pub fn client(last: u8) -> reqwest::Client {
     built.expect("a client can be made")
 }
 
-/// Whether the attack is over.
 pub fn over(stop: &Stop) -> bool {
     *stop.borrow()
 }
@@ -90,7 +89,7 @@ pub async fn answered(request: reqwest::RequestBuilder) -> String {
     }
 }
 
-/// Connects from a loopback address; with a small receive buffer if the data will not be read.
+/// Connects from a loopback address. `receives` sets a small receive buffer, for clients that never read.
 pub async fn connect(from: u8, to: &str, receives: Option<u32>) -> std::io::Result<TcpStream> {
     let to: SocketAddr = to.parse().map_err(std::io::Error::other)?;
     let socket = TcpSocket::new_v4()?;

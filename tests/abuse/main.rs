@@ -1,5 +1,5 @@
 //! Attacks by hostile clients on a fresh cluster of three real nodes, one after the other, while a second
-//! tenant (the neighbour) measures its own service. Run by `scripts/abuse`; loopback only, bounded duration.
+//! tenant (the neighbour) measures its latency and errors. Run by `scripts/abuse`; loopback only, bounded duration.
 //!
 //! During each attack:
 //!
@@ -132,7 +132,7 @@ async fn play(asked: &CommandLine) -> ExitCode {
     if bad == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Runs one attack and prints its row; returns whether all conditions held, and the neighbour's requests.
+/// Runs one attack and prints its row; returns whether all conditions held, and the neighbour's request count.
 async fn one(
     bed: &Arc<TestBed>,
     neighbour: &Neighbour,
@@ -147,7 +147,7 @@ async fn one(
     tokio::time::sleep(WARM_UP).await;
     let sample = neighbour.measure(time).await;
     let memory_mib = bed.memory_mib().saturating_sub(before);
-    // Notifies the attack of its end; some attacks check conditions with their connections still open.
+    // Signals the attack to stop. Some attacks then make their checks before they close their connections.
     stop.send_replace(true);
     let mut faults = match tokio::time::timeout(Duration::from_mins(1), attacking).await {
         Ok(Ok(faults)) => faults,

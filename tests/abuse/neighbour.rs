@@ -1,4 +1,5 @@
-//! The second tenant: writes, reads, watches and signs in at a moderate rate, and measures the durations.
+//! The well-behaved tenant (the neighbour): writes, reads, watches and signs in at a moderate rate, and measures the
+//! durations.
 
 use crate::test_bed::{OWN, PASSWORD, ROOT, TestBed};
 use reqwest::Method;
@@ -58,7 +59,7 @@ pub struct Neighbour {
 type SharedSample = Arc<Mutex<Sample>>;
 
 impl Neighbour {
-    /// A project with a schema and configs that follow it.
+    /// Creates a project with a schema, and configs that follow the schema.
     pub async fn prepare(bed: &TestBed) -> Self {
         let project = Project::create(bed.admin()).await;
         let own = project.key_with(OWN).await;

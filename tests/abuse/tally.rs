@@ -19,12 +19,12 @@ impl Tally {
         *self.all().entry(what.into()).or_default() += more;
     }
 
-    /// The count of one kind.
+    /// The number of responses of one kind.
     pub fn of(&self, what: &str) -> u64 {
         self.all().get(what).copied().unwrap_or_default()
     }
 
-    /// The most frequent kinds.
+    /// The most frequent kinds of responses, as one line of text.
     pub fn line(&self) -> String {
         let mut all: Vec<(String, u64)> =
             self.all().iter().map(|(what, count)| (what.clone(), *count)).collect();

@@ -109,7 +109,7 @@ impl TestBed {
         (0..self.cluster.size()).map(|at| below(&self.cluster.node(at).data_dir())).sum()
     }
 
-    /// The nodes that have ended or panicked.
+    /// The nodes that have exited or panicked.
     pub fn ended(&self) -> Vec<String> {
         let mut faults = Vec::new();
         for at in 0..self.cluster.size() {

@@ -1,4 +1,4 @@
-//! API keys: the secret is shown once, revocation applies on every node at once, expiry.
+//! API keys: the secret is shown once, revocation applies immediately on every node, and keys expire.
 
 use crate::fixture::{cluster, everywhere, project};
 use serde_json::{Value, json};
@@ -166,7 +166,7 @@ async fn a_rotation_replaces_the_secret() {
         at(&new).await.is(200);
         at(&old).await.refused(401, "unauthenticated");
     }
-    // A key may rotate itself, but not a key with more permissions.
+    // A key may rotate itself. It may not rotate a key that has more permissions.
     let again = new.post(&now).send().await.is(200).json();
     let newest = old.with_key(again["key"].as_str().expect("the key is shown"));
     new.get(&project.configs("")).send().await.refused(401, "unauthenticated");

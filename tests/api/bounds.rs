@@ -72,7 +72,7 @@ async fn the_history_stays_within_its_quota() {
             break answer.refused(403, "quota_exceeded");
         }
         written += 1;
-        assert!(written < 10, "4.5 MB of history are stored");
+        assert!(written < 10, "4.5 MB of history were accepted despite the quota");
     };
     assert_eq!((&refused["limit"], &refused["max"]), (&json!("history_bytes"), &json!(3_000_000)));
     // A shorter retention frees quota.
@@ -100,7 +100,7 @@ async fn watchers_beyond_the_quota_are_refused() {
         (&refused["limit"], &refused["max"], &refused["used"]),
         (&json!("watchers"), &json!(2), &json!(2))
     );
-    // A waiting read counts as a watcher; a read that is answered at once does not.
+    // A waiting read counts as a watcher; a read that is answered immediately does not.
     let path = format!("{}?wait=20s", own.config("a"));
     let wait = |etag: u64| own.client.get(&path).header("If-None-Match", &format!("\"{etag}\"")).send();
     wait(known).await.refused(403, "quota_exceeded");
@@ -177,7 +177,7 @@ async fn old_versions_are_pruned_and_the_newest_stays() {
     assert_eq!((&refused["key"], &refused["oldest_version"]), (&json!("a"), &json!(7)));
     let list = format!("{}?revision={first}", project.configs(""));
     project.client.get(&list).send().await.refused(410, "history_pruned");
-    // Version numbers continue.
+    // The recreated config continues with the next version number.
     assert_eq!(project.create_config("gone", &json!(0)).await.etag(), 11);
     let rollback = format!("{}/rollback", project.config("a"));
     let back = project.client.post(&rollback).if_match(9).json(&json!({ "to_version": 2 }));

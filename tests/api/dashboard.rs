@@ -74,7 +74,7 @@ async fn every_query_of_the_dashboard_has_a_result() {
     let (queries, mut empty) = (queries(), String::new());
     assert!(queries.len() > 40, "{} queries", queries.len());
     let shown = within(SHOWN_WITHIN, async || {
-        // A read and a refusal, which the dashboard shows.
+        // Make a read that is refused, so that the dashboard has data for reads and refusals.
         project.client.get(&project.config("none")).send().await.is(404);
         for query in &queries {
             if !has_data(&client, &url, query).await {

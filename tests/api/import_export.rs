@@ -1,4 +1,5 @@
-//! Export of a project and import into another: exact, fully validated, repeatable.
+//! Exporting a project and importing it into another one. The copy is exact and fully validated, and an import can be
+//! repeated.
 
 use crate::fixture::{everywhere, project};
 use serde_json::{Value, json};
@@ -11,7 +12,7 @@ pub const NDJSON: &str = "application/x-ndjson";
 /// Number of documents of the large round trip; `GUARDIAN_IMPORT_DOCUMENTS=10000` is the long variant.
 const DOCUMENTS: usize = 1000;
 
-/// The first line of a file of this project.
+/// The first line of an import file for this project.
 pub fn header(project: &Project) -> String {
     format!("{{\"export\":{{\"format\":1,\"project\":\"{}\",\"revision\":1}}}}", project.name)
 }
@@ -22,17 +23,17 @@ fn line(key: &str, schema: &str, content: &Value) -> String {
     )
 }
 
-/// A config without a schema.
+/// The import line for a config without a schema.
 pub fn config(key: &str, content: &Value) -> String {
     line(key, "null", content)
 }
 
-/// A config that follows the schema `limits`.
+/// The import line for a config that follows the schema `limits`.
 pub fn bound(key: &str, content: &Value) -> String {
     line(key, "{\"name\":\"limits\"}", content)
 }
 
-/// The last line of a file.
+/// The last line of an import file.
 pub fn end(environments: usize, schemas: usize, configs: usize) -> String {
     format!("{{\"end\":{{\"environments\":{environments},\"schemas\":{schemas},\"configs\":{configs}}}}}")
 }
@@ -65,7 +66,7 @@ fn counts(answer: &Value, kind: &str) -> [u64; 4] {
     ["created", "updated", "unchanged", "deleted"].map(|name| answer[kind][name].as_u64().expect("a count"))
 }
 
-/// The keys of the environment `default`.
+/// The config keys in the environment `default`.
 pub async fn keys(project: &Project) -> Vec<String> {
     let items = project.all(&project.configs("")).await;
     items.iter().map(|item| item["key"].as_str().expect("a key").to_owned()).collect()
@@ -184,7 +185,8 @@ async fn invalid_documents_are_refused() {
     assert_eq!(counts(&problem["report"], "configs"), [0, 0, 0, 0]);
     assert!(keys(&project).await.is_empty() && project.all(&project.path("/schemas")).await.is_empty());
 
-    // The import is also refused if the schema already exists, and if the file would make the schema too strict.
+    // The same import is also refused when the schema already exists. So is a file with a schema version that an
+    // existing document violates.
     project.create_schema("limits", &json!({ "type": "integer" })).await;
     import(&project, "", &lines).await.refused(422, "import_refused");
     project.create_bound("large", "limits", &json!(1000)).await;
@@ -251,7 +253,7 @@ async fn schema_versions_are_matched_by_content() {
         json!({ "config": { "environment": "default", "key": key, "schema": schema, "content": 9 } })
             .to_string()
     };
-    // The file has other version numbers; an existing version with the same content is matched.
+    // The file numbers its schema versions differently, so they are matched with existing versions by content.
     let file = [header(&project), version(4, &one), version(5, &two), pin("p", 4), pin("q", 5)];
     let report = import(&project, "", &file).await.is(200).json();
     assert_eq!(counts(&report, "schemas"), [0, 1, 1, 0]);
@@ -259,7 +261,7 @@ async fn schema_versions_are_matched_by_content() {
         (&project.read("p").await["schema"]["version"], &project.read("q").await["schema"]["version"]),
         (&json!(1), &json!(2))
     );
-    // An unknown old version is skipped, and no config can be pinned to it.
+    // An old version in the file that the server does not have is skipped, so no config can be pinned to it.
     let file = [header(&project), version(1, &three), version(2, &two), pin("p", 1)];
     let problem = import(&project, "", &file).await.refused(422, "import_refused");
     assert_eq!(

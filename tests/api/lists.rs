@@ -51,7 +51,7 @@ async fn all_pages_show_the_revision_of_the_first_page() {
         disturb(&project, round).await;
         let client = &clients[round % clients.len()];
         let page = client.get(&format!("{list}&page_token={token}")).send().await.is(200);
-        assert_eq!(page.revision(), revision, "every page is of the first page's revision");
+        assert_eq!(page.revision(), revision, "every page has the revision of the first page");
         items.extend(page.json()["items"].as_array().expect("items").iter().cloned());
         page.json()["next_page_token"].as_str().expect("a token").clone_into(&mut token);
         if token.is_empty() {
@@ -65,7 +65,7 @@ async fn all_pages_show_the_revision_of_the_first_page() {
     assert!(now.iter().any(|item| item["content"] == "new"));
 }
 
-/// Changes, adds and deletes configs that the list has not shown yet.
+/// Changes, adds and deletes configs that the list has not returned yet.
 async fn disturb(project: &Project, round: usize) {
     project.write("k8", &json!("new")).await;
     project.create_config(&format!("k7.new{round}"), &json!("new")).await;

@@ -72,7 +72,7 @@ async fn metrics_change_with_the_work_of_the_cluster() {
         leaders = pages.iter().filter(|page| page.has("guardian_raft_peer_lag_entries")).count();
         (still.is_empty() && leaders == 1).then_some(())
     });
-    assert!(moved.await.is_some(), "still zero: {still:?}; nodes with the lag of others: {leaders}");
+    assert!(moved.await.is_some(), "still zero: {still:?}; nodes that report peer lag: {leaders}");
 }
 
 #[tokio::test]

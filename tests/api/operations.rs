@@ -67,7 +67,7 @@ async fn the_served_document_is_the_committed_one() {
     let committed = std::fs::read_to_string(workspace().join("openapi.yaml")).expect("openapi.yaml exists");
     assert!(
         served.text() == committed,
-        "openapi.yaml differs from the served document: `guardian openapi` makes it"
+        "openapi.yaml differs from the served document: regenerate it with `guardian openapi`"
     );
 }
 

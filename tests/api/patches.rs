@@ -10,7 +10,7 @@ async fn patch(client: &TestClient, project: &Project, kind: &str, body: &str) -
     client.patch(&project.config("a")).if_any().text(kind, body).send().await
 }
 
-/// Concurrent writers on every node, each patching its own member: no change is lost.
+/// Concurrent writers on every node, each patching its own JSON member: no change is lost.
 #[tokio::test]
 async fn concurrent_patches_lose_no_change() {
     let project = project().await;

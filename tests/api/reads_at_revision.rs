@@ -27,7 +27,7 @@ async fn every_node_returns_every_earlier_version() {
                 assert_eq!((bare.etag(), bare.text()), (version, (n + 1).to_string().as_str()), "{query}");
             }
             let found = client.get(&format!("{path}?at={}", made_at(answer))).send().await.is(200);
-            assert!(found.etag() >= version, "another may have been made in the same millisecond");
+            assert!(found.etag() >= version, "a later version may have the same timestamp");
             assert_eq!(made_at(&found), made_at(answer));
             let known = client.get(&format!("{path}?version={version}"));
             known.header("If-None-Match", &format!("\"{version}\"")).send().await.is(304);

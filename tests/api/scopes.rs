@@ -4,7 +4,8 @@ use crate::fixture::project;
 use serde_json::{Value, json};
 use testkit::Project;
 
-/// A project with two environments and configs, and a key created from `body`.
+/// Creates a project with two environments and configs, and an API key from `body`. Returns the project twice: with its
+/// original client, and with a client that uses the new key.
 async fn scoped(body: Value) -> (Project, Project) {
     let project = project().await;
     project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
@@ -19,7 +20,7 @@ async fn scoped(body: Value) -> (Project, Project) {
     (project, own)
 }
 
-/// Sends the request with the key and asserts the status; a 403 is `forbidden`.
+/// Sends the request with the key and asserts the status; a 403 must have the code `forbidden`.
 async fn check(own: &Project, method: &str, path: &str, status: u16) {
     let path = own.path(path);
     let answer = match method {

@@ -118,7 +118,7 @@ async fn concurrent_refreshes_share_a_successor_and_reuse_ends_the_session() {
     next.dedup();
     assert_eq!(next.len(), 1, "one successor for all retries of the client within the grace period");
     let second = refresh(nodes[1].clone(), json!(next[0])).await.is(200).json();
-    // Reuse of a token that is two generations old indicates that it was copied.
+    // The first token is two refreshes old. Its reuse indicates that it was copied, so the session ends.
     refresh(nodes[2].clone(), first).await.refused(401, "session_over");
     refresh(nodes[0].clone(), second["refresh_token"].clone()).await.refused(401, "session_over");
     let old = nodes[1].with_key(second["access_token"].as_str().expect("a token"));

@@ -1,4 +1,4 @@
-//! `?wait=`: reads of a config that return when it changes.
+//! `?wait=`: long polls, which return when the config changes.
 
 use crate::fixture::{everywhere, project};
 use serde_json::json;

@@ -14,7 +14,7 @@ fn short(heard: &StreamEvent) -> String {
     let data = heard.data();
     let (key, version) = (data["key"].as_str().unwrap_or_default(), &data["version"]);
     let content = data.get("content").map_or_else(String::new, |content| format!(" {content}"));
-    assert_eq!(data["revision"].as_u64(), heard.id, "each revision has one change, which is the last");
+    assert_eq!(data["revision"].as_u64(), heard.id, "each change has its own revision as its id");
     format!("{} {key} {version}{content}", heard.event)
 }
 
@@ -57,7 +57,7 @@ async fn a_watch_without_a_resume_point_starts_with_a_snapshot() {
         let reset = watch(&own, "?prefix=a.").await.next().await;
         let data = reset.data();
         assert_eq!(reset.event, "reset");
-        assert!(reset.id >= Some(last), "a linearizable state: {data}");
+        assert!(reset.id >= Some(last), "the snapshot has the last write: {data}");
         assert_eq!(reset.id, data["revision"].as_u64());
         let items = data["items"].as_array().expect("items");
         assert_eq!(items.len(), 1, "{data}");
@@ -74,7 +74,7 @@ async fn a_watch_resumes_on_another_node() {
         let own = project.through(clients[n % clients.len()].clone());
         let revision = project.write("a", &json!(n)).await.revision();
         let id = last.to_string();
-        // The parameter is ignored: the header has precedence.
+        // `after_revision` is ignored, because `Last-Event-ID` takes precedence.
         let path = own.watched("?after_revision=0");
         let mut watcher = own.client.get(&path).header("Last-Event-ID", &id).watch().await;
         let heard = watcher.change().await;

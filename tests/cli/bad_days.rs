@@ -247,5 +247,5 @@ async fn an_unknown_code_of_a_newer_server_is_printed() {
 async fn a_server_that_is_not_guardian_is_detected() {
     let url = server("404 Not Found", "text/html", "<h1>nginx</h1>");
     let message = Shell::new().await.run(&["get", "web", "--server", &url]).fails(1);
-    assert!(message.contains("nginx") && message.contains("address is that of a node"), "{message}");
+    assert!(message.contains("nginx") && message.contains("address points to a Guardian node"), "{message}");
 }

@@ -1,4 +1,4 @@
-//! The Rust client against a real cluster: the example of its documentation, fail-over, idempotent repetition.
+//! The Rust client against a real cluster: the example of its documentation, fail-over, idempotent retries.
 
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;

@@ -65,7 +65,7 @@ fn reader(cluster: &DevCluster) -> Shell {
     shell.with("PATH", &path)
 }
 
-/// As [`reader`], but `guardian-dev` is the real folder of the cluster, as operators have it.
+/// As [`reader`], but `guardian-dev` is the real folder of the cluster, which the commands for operators need.
 fn operator(cluster: &DevCluster) -> Shell {
     let shell = reader(cluster);
     let folder = shell.path("guardian-dev");
@@ -74,7 +74,7 @@ fn operator(cluster: &DevCluster) -> Shell {
     shell
 }
 
-/// Whether a text matches the page, in which `…` stands for any text.
+/// Whether the printed text matches the expected text, in which `…` stands for anything.
 fn fits(printed: &str, expected: &str) -> bool {
     let mut parts = expected.split('…');
     let Some(mut rest) = parts.next().and_then(|first| printed.strip_prefix(first)) else { return false };
@@ -171,7 +171,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     let cluster = DevCluster::start().await;
     let shell = reader(&cluster);
     let mut operations = run("docs/cli.md", &cluster, &shell);
-    // The operations that the page only mentions, because they need a device, an identity provider or a new
+    // Call the operations that the page mentions but does not run. They need a device, an identity provider or a new
     // cluster.
     split(&second_factor(&reader(&cluster)), &mut operations);
     let bootstrap = ["account", "bootstrap", "late@localhost", "--name", "Late"];
@@ -186,7 +186,10 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
 
     let excepted = EXCEPTIONS.iter().map(|(method, path, _)| ((*method).to_owned(), (*path).to_owned()));
     let excepted: BTreeSet<_> = excepted.collect();
-    assert!(excepted.len() <= 15 && excepted.is_disjoint(&operations), "an exception is called");
+    assert!(
+        excepted.len() <= 15 && excepted.is_disjoint(&operations),
+        "EXCEPTIONS is too long or has a called operation"
+    );
     let called: BTreeSet<_> = operations.union(&excepted).cloned().collect();
     let missing: Vec<_> = contract().operations().difference(&called).cloned().collect();
     assert!(missing.is_empty(), "no command of docs/cli.md calls {missing:#?}");

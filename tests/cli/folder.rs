@@ -41,7 +41,7 @@ async fn a_folder_is_applied_once() {
     assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
     assert_eq!(shell.run(&["apply", "-f", "f", "--yes"]).ok(), "No changes.");
 
-    // A wrong document is found by the plan, with its file.
+    // The plan reports an invalid document and names its file.
     shell.write("f/prod/web.json", r#"{"port": "x"}"#);
     let refused = shell.run(&["plan", "-f", "f"]).fails(5);
     assert!(refused.contains("f/prod/web.json") && refused.contains("/port"), "{refused}");
@@ -76,14 +76,14 @@ async fn a_pulled_folder_has_the_state_of_the_server() {
     shell.run(&["delete", "web"]).ok();
     assert!(shell.run(&["pull", "-f", "f"]).ok().contains("0 files written, 1 removed"));
 
-    // An environment may have the name of the folder with the schemas.
+    // An environment may be named `schemas`, like the folder that contains the schemas.
     shell.run(&["env", "create", "schemas"]).ok();
     shell.run(&["set", "web", "1", "-e", "schemas"]).ok();
     shell.run(&["pull", "-f", "g"]).ok();
     assert_eq!(shell.run(&["plan", "-f", "g", "--exit-code"]).ok(), "No changes.");
     assert!(fs::read_to_string(shell.path("g/schemas/web.json")).expect("the config").starts_with('1'));
     shell.write("g/guardian.yaml", "project: p\nenvironments: {schemas: {}}\n");
-    assert!(shell.run(&["plan", "-f", "g"]).fails(2).contains("is the folder of the schemas"));
+    assert!(shell.run(&["plan", "-f", "g"]).fails(2).contains("is both the schema folder"));
 }
 
 #[tokio::test]
@@ -173,7 +173,7 @@ async fn a_folder_contains_bases_and_layers() {
     assert_eq!(shell.run(&["get", "db", "-e", "next"]).ok(), r#"{"url":"b","pool":6}"#);
     manifest("");
     let refused = shell.run(&["apply", "-f", "f", "--yes"]).fails(5);
-    assert!(refused.contains("common/db"), "an incomplete document is only a base: {refused}");
+    assert!(refused.contains("common/db"), "only an abstract environment may be incomplete: {refused}");
     shell.write("f/common/.merge/db.json", "{}");
     assert!(shell.run(&["plan", "-f", "f"]).fails(2).contains("are the same document"));
 }
@@ -187,7 +187,7 @@ async fn concurrent_applies_lose_nothing() {
     for winner in ["1", "2"] {
         let added = shell.write("f/staging/a.json", "0");
         shell.write("f/staging/b.json", "0");
-        // On a terminal, the first apply waits between its plan and its transaction.
+        // On a terminal, the first apply waits for confirmation after its plan. The second apply runs meanwhile.
         let second = || {
             fs::remove_file(added).expect("the file exists");
             shell.write("f/staging/b.json", winner);

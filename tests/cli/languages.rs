@@ -1,5 +1,5 @@
-//! Every program in `docs/languages.md` reads a config, through the agent's file and directly. Languages without
-//! installed tools are skipped and named.
+//! Every program in `docs/languages.md` reads a config, through the agent's file and directly. A language whose tools
+//! are not installed is skipped with a message.
 
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;
@@ -15,7 +15,7 @@ mod agent_file;
 #[expect(dead_code, reason = "its main function is not used here")]
 mod follow;
 
-/// The label of the code, the file, and the command that runs it.
+/// For each language: the label of its code block, the name of the source file, and the command that runs the file.
 const LANGUAGES: [(&str, &str, &[&str]); 4] = [
     ("python", "program.py", &["python3"]),
     ("js", "program.js", &["node"]),

@@ -120,7 +120,7 @@ async fn configs_are_imported_from_folders() {
     shell.write("spring/my-shop.yml", "b: 1\n");
     shell.write("spring/my-shop-prod.yml", "b: 2\n");
     let imported = shell.run(&["import", "--from", "spring", "spring", "--yes"]).ok();
-    assert_eq!(imported, "Imported: 4 created.", "one of them is the environment");
+    assert_eq!(imported, "Imported: 4 created.", "the count includes the environment");
     assert_eq!(shell.run(&["get", "my-shop", "-e", "prod"]).ok(), r#"{"b":2}"#);
     assert_eq!(shell.run(&["get", "my-shop"]).ok(), r#"{"b":1}"#);
 

@@ -82,7 +82,11 @@ async fn the_first_change_restarts_the_command_without_a_delay() {
     shell.run(&["set", "web", r#"{"port": 3}"#]).ok();
     signal(&child, "TERM");
     assert_eq!(end(child).status, 128 + 15);
-    assert_eq!(fs::read_to_string(shell.path("ports")).expect("the file"), "1\n2\n", "the next one waits");
+    assert_eq!(
+        fs::read_to_string(shell.path("ports")).expect("the file"),
+        "1\n2\n",
+        "the second change is debounced"
+    );
 }
 
 #[tokio::test]
@@ -141,7 +145,7 @@ async fn a_command_starts_with_the_last_known_values_while_no_node_answers() {
     let run = |options: &[&str]| shell.run(&[&["run", "--key", "web"][..], options, &command].concat());
     assert_eq!(run(&["--state-dir", "state"]).ok(), "80");
     let again = run(&["--state-dir", "state", "--server", &dead, "--timeout", "1"]);
-    assert!(again.err.contains(&dead) && again.err.contains("using the values of"), "{}", again.err);
+    assert!(again.err.contains(&dead) && again.err.contains("using the values from"), "{}", again.err);
     assert_eq!(again.ok(), "80");
     run(&["--server", &dead, "--timeout", "1"]).fails(125);
 }

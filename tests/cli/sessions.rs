@@ -21,7 +21,7 @@ async fn signed_in() -> Shell {
     shell
 }
 
-/// Changes a member of the stored session.
+/// Changes a JSON member of the stored session.
 fn store(shell: &Shell, name: &str, value: Value) {
     let path = shell.path(SESSION);
     let mut session: Value = read(shell);

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use tempfile::TempDir;
 use testkit::{DevCluster, fresh_name, guardian};
 
-/// The variables that would change what commands do.
+/// Inherited environment variables that would change the behaviour of commands.
 const INHERITED: &[&str] = &["COLUMNS", "EDITOR", "VISUAL", "PAGER", "NO_COLOR", "XDG_CONFIG_HOME"];
 
 /// A shell in its own folder, with the context of the cluster and a new project.
@@ -76,7 +76,7 @@ impl Shell {
         self.folder.path().join(name)
     }
 
-    /// Writes a file, with its folders.
+    /// Writes a file, and creates its parent folders.
     pub fn write(&self, name: &str, text: impl AsRef<[u8]>) -> PathBuf {
         let path = self.path(name);
         fs::create_dir_all(path.parent().expect("the path has a parent")).expect("a folder can be created");
@@ -126,7 +126,6 @@ impl Shell {
 }
 
 impl CommandOutput {
-    /// The output of a process.
     pub fn new(output: &std::process::Output, command: String) -> Self {
         use std::os::unix::process::ExitStatusExt as _;
         let status = output.status;
@@ -138,14 +137,14 @@ impl CommandOutput {
         }
     }
 
-    /// The output of a command that succeeds, without the last line break.
+    /// Asserts that the command succeeded. Returns its output without the last line break.
     #[track_caller]
     pub fn ok(self) -> String {
         assert_eq!(self.status, 0, "{}: {}{}", self.command, self.out, self.err);
         self.out.trim_end_matches('\n').to_owned()
     }
 
-    /// The messages of a command that ends with this status.
+    /// Asserts that the command exited with this status. Returns its messages.
     #[track_caller]
     pub fn fails(self, status: i32) -> String {
         assert_eq!(self.status, status, "{}: {}{}", self.command, self.out, self.err);

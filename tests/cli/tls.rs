@@ -9,7 +9,7 @@ use testkit::{
     ClusterFiles, DevCluster, MemberAddress, Node, NodeConfig, RunFolder, free_ports, guardian, until,
 };
 
-/// Maximum time until the node is ready, or uses a new certificate.
+/// Maximum time until the node is ready, or until it uses a new certificate.
 const DEADLINE: Duration = Duration::from_mins(1);
 
 struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -125,7 +125,7 @@ async fn commands_use_tls_and_a_client_certificate() {
     let changed = lines.replace("client_keys = []", &format!("client_keys = [\"checkout=demo/{id}\"]"));
     std::fs::write(&settings, changed).expect("written");
     server.spawn().expect("the node starts");
-    until("the certificate stands for the key", DEADLINE, async || {
+    until("the certificate replaces the API key", DEADLINE, async || {
         let read = shell.run(&["get", "checkout.limits", "--context", "certificate"]);
         (read.status == 0).then_some(()).inspect(|()| assert!(read.out.contains("10"), "{}", read.out))
     })

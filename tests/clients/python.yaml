@@ -1,4 +1,4 @@
-# Settings of openapi-python-client. NDJSON files are files, and the OpenAPI document itself is text.
+# Settings of openapi-python-client. It treats NDJSON bodies as files, and the OpenAPI document as text.
 project_name_override: guardian-client
 package_name_override: guardian_client
 content_type_overrides:

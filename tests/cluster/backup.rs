@@ -62,7 +62,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     // Timestamps have millisecond resolution.
     sleep(Duration::from_millis(5)).await;
 
-    // The backups will contain the next two changes, but the restore stops at `time` and leaves them out.
+    // The backups will contain the next two changes, but the restore stops at `time` and omits them.
     assert_eq!(project.write("kept", &json!({ "max": 3 })).await.etag(), 3);
     let lost = project.create_config("lost", &json!(null)).await.revision();
     let page = project.client.get(&project.configs("?page_size=1")).send().await.is(200).json();
@@ -78,7 +78,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     let from = folder.to_str().expect("paths are UTF-8");
     let restore = ["--from", from, "--to-time", &time].map(str::to_owned).to_vec();
     let new = TestCluster::with(Options { alone: false, restore, ..Options::default() }).await;
-    // Use a node that copied the state from the restored node, and the administrator key of the old cluster.
+    // Use the old cluster's administrator key, at a node that copied its state from the restored node.
     let project = project.through(new.client(1).with_key(old.admin_key()));
     let client = &project.client;
     let kept = project.read("kept").await;
@@ -99,7 +99,7 @@ async fn backups_and_increments_become_a_new_cluster() {
     broken.refused(422, "validation_failed");
 
     let written = project.write("kept", &json!({ "max": 4 })).await;
-    assert!(written.etag() > 3 && written.revision() > lost, "numbers of the old cluster are not used again");
+    assert!(written.etag() > 3 && written.revision() > lost, "a version or revision was reused");
     new.agreed_audit_head(written.revision()).await;
     // The other members have the whole state: the cluster works without the member on which the backup was restored.
     new.kill(0);

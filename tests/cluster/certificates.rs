@@ -5,7 +5,7 @@ use std::process::Command;
 use std::time::Duration;
 use testkit::{Project, TestCluster, guardian, until};
 
-/// Maximum time until a node uses changed files, or has stopped.
+/// Maximum time until a node uses new certificate files, or until it has stopped.
 const DONE_WITHIN: Duration = Duration::from_secs(40);
 
 /// Runs a command of `guardian pki`, and waits until every node uses the new files. Returns the output.

@@ -12,7 +12,7 @@ use testkit::{Project, TestCluster, print};
 
 /// The default duration.
 const SECONDS: u64 = 60;
-/// The test fails with fewer acknowledged writes per writer and second.
+/// The minimum number of acknowledged writes per writer per second.
 const ACKED_PER_SECOND_MIN: usize = 1;
 
 fn setting(name: &str) -> Option<u64> {
@@ -40,7 +40,7 @@ async fn under_random_kills_no_acknowledged_write_is_lost() {
     for ledger in &ledgers {
         print(format_args!("chaos: {kills} kills; {}", ledger.summary()));
         let least = usize::try_from(seconds).expect("it fits") * ACKED_PER_SECOND_MIN;
-        assert!(ledger.acked_count() >= least, "too few writes to be a test: {}", ledger.summary());
+        assert!(ledger.acked_count() >= least, "too few writes for a valid test: {}", ledger.summary());
         for client in cluster.clients() {
             ledger.check(&project.through(client)).await;
         }

@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 const WRITERS: usize = 32;
 
-/// Starts all writers at once. Returns the version that the successful one created.
+/// Starts all writers at once. Returns the version that the successful writer created.
 async fn check(cluster: &TestCluster, project: &Project, version: u64) -> u64 {
     let (start, mut writers) = (Arc::new(Barrier::new(WRITERS)), JoinSet::new());
     for writer in 0..WRITERS {

@@ -6,10 +6,10 @@ use std::time::Duration;
 use testkit::{Project, TestCluster, until};
 use tokio::time::Instant;
 
-/// The message that a follower logs before it starts such an election.
+/// The message that a follower logs before it starts an early election.
 const STARTED: &str = "the leader's process has exited";
 const DEADLINE: Duration = Duration::from_secs(30);
-/// The time after which a node reports an unknown outcome in any case.
+/// The timeout of a write. After it, the node reports an unknown outcome.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn elections(cluster: &TestCluster) -> usize {
@@ -32,7 +32,7 @@ async fn a_killed_leader_is_replaced_at_once() {
     .await;
     cluster.resume(leader);
     cluster.ready(leader).await;
-    assert_eq!(elections(&cluster), 0, "a paused process counted as ended");
+    assert_eq!(elections(&cluster), 0, "a paused leader triggered an early election");
 
     cluster.kill(next);
     until("an election", DEADLINE, async || (elections(&cluster) > 0).then_some(())).await;

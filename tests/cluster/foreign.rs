@@ -1,4 +1,4 @@
-//! Nodes with a disk or a certificate that is not their own are refused, with an explanation in the log.
+//! A node is refused if its disk or its certificate is not its own. Its log states the reason.
 
 use domain::{ClusterId, Timestamp};
 use guardian::pki::ClusterCa;
@@ -15,8 +15,8 @@ const NOTICED_WITHIN: Duration = Duration::from_secs(15);
 async fn check_refused(node: &Node, why: &str) {
     node.spawn().expect("the node can be started");
     let status = node.exited(REFUSED_WITHIN).await.expect("the node exits");
-    assert!(!status.success(), "{} ended well", node.name());
-    assert!(node.log_text().contains(why), "{} does not say {why:?}", node.name());
+    assert!(!status.success(), "{} exited successfully", node.name());
+    assert!(node.log_text().contains(why), "{} did not log {why:?}", node.name());
 }
 
 async fn stop(cluster: &TestCluster, at: usize) {
@@ -115,7 +115,7 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     // The request waits for a leader until its timeout. An accepted node would have joined by then.
     outsider.get("/api/v1/projects").send().await.refused(503, "no_leader");
     let asked = outsider.get(&project.config("a?consistency=stale")).send().await;
-    assert!(matches!(asked.status, 404 | 503), "the outsider has the write");
+    assert!(matches!(asked.status, 404 | 503), "the write was replicated to the outsider");
     let members = majority.get("/api/v1/cluster").send().await.is(200).json()["members"].clone();
     let seen = members.as_array().expect("members").iter().find(|one| one["id"] == own_id);
     assert_eq!(seen.expect("the outsider is a member")["reachable"], false);
@@ -126,7 +126,7 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     works(&project, "b").await;
 }
 
-/// Replaces the node's certificate by one with the right name from another authority.
+/// Replaces the node's certificate with a certificate that has the right name but comes from another authority.
 fn impersonate(node: &Node, cluster: &ClusterId) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is after 1970").as_millis();
     let now = Timestamp(i64::try_from(now).expect("it fits"));

@@ -1,4 +1,4 @@
-//! Users in a real `PostgreSQL` that three nodes share, and operation during its outage.
+//! Three nodes store their users in one real `PostgreSQL` database, and keep working while it is down.
 
 use domain::Digest;
 use postgres_fixture::Server;
@@ -93,11 +93,11 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
     let path = project.path("/audit?action=config.put");
     until("the audit to catch up", Duration::from_mins(1), async || {
         let records = project.all(&path).await;
-        assert!(records.len() as u64 <= written + 1, "{} records of {} writes", records.len(), written + 1);
+        assert!(records.len() as u64 <= written + 1, "{} records for {} writes", records.len(), written + 1);
         (records.len() as u64 == written + 1).then_some(())
     })
     .await;
-    until("no lag to be left", NOTICED_WITHIN, async || {
+    until("the audit lag to reach 0", NOTICED_WITHIN, async || {
         (metric(&nodes[1], "guardian_audit_lag_revisions").await == 0).then_some(())
     })
     .await;

@@ -10,11 +10,11 @@ use serde_json::json;
 use testkit::{TestClient, TestCluster, print};
 use tokio::task::JoinSet;
 
-/// Number of clients, and of operations of each.
+/// Number of clients. `OPERATIONS` is the number of operations per client.
 const CLIENTS: u64 = 6;
 const OPERATIONS: usize = 120;
 
-/// A node, with responses that are checked against the contract.
+/// A client of one node. It checks every response against `openapi.yaml`.
 #[derive(Clone, Debug)]
 struct CheckedNode(TestClient);
 
@@ -41,8 +41,8 @@ impl Caller for CheckedNode {
     }
 }
 
-/// Imports layers of two environments that inherit their binding. Whether they are valid depends on the other layers,
-/// the bases and the schema. Returns the number of accepted imports.
+/// Imports layers of two environments that inherit their binding. Whether the imported layers are valid depends on the
+/// other layers, the bases and the schema. Returns the number of accepted imports.
 async fn import_layers(nodes: &[CheckedNode], mut random: StdRng) -> usize {
     let (path, mut accepted) = (proof::layer_scene().path("/import"), 0);
     for (serial, node) in nodes.iter().cycle().take(OPERATIONS).enumerate() {

@@ -15,7 +15,7 @@ pub struct Ledger {
     seen: Mutex<Observations>,
 }
 
-/// Serial numbers by outcome; those that were acknowledged or read are keyed by version.
+/// The serial numbers of writes, grouped by outcome. Acknowledged writes and reads are keyed by version.
 #[derive(Debug, Default)]
 struct Observations {
     acked: BTreeMap<u64, u64>,
@@ -46,7 +46,7 @@ impl Ledger {
         self.observed(version, serial);
     }
 
-    /// Records a read that started when `floor` was the newest version.
+    /// Records a read that started when `floor` was the newest version that any client had seen.
     pub fn read(&self, floor: u64, version: u64, serial: u64, node: &str) {
         assert!(
             version >= floor,

@@ -44,7 +44,7 @@ impl Load {
         Self { stop, tasks, ledgers, project }
     }
 
-    /// The number of acknowledged writes of the writer that has the fewest.
+    /// The lowest number of acknowledged writes among the writers.
     pub fn acked(&self) -> usize {
         self.ledgers.iter().map(|ledger| ledger.acked_count()).min().unwrap_or_default()
     }

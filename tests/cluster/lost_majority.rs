@@ -1,4 +1,4 @@
-//! The loss of a majority of the disks: the data of the last member becomes a new cluster, and other members join it.
+//! A majority of the disks is lost. A new cluster is made from the surviving member's data, and new members join it.
 
 use serde_json::json;
 use std::fs;
@@ -26,7 +26,7 @@ async fn the_last_member_becomes_a_cluster_that_others_join() {
     let mut cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(2)).await;
     let kept = project.create_config("a", &json!("kept")).await.revision();
-    // After this read, the node has the write.
+    // After this read, the node has applied the write.
     project.read("a").await;
     let view = project.client.get("/api/v1/cluster").send().await.is(200).json();
     let id = view["cluster_id"].as_str().expect("an id").to_owned();

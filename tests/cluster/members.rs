@@ -34,7 +34,7 @@ async fn add(client: &TestClient, body: &Value) -> Value {
 async fn remove(client: &TestClient, id: &str) {
     let path = format!("{MEMBERS}/{id}");
     let answer = insist("the member is removed", async || client.delete(&path).send().await).await;
-    // 404: an earlier attempt without a response succeeded.
+    // 404: an earlier attempt succeeded, but its response was lost.
     assert!(matches!(answer.status, 204 | 404), "{}", answer.text());
 }
 
@@ -105,7 +105,7 @@ async fn a_member_that_lost_its_disk_is_replaced_under_load() {
     all_name(&cluster, &[&ids[0], &ids[1], new]).await;
     more(&mut load, 20).await;
 
-    // The removed id is refused, even if its node joins again.
+    // The removed id is refused, even if its node tries to join again.
     let again = lost
         .spawn_second(&[("cluster.join", "true")])
         .expect("a second process can be started")
@@ -120,7 +120,7 @@ async fn a_member_that_lost_its_disk_is_replaced_under_load() {
     let refused = client.post(MEMBERS).json(&old).send().await;
     assert!(matches!(refused.code().as_str(), "member_unreachable" | "member_removed"), "{}", refused.text());
 
-    // The new member votes: with it, one of the two old members is enough.
+    // The new member votes: together with one of the two old members, it forms a majority.
     cluster.kill(0);
     more(&mut load, 10).await;
     cluster.restart(0).await;
@@ -163,7 +163,7 @@ async fn two_members_including_the_leader_are_replaced_under_load() {
     .await;
     more(&mut load, 10).await;
 
-    // A member that is removed while it is down detects this when it starts, and does not disturb the others.
+    // A member that is removed while it is down learns of its removal when it starts, and does not disturb the others.
     let other = (cluster.leader().await + 1) % cluster.size();
     let other_id = id_of(&cluster, other).await;
     cluster.kill(other);

@@ -5,16 +5,16 @@ use serde_json::json;
 use std::time::{Duration, Instant};
 use testkit::{Answer, Options, Project, TestCluster, until};
 
-/// Maximum duration of a refusal.
+/// Maximum time until the node refuses a request.
 const REFUSED_WITHIN: Duration = Duration::from_secs(7);
-/// Maximum time for the node to notice the loss.
+/// Maximum time for the node to notice that it has lost the majority.
 const NOTICED_WITHIN: Duration = Duration::from_secs(20);
 
 async fn start() -> TestCluster {
     TestCluster::with(Options { alone: false, ..Options::default() }).await
 }
 
-/// Checks the node `lone` after `cut` has removed the other nodes.
+/// Takes the other nodes down with `cut`, then checks the remaining node, `lone`.
 async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut: impl Fn(usize)) -> Project {
     let project = Project::create(cluster.client(lone)).await;
     let made = project.create_config("a", &json!("before")).await;
@@ -84,7 +84,8 @@ fn no_leader(answer: Answer) {
     answer.refused(503, "no_leader");
 }
 
-/// Writes work again. A refused write never happened; one with an unknown outcome may have.
+/// Checks that writes work again. A refused write must not have been applied. A write with an unknown outcome may have
+/// been applied.
 async fn recovers(project: &Project) {
     let now = until("writes work again", Duration::from_secs(30), async || {
         let call = project.client.put(&project.config("b")).if_absent().json(&json!({ "content": 1 }));

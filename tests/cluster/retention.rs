@@ -13,11 +13,11 @@ use tokio::task::JoinSet;
 /// The default number of rounds.
 const ROUNDS: usize = 4;
 const CONFIGS: usize = 8;
-/// Versions per config and round.
+/// Versions written per config in each round.
 const VERSIONS: usize = 30;
 /// Versions per config that the retention keeps.
 const KEPT: usize = 2;
-/// The log is pruned in files of 16 MiB, once a snapshot covers a file.
+/// Maximum size of the Raft log. It consists of 16 MiB files, and a file is deleted once a snapshot covers it.
 const LOG_BYTES_MAX: u64 = 4 * 16 * 1024 * 1024;
 /// Allowance for the audit chain, and for pruned versions that stay on disk because they are too few to trigger a
 /// compaction.

@@ -18,14 +18,14 @@ const RETRY_PAUSE: Duration = Duration::from_millis(10);
 /// A client of all nodes.
 struct RetryingClient {
     nodes: Vec<TestClient>,
-    /// The number of the next node; may exceed the number of nodes.
+    /// The index of the next node, before it is taken modulo the number of nodes.
     at: usize,
     /// The duration of the longest request with its retries.
     longest: Duration,
 }
 
 impl RetryingClient {
-    /// Sends a request, to another node after each 503 and each lost connection.
+    /// Sends a request. After a 503 or a lost connection, retries it at another node.
     async fn send(&mut self, call: impl Fn(&TestClient) -> Call) -> Answer {
         let began = Instant::now();
         loop {

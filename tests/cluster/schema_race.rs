@@ -33,7 +33,7 @@ fn schema(limit: u64) -> Value {
     json!({ "type": "object", "properties": { "n": n }, "required": ["n"] })
 }
 
-/// The independent evaluation of a schema.
+/// Whether a document satisfies the schema with this limit. Uses no schema library.
 fn holds(limit: u64, document: &Value) -> bool {
     document["n"].as_u64().is_some_and(|n| n <= limit)
 }
@@ -102,7 +102,7 @@ impl Writer {
         }
     }
 
-    /// A transaction of three documents, which expects their recently read versions.
+    /// A transaction of three documents. Its preconditions are their recently read versions.
     async fn transaction(&mut self, call: Call) -> Answer {
         let mut operations = Vec::new();
         for key in KEYS.choose_multiple(&mut self.random, 3).copied().collect::<Vec<_>>() {

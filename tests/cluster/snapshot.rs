@@ -1,4 +1,4 @@
-//! A node that was down until the others had purged the log that it needs.
+//! A node catches up from a snapshot, because the other nodes purged the log entries that it missed while it was down.
 
 use serde_json::json;
 use testkit::{Metrics, Options, Project, TestCluster};

@@ -1,4 +1,4 @@
-//! Schema changes complete despite a constant stream of writes of bound documents.
+//! Schema changes complete despite constant writes to documents that are bound to the schema.
 
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -47,7 +47,7 @@ async fn a_schema_change_completes_despite_constant_writes() {
     stop.store(true, Ordering::SeqCst);
     writers.join_all().await;
     print(format_args!(
-        "starvation: {} writes beside changes that took {times:?}",
+        "starvation: {} writes during schema changes that took {times:?}",
         done.load(Ordering::SeqCst)
     ));
     assert!(done.load(Ordering::SeqCst) > CHANGES, "the writers continued");

@@ -1,4 +1,5 @@
-//! Traces reach an OTLP receiver over HTTP and gRPC. A change through a follower is one trace over all members.
+//! Traces reach an OTLP receiver over HTTP and gRPC. A change sent to a follower produces one trace that covers all
+//! members.
 
 use axum::body::Bytes;
 use axum::routing::post;
@@ -45,7 +46,7 @@ impl Receiver {
         let url = format!("http://{}", listener.local_addr().expect("an address"));
         let http = self.clone();
         let receive = move |body: Bytes| async move {
-            http.store(ExportTraceServiceRequest::decode(body).expect("a request of OTLP"));
+            http.store(ExportTraceServiceRequest::decode(body).expect("an OTLP request"));
         };
         let grpc = Routes::new(TraceServiceServer::new(self.clone()));
         let routes = grpc.into_axum_router().route("/v1/traces", post(receive));
@@ -67,7 +68,7 @@ impl Receiver {
         }
     }
 
-    /// Waits until a trace has these spans, each by node and name, and returns all of its spans.
+    /// Waits until a trace has the expected spans, given as node and span name. Returns all spans of the trace.
     async fn trace(&self, id: u128, expected: &[(&str, &str)]) -> Vec<ExportedSpan> {
         let (mut spans, mut missing) = (Vec::new(), Vec::new());
         let complete = within(EXPORTED_WITHIN, async || {

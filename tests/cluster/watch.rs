@@ -1,4 +1,4 @@
-//! Watches while their node is killed or stopped, and watchers that never read.
+//! Tests of watchers whose node is killed or stopped, and of watchers that never read.
 
 use serde_json::json;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use tokio::task::JoinSet;
 
 /// Number of watchers of the killed node.
 const WATCHERS: usize = 1000;
-/// Pause between two writes, which leaves CPU time for the rest.
+/// Pause between two writes, which leaves CPU time for the nodes and the watchers.
 const PACE: Duration = Duration::from_millis(20);
 /// Maximum time until all watchers have received the last event.
 const DEADLINE: Duration = Duration::from_mins(3);
@@ -40,7 +40,7 @@ async fn open(project: &Project, clients: &[TestClient], last: u64, first: usize
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    unreachable!("a node accepts the write")
+    unreachable!("the loop ends only by returning")
 }
 
 /// Watches from `start` until the revision `end` (once known) is received, and resumes at another node when
@@ -121,7 +121,7 @@ async fn watchers_of_a_lost_node_resume_without_gaps_or_duplicates() {
         .await
         .expect("every watcher receives the last event");
     let expected = history(&own, start).await;
-    print(format_args!("watch: {} events for each of {WATCHERS}", expected.len()));
+    print(format_args!("watch: {} events for each of {WATCHERS} watchers", expected.len()));
     assert!(expected.len() > 180);
     let moved = all.iter().filter(|(_, moves)| *moves > 0).count();
     assert_eq!(moved, WATCHERS, "every watcher lost its node");
@@ -146,7 +146,8 @@ async fn history(project: &Project, start: u64) -> Vec<u64> {
 const SLOW: usize = 40;
 const WRITTEN_MB: u64 = 32;
 /// Maximum memory growth of a node, in bytes. Buffering the unread events for each slow watcher would need far more.
-/// Normal growth is far less: the ring buffer of events, one second of writes, and the state file's cache.
+/// Normal growth stays far below this limit. It comes from the ring buffer of events, one second of writes, and the
+/// state file's cache.
 const GROWTH_MAX: f64 = 500e6;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -174,8 +175,8 @@ async fn a_watcher_that_never_reads_uses_little_memory_and_delays_no_other() {
         assert_eq!(heard.expect("the fast watcher is not delayed").id, revisions.last().copied());
     }
     let growth = memory().await - before;
-    print(format_args!("watch: {:.0} MB more with {SLOW} that never read {WRITTEN_MB} MB", growth / 1e6));
-    assert!(growth < GROWTH_MAX, "{growth} bytes more");
+    print(format_args!("watch: {:.0} MB growth, {SLOW} slow watchers, {WRITTEN_MB} MB sent", growth / 1e6));
+    assert!(growth < GROWTH_MAX, "memory grew by {growth} bytes");
     let late = &mut slow[SLOW / 2];
     for revision in revisions {
         assert_eq!(

@@ -52,7 +52,7 @@ NPM = {
     "openapi-3.1": ("*+openapi-schemas*/schemas/v3.1/schema.json", ["*+oas-examples*/3.1/json/*.json"]),
 }
 META = "http://json-schema.org/draft-07/schema#"
-# The numbers of real documents, of examples and of mutations per document, for each schema.
+# For each schema: the number of real documents, the number of examples, and the number of mutations per document.
 SIZES = {"small": (15, 15, 3), "full": (100_000, 300, 8)}
 # Documents are matched to schemas only by file name, so implausibly large files are skipped.
 DOCUMENT_BYTES_MAX = 1024 * 1024
@@ -275,7 +275,7 @@ def main():
         files = list(files_below([arguments.npm]))
         for name, (schema, documents) in NPM.items():
             path = next((path for path in files if fnmatch.fnmatch(path, schema)), None)
-            schemas[name] = read(path) if path else sys.exit(f"corpus: no file fits {schema}")
+            schemas[name] = read(path) if path else sys.exit(f"corpus: no file matches {schema}")
             found[name] = [path for path in files for pattern in documents if fnmatch.fnmatch(path, pattern)]
     guardian, explained = Guardian(arguments.dev), Explained(arguments.explained)
     totals = collections.Counter()
@@ -329,7 +329,7 @@ def main():
     compare("draft-07", {"$schema": META, "$ref": META}, documents)
     for at, entry in enumerate(explained.entries):
         if not explained.used[at] and arguments.size == "full":
-            print(f"  not met any more: {entry}")
+            print(f"  known difference no longer occurs: {entry}")
     print(
         f"corpus: {totals['schemas']} schemas, {totals['documents']} documents, {totals['agreements']} agreements, "
         f"{totals['explained']} explained, {totals['disagreements']} disagreements"

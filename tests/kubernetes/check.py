@@ -79,7 +79,7 @@ class Check:
                 self.accepts("", plain.replace(right, wrong))
             except Failure:
                 continue
-            raise Failure(f"the API server accepts {wrong}, so the check is worth nothing")
+            raise Failure(f"the API server accepts {wrong}, so this check cannot detect typos")
         print(f"{len(sets) + 1} sets of manifests")
 
     def accepts(self, name, manifests):
@@ -164,7 +164,7 @@ class Check:
         for name, text in (("namespace", NAMESPACE), ("token", token), ("ca.crt", certificate)):
             (ACCOUNT / name).write_text(text, encoding="ascii")
         os.environ |= {"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT)}
-        # Less than in the chart, to save time.
+        # A lower `minReadySeconds` than the chart's, to save time.
         self.cluster.call("PATCH", SET, {"spec": {"minReadySeconds": 1}}, "application/merge-patch+json")
         self.hosts.fewest = 3
         output(self.program, "rollout", "--name=guardian", "--timeout=30")
@@ -219,7 +219,7 @@ class Check:
             "apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}})
 
     def replaced(self, name, action):
-        """Waits until the action has replaced a pod by another one of the same name, which runs."""
+        """Waits until the action has replaced a pod with a new, running pod of the same name."""
         old = self.pods()[name]
         action()
         within(20, f"{name} is replaced", lambda: self.pods("Running").get(name, old) != old)

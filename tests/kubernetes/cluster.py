@@ -59,7 +59,8 @@ class Cluster:
         os.environ["KUBECONFIG"] = self.access("admin")
         # The programs also write to fixed paths in /run. A private mount keeps these files off the real machine.
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
-        # One address serves everything. The default route covers the Service addresses, which only kube-proxy knows.
+        # All components listen on one address. The default route covers the Service addresses, which only kube-proxy
+        # knows.
         for command in ("link set lo up", f"address add {ADDRESS}/32 dev lo",
                         f"route add default dev lo src {ADDRESS}"):
             subprocess.run(["ip", *command.split()], check=True)

@@ -116,7 +116,7 @@ class Host(Cluster):
 
     @staticmethod
     def running(pod):
-        """The ids of the running containers of Guardian in the pods with this name, even of deleted ones."""
+        """The ids of the running containers of Guardian in the pods with this name, including deleted pods."""
         named = f'labels."io.kubernetes.pod.name"=={pod},labels."io.kubernetes.container.name"==guardian'
         running = output(*CONTAINERS, "tasks", "list").splitlines()
         return {one for one in output(*CONTAINERS, "containers", "list", "--quiet", named).split()

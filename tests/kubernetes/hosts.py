@@ -1,4 +1,4 @@
-"""Three hosts that run no pods, but report to Kubernetes the pod states that a test sets."""
+"""Three simulated hosts. They run no pods, and only report the pod states that a test sets."""
 
 import threading
 import time
@@ -62,7 +62,7 @@ class SimulatedHosts(threading.Thread):
             "holderIdentity": name, "leaseDurationSeconds": 40, "renewTime": now()}})
 
     def report(self, pod):
-        """Does the next step for a pod. Returns whether it is a ready pod of a StatefulSet."""
+        """Advances a pod to its next state. Returns whether it is a ready pod of a StatefulSet."""
         name, spec, status = pod["metadata"]["name"], pod["spec"], pod["status"]
         path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{name}"
         if "nodeName" not in spec or status["phase"] == "Succeeded":

@@ -21,7 +21,8 @@ IMAGE = "localhost/guardian"
 WRITERS = 2
 # The longest time without an acknowledged write, in seconds.
 GAP_MAX = 1.0
-# Values of both releases. The host has fewer processors than the requests of all pods together.
+# Helm values of both releases. The CPU request is lowered, because the default requests of all pods would exceed the
+# CPUs of the host.
 VALUES = ["--set", f"image.repository={IMAGE},image.tag=old,resources.requests.cpu=10m", "--set",
           "backup.volume.persistentVolumeClaim.claimName=backups,identity.database.secretName=database"]
 CLAIM = """{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"}, "spec": {
@@ -70,7 +71,7 @@ class Trial:
         self.measured("restore a backup", self.restore)
 
     def install(self, name, *values):
-        """Installs a release. The commands of guardian then go to its Service."""
+        """Installs a release. Later `guardian` commands connect to this release's Service."""
         output("helm", "install", name, CHART, *VALUES, *values, "--wait", "--timeout=3m")
         output("helm", "test", name)
         os.environ["GUARDIAN_SERVER"] = f"http://{self.address(name)}:8080"
@@ -88,7 +89,7 @@ class Trial:
         return output("guardian", "cluster", "status").split("leader ")[1].split(",")[0]
 
     def crash(self):
-        """Kills the process of the leader, as the kernel does when there is no memory. Its container starts again."""
+        """Kills the leader's process, as the OOM killer would. Its container restarts."""
         for container in self.host.running(self.leader()):
             output(*CONTAINERS, "tasks", "kill", "--signal", "SIGKILL", container)
         self.complete()
@@ -109,7 +110,7 @@ class Trial:
             for member in json.loads(output("guardian", "cluster", "members", "-o", "json"))))
 
     def restore(self):
-        """Replaces the release by another one, which restores a backup. All configs must be the same."""
+        """Replaces the release with a new release that restores a backup. All configs must be unchanged."""
         folder = Path(self.host.work, "volumes", "shared")
         if not list(folder.glob("guardian-guardian-*.backup")):
             raise Failure("the leader has not written a backup")

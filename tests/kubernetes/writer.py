@@ -15,7 +15,7 @@ RETRIED = {"behind", "contended", "no_leader", "outcome_unknown", "overloaded", 
 
 
 class Writer(threading.Thread):
-    """Writes one config of the project `try` again and again, and reads it after every tenth write."""
+    """Writes one config of the project `try` repeatedly, and reads it after every tenth write."""
 
     def __init__(self, address, key, name):
         super().__init__(daemon=True)
@@ -60,7 +60,7 @@ class Writer(threading.Thread):
                     self.errors.append(f"read {found['content']} after write {written}")
 
     def send(self, method, body=None, headers=None):
-        """Returns the body of the successful response; None if the request failed for good, or the writer stops."""
+        """Returns the body of the successful response; None if the request failed permanently, or the writer stops."""
         while True:
             try:
                 if self.connection is None:

@@ -1,8 +1,8 @@
 //! The modules of a crate depend on each other in one direction. Cycles of a few files are tolerated.
 //!
 //! A module depends on the targets of its `use` declarations and its `crate::` and `super::` paths. Names are followed
-//! through re-exports to the file that defines them. A re-export itself is not a dependency, nor is the path by which a
-//! module calls its own child: `v1` registers the routes of `v1::configs`. Test code is ignored.
+//! through re-exports to the file that defines them. A re-export itself is not a dependency. Neither is a call from a
+//! module to its own child, as when `v1` registers the routes of `v1::configs`. Test code is ignored.
 
 use crate::sources::rust_files;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,8 +26,8 @@ struct Source {
     test_modules: Vec<String>,
 }
 
-/// The words and the punctuation of a source, without comments, strings and attributes other than
-/// `#[cfg(test)]`, which is one token.
+/// The words and the punctuation of a source file. Comments, strings and attributes are omitted, except `#[cfg(test)]`,
+/// which becomes one token.
 fn tokens(text: &str) -> Vec<String> {
     let bytes = text.as_bytes();
     let (mut at, mut found) = (0, Vec::new());
@@ -319,7 +319,7 @@ fn a_large_import_circle_is_found() {
     assert_eq!(large_circles(&example(&circle)), ["a, b::inner, c, d"]);
     let mut tested = circle;
     tested[5].1 = "/// `crate::a`\npub struct D; const S: &str = \"crate::a \\\"\"; #[cfg(test)] mod tests { use crate::a; }";
-    assert_eq!(large_circles(&example(&tested)), Vec::<String>::new(), "only the tests complete the circle");
+    assert_eq!(large_circles(&example(&tested)), Vec::<String>::new(), "only the tests complete the cycle");
     tested[5].1 = "#[cfg(test)] mod tests; pub struct D; fn f() { crate::a::g() }";
-    assert_eq!(large_circles(&example(&tested)).len(), 1, "a path completes the circle");
+    assert_eq!(large_circles(&example(&tested)).len(), 1, "a path completes the cycle");
 }

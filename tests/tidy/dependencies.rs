@@ -62,7 +62,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "application",
             "domain",
             "guardian",
-            // A part of `guardian`, the program.
+            // This crate is part of the `guardian` program.
             "guardian-cli",
             "planted",
             "proof",

@@ -22,7 +22,7 @@ fn migrations() -> Vec<(PathBuf, String)> {
     found
 }
 
-/// The lines that drop or rename something without the mark before them.
+/// The lines that drop or rename something without a `MARK` comment on the previous line.
 fn breaking(files: &[(PathBuf, String)]) -> Vec<String> {
     let mut found = Vec::new();
     for (path, text) in files {

@@ -137,7 +137,7 @@ fn the_dashboard_names_only_existing_metrics() {
     for target in targets.chain(marks) {
         let query = target["expr"].as_str().expect("a query");
         assert_eq!(catalogue.faults(query), Vec::<String>::new(), "{query}");
-        assert!(query.contains("job=\"$job\""), "of one cluster: {query}");
+        assert!(query.contains("job=\"$job\""), "the query must select one cluster: {query}");
     }
 }
 

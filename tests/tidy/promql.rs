@@ -25,7 +25,7 @@ enum Token {
     Mark(char),
 }
 
-/// The words, strings and punctuation of a query, without ranges in brackets and numbers.
+/// The words, strings and punctuation of a query, except numbers and bracketed ranges.
 fn tokens(query: &str) -> Vec<Token> {
     let mut found = Vec::new();
     let mut rest = query;

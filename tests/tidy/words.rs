@@ -1,5 +1,5 @@
-//! The code of the inner crates names no technology, so it stays true when a technology is replaced. Comments
-//! may name technologies.
+//! The code of the inner crates (`domain`, `application`) names no technology, so it needs no change when a technology
+//! is replaced. Comments may name technologies.
 
 use crate::sources::rust_files;
 use std::path::PathBuf;

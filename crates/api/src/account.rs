@@ -65,7 +65,7 @@ pub struct UserCallerBody {
 pub struct ApiKeyCallerBody {
     /// The API key.
     pub api_key: ApiKeyBody,
-    /// When this request's secret expires, by rotation or with the key; `null` for never.
+    /// When the secret of this request stops working, due to rotation or key expiry; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub secret_expires_at: Option<String>,
 }
@@ -92,7 +92,7 @@ pub enum CallerBody {
 pub struct SessionBody {
     /// The session id.
     pub id: String,
-    /// Whether this request uses it.
+    /// Whether this is the current session.
     pub current: bool,
     /// The client address at sign-in.
     pub address: String,

@@ -176,7 +176,7 @@ pub struct SecondFactorCodeBody {
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"password": "seven quiet otters by the river"})))]
 #[serde(deny_unknown_fields)]
 pub struct EnrolmentRequestBody {
-    /// The password. Users without one omit it and need a provider sign-in in the last ten minutes.
+    /// The password. A user who has none must have signed in through a provider in the last ten minutes.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, max_length = 256, format = Password))]
     pub password: Option<Secret>,
 }

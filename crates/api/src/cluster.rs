@@ -154,7 +154,7 @@ pub struct LogFilterChange {
     pub filter: String,
 }
 
-/// The [`LogFilterChange`] in force.
+/// The current log filter of a node.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct LogFilterBody {
     /// A level (`off`, `error`, `warn`, `info`, `debug`, `trace`), with exceptions for modules, as in `log.filter`.

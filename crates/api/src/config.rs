@@ -24,8 +24,8 @@ pub struct ConfigPut {
     #[serde(default, skip_serializing_if = "BindingField::is_missing")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<BindingBody>))]
     pub schema: BindingField,
-    /// `true`: inherit the binding of the base. This is the default for a config without a binding of its own. Cannot
-    /// be combined with `schema`.
+    /// `true`: inherit the base's binding (the default if the config has no binding of its own). Cannot be combined
+    /// with `schema`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub inherit_schema: bool,

@@ -48,7 +48,8 @@ pub struct HistoryItem {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
-    /// With `layer=effective`: the environment whose layer changed. For the kind `base`: the one whose base changed.
+    /// With `layer=effective`: the environment whose layer changed. For the kind `base`: the environment whose base
+    /// changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
 }
@@ -59,7 +60,7 @@ pub struct HistoryItem {
 pub struct HistoryVersion {
     #[serde(flatten)]
     pub item: HistoryItem,
-    /// The document; `null` for a deletion. A stored `null` has another `kind`.
+    /// The document; `null` for a deletion. Check `kind`: a document can also be `null`.
     #[cfg_attr(feature = "openapi", schema(value_type = serde_json::Value))]
     pub content: Option<Document>,
 }

@@ -1,11 +1,12 @@
 //! The wire types of Guardian's HTTP API: request and response bodies, problems, watch events.
 //!
 //! - Used by the server and by clients: every type can be serialized and deserialized.
-//! - Requests with unknown members fail to deserialize; responses ignore them.
+//! - An unknown JSON member is an error in a request body, and is ignored in a response body.
 //! - Strings such as names and times are not validated here. The server validates them when it converts a body.
 //!
 //! This crate does no I/O and does not depend on the server. The feature `openapi` adds the schemas of `openapi.yaml`.
-//! In these schemas, `pattern = "name"` names a pattern; the server inserts the regular expression.
+//! In these schemas, a value such as `pattern = "name"` is a placeholder; the server replaces it with the regular
+//! expression.
 
 mod account;
 mod api_key;

@@ -42,8 +42,8 @@ pub struct ProblemBody {
     /// The index of the refused operation of a transaction or a patch, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation: Option<u64>,
-    /// The name of the quota or limit (`quota_exceeded`, `overloaded`), or its value (`nesting_too_deep`,
-    /// `too_many_changes`, `schema_check_too_expensive`, `too_many_watchers`).
+    /// The name of the limit (`quota_exceeded`, `overloaded`), or its value (`nesting_too_deep`, `too_many_changes`,
+    /// `schema_check_too_expensive`, `too_many_watchers`).
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<serde_json::Value>,

@@ -91,7 +91,7 @@ pub struct RetentionChange {
     pub age_days: Option<u64>,
 }
 
-/// The bounds of a [`RetentionChange`] that are in force.
+/// The current retention limits, as set by a [`RetentionChange`].
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct RetentionBody {
     /// The number of versions to keep.

@@ -111,8 +111,7 @@ pub struct PromotionBody {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub deletes: bool,
-    /// The `Guardian-Revision` of a dry run. The promotion is refused if one of its configs has changed since that
-    /// revision.
+    /// The `Guardian-Revision` of a dry run. The promotion fails if any selected config has changed since then.
     #[cfg_attr(feature = "openapi", schema(minimum = 0, maximum = 9_223_372_036_854_775_807_i64))]
     pub expected_revision: Option<u64>,
     /// The reason for the change, at most 1000 bytes.

@@ -157,16 +157,15 @@ pub struct FailureListBody {
 #[cfg(feature = "openapi")]
 fn first_schema() -> Object {
     object_or_boolean(
-        "The JSON Schema itself: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 \
-         references and 64 levels of nesting. `{\"$ref\": \"schema:port\"}` refers to the newest version of \
-         the schema `port` of the project at this time, `schema:port@3` to version 3; both may have a \
-         fragment.",
+        "The JSON Schema: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 \
+         references and 64 levels of nesting. `{\"$ref\": \"schema:port\"}` refers to the currently newest \
+         version of the project's schema `port`, and `schema:port@3` to version 3. Both may have a fragment.",
     )
 }
 
 #[cfg(feature = "openapi")]
 fn next_schema() -> Object {
-    object_or_boolean("The JSON Schema itself, within the same limits as the first version.")
+    object_or_boolean("The JSON Schema, with the same limits as the first version.")
 }
 
 #[cfg(feature = "openapi")]

@@ -56,7 +56,7 @@ pub struct SchemaLine {
     /// The schema's name.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "schema name"))]
     pub name: String,
-    /// The number by which bindings in the file refer to the version. An import may give it another number.
+    /// The version number that bindings in the file use. An import may assign another number.
     #[cfg_attr(feature = "openapi", schema(minimum = 1))]
     pub version: u64,
     /// How later versions treat failing documents.
@@ -154,8 +154,8 @@ pub struct ImportCountsBody {
     pub created: u64,
     /// Existing items that were changed; for schemas: versions that were added to an existing schema.
     pub updated: u64,
-    /// Existing items that were identical. Also counts old schema versions skipped because the schema's history differs
-    /// in this project.
+    /// Existing items that were identical. Includes old schema versions that were skipped because the schema has a
+    /// different history here.
     pub unchanged: u64,
     /// Existing items that were not in the file.
     pub deleted: u64,

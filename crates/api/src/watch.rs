@@ -58,8 +58,8 @@ pub struct WatchDelete {
     pub meta: WatchMeta,
 }
 
-/// The data of `bookmark` and `synced`: everything up to the revision was sent. Also the data of `reset`:
-/// the snapshot at the revision follows.
+/// For `bookmark` and `synced`: everything up to the revision was sent. For `reset`: the snapshot at the revision
+/// follows.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct WatchBookmark {
@@ -98,8 +98,8 @@ pub enum WatchEvent {
 }
 
 impl WatchEvent {
-    /// Parses an event; `None` for an unknown event, which clients ignore. A `reset` without items
-    /// (`snapshot=many`) and `synced` have the form of a bookmark.
+    /// Parses an event; `None` for an unknown event, which clients ignore. Two other events are parsed as bookmarks:
+    /// `synced`, and a `reset` without items (`snapshot=many`).
     pub fn parse(name: &str, data: &str) -> Result<Option<Self>, serde_json::Error> {
         Ok(Some(match name {
             "put" => Self::Put(serde_json::from_str(data)?),

@@ -172,7 +172,7 @@ impl Access {
         Ok(AtRevision::new(key.clone(), &view))
     }
 
-    /// The API key of the request; requires no permission.
+    /// The API key that authenticated this request. Requires no permission.
     pub async fn own(&self, ctx: &RequestContext) -> Result<AtRevision<ApiKey>, Error> {
         let Actor::ApiKey(key) = &ctx.actor else { return Err(Error::Forbidden(Denial::OutOfScope)) };
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {

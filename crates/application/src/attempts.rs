@@ -5,7 +5,8 @@
 //!   state is stale, the change is retried on a linearizable view.
 //! - If a commit is rejected because its preparation is outdated, the change is retried on a linearizable view.
 //! - An attempt waits while another change has a hold: a short lock that blocks conflicting writes.
-//! - After [`HOLD_AFTER_ATTEMPTS`] outdated checks, a change to layers takes such a hold itself.
+//! - A change to layers (the per-environment parts of inherited documents) takes such a hold itself after
+//!   [`HOLD_AFTER_ATTEMPTS`] outdated attempts.
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
 
 use crate::ports::{Consistency, Freshness};
@@ -14,8 +15,8 @@ use domain::{Command, ConfigId, EnvironmentId, ProjectName, Receipt, Rejection};
 
 /// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
 const ATTEMPTS_MAX: usize = 16;
-/// Number of outdated checks after which a change takes a hold, which blocks concurrent changes. The hold is
-/// taken again each time this many further checks are outdated.
+/// Number of outdated checks after which a change takes a hold, which blocks concurrent changes. The change takes the
+/// hold again at every multiple of this number.
 const HOLD_AFTER_ATTEMPTS: usize = 4;
 
 /// The attempts at one change.
@@ -23,7 +24,7 @@ const HOLD_AFTER_ATTEMPTS: usize = 4;
 pub(crate) struct Attempts {
     core: Core,
     ctx: RequestContext,
-    /// The view of the current attempt.
+    /// The freshness of the view that the current attempt uses.
     freshness: Freshness,
     /// The number of attempts so far, including the current one.
     count: usize,

@@ -26,7 +26,7 @@ type LayersByRoot = BTreeMap<ConfigId, Vec<ConfigRevision>>;
 /// The schema versions of a backup.
 pub type BackupSchemas = BTreeMap<SchemaKey, SchemaRevision>;
 
-/// The check of a backup while it is read.
+/// Checks the documents of a backup in batches, while the backup is being read.
 pub struct BackupCheck {
     engine: Arc<dyn SchemaEngine>,
     /// The layers read so far, for each config that still has unread layers. The key is the config id in the root
@@ -112,8 +112,8 @@ impl BackupCheck {
             let tree = state.subtree(&root.environment_id()).into_iter();
             let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
             for id in configs.filter(|id| state.stack(id).exists()) {
-                // An effective document that follows a ratchet schema is not checked. It may be invalid, because a
-                // change to a base is accepted for documents that were already failing.
+                // Skip an effective document that follows a schema in ratchet mode. Such a document may legitimately be
+                // invalid: a change to its base is accepted if the document was already failing.
                 if let Some(schema) = required(state, &id, None) {
                     let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
                     bound.entry(schema).or_default().push((id, version));

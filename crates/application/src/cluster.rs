@@ -12,7 +12,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The platform-wide permissions that are needed to make a backup. A backup contains all data that they protect.
+/// The platform-wide permissions required for a backup, because a backup contains all the data that they protect.
 const BACKUP_PERMISSIONS: [Permission; 5] = [
     Permission::ClusterRead,
     Permission::DocumentRead,
@@ -62,7 +62,7 @@ impl Cluster {
         Self { core, members, membership, backups }
     }
 
-    /// The cluster id, if this node has applied it; not secret.
+    /// The cluster id; `None` until this node has applied the log entry that sets it. The id is not secret.
     pub async fn id(&self) -> Option<ClusterId> {
         let view = self.core.state.view(Freshness::STALE).await.ok()?;
         view.state.header().cluster_id.clone()
@@ -80,7 +80,8 @@ impl Cluster {
 
     /// Adds a node that is waiting to join the cluster. With `learner`, the node gets no vote. Otherwise the node
     /// becomes a voter once it has caught up, even if it is already a learner. If `replaces` names a member, that
-    /// member is removed first. The leader finishes an interrupted request, and a retry is safe.
+    /// member is removed first. If the request is interrupted, the leader finishes the addition itself. A retry is
+    /// safe.
     pub async fn add_member(
         &self,
         ctx: &RequestContext,

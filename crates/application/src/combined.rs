@@ -13,8 +13,8 @@ pub struct TransferredLeadership {
 
 impl Application {
     /// Deletes a project without configs, and the roles in it. If the identity database is not available, the roles are
-    /// removed later, when the deletion is copied to the audit log. This ensures that a new project of the same name
-    /// does not inherit them.
+    /// removed later, when the deletion is copied to the audit log. Either way, a new project of the same name does not
+    /// inherit the roles.
     pub async fn delete_project(
         &self,
         ctx: &RequestContext,
@@ -24,7 +24,7 @@ impl Application {
         if let (Some(identity), false) = (&self.identity, ctx.dry_run)
             && let Err(error) = identity.organisations.forget_project(&project).await
         {
-            tracing::warn!(%error, %project, "roles of a deleted project not removed yet: removed when the audit catches up");
+            tracing::warn!(%error, %project, "roles of a deleted project not removed yet: retried when the audit catches up");
         }
         Ok(changed)
     }

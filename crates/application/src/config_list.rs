@@ -19,8 +19,8 @@ pub enum Moment {
 }
 
 impl Moment {
-    /// The freshness that a read at this moment needs. A stale view must have reached the requested revision. A
-    /// linearizable view always has every existing revision.
+    /// The freshness that a read at this moment needs. A stale read must wait until this node has applied the requested
+    /// revision. A linearizable read already sees every committed revision.
     pub(crate) fn freshness(self, asked: Freshness) -> Freshness {
         match self {
             Self::Revision(revision) if asked.consistency == Consistency::Stale => {

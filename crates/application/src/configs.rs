@@ -83,7 +83,7 @@ impl Configs {
         self.core.merged.lookups()
     }
 
-    /// The versions of a config before `page.after`, the newest first. Works for deleted configs too.
+    /// The versions of a config that are older than `page.after`, the newest first. Works for deleted configs too.
     pub async fn history(
         &self,
         ctx: &RequestContext,

@@ -10,7 +10,7 @@ use domain::{
 };
 use std::sync::Arc;
 
-/// The document size, in bytes, from which a command is tested against the current state before it is proposed.
+/// A command with at least this many bytes of documents is tested against the current state before it is proposed.
 const LARGE_COMMAND_BYTES: usize = 4096;
 
 /// The ports that every service needs.
@@ -104,7 +104,8 @@ impl Core {
         Ok(())
     }
 
-    /// Stamps and commits a command, or evaluates it in a dry run. A rejection becomes an error.
+    /// Adds the actor and the time to a command and commits it. In a dry run, only evaluates the command. A rejection
+    /// becomes an error.
     pub(crate) async fn commit(
         &self,
         ctx: &RequestContext,
@@ -132,8 +133,8 @@ impl Core {
         self.answered(ctx, self.consensus.propose(proposal).await?, CommitMode::Committed, None).await
     }
 
-    /// Fails unless the format version is active. A stale view is enough to show that it is active, because activation
-    /// is permanent.
+    /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is
+    /// needed, because activation is permanent.
     pub(crate) async fn require_version(&self, needed: u32) -> Result<(), Error> {
         let mut active = FORMAT_VERSION_MIN;
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
@@ -226,8 +227,8 @@ impl Core {
         true
     }
 
-    /// The stored receipt of an earlier request with the same idempotency key, even if the request would now
-    /// be refused.
+    /// The stored receipt of an earlier request with the same idempotency key. It is returned even if the request would
+    /// now be refused.
     pub(crate) async fn replayed(
         &self,
         ctx: &RequestContext,

@@ -54,7 +54,7 @@ pub struct Effect {
     pub unbound: bool,
 }
 
-/// The effects of a change on effective documents, in its environment and in the environments above.
+/// The effects of a change on effective documents, in the changed environment and in those that inherit from it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LayerEffects {
     /// The changed documents; only in a dry run.

@@ -22,11 +22,7 @@ pub enum Error {
     Forbidden(Denial),
     /// A named entity does not exist.
     #[error("{what} {name} does not exist")]
-    NotFound {
-        /// The kind of the entity.
-        what: ResourceKind,
-        name: String,
-    },
+    NotFound { what: ResourceKind, name: String },
     /// The config is deleted.
     #[error("config {} was deleted", .0.key)]
     ConfigDeleted(ConfigId),
@@ -83,7 +79,6 @@ pub enum Error {
     TooManyChanges {
         /// The number of differing configs that were found before the search stopped.
         at_least: usize,
-        /// The limit.
         max: usize,
     },
     /// The text is not a valid document, regardless of any schema.
@@ -132,7 +127,7 @@ pub enum Error {
         bytes: usize,
     },
     /// A write of an inherited or merged config does not say how its document combines with the base.
-    #[error("config {0} is inherited or merged; choose whether to replace it or to merge with it")]
+    #[error("config {0} is inherited or merged; choose the mode replace or merge")]
     LayerModeRequired(ConfigId),
     /// Both environments of a promotion changed the same values.
     #[error("{} values were changed in both environments", .0.total)]
@@ -160,7 +155,7 @@ pub enum Error {
     #[error("environment {} inherits configs from its base", .0.name)]
     EnvironmentInherits(EnvironmentId),
     /// The base that an environment had at the requested moment was deleted later.
-    #[error("environment {} had the base {base} then, which was deleted later", .environment.name)]
+    #[error("at that time, environment {} had the base {base}, which has since been deleted", .environment.name)]
     BaseDeleted {
         environment: EnvironmentId,
         /// The deleted base.
@@ -168,7 +163,8 @@ pub enum Error {
     },
     /// The request is a retry of a committed change, and the version that the change created was pruned.
     #[error(
-        "an earlier request made this change: it created version {version} of {config} at revision {revision}, which was pruned; the oldest version is {oldest}"
+        "an earlier request made this change: it created version {version} of {config} at revision {revision}; \
+         that version was pruned, and the oldest version is now {oldest}"
     )]
     ReplayPruned {
         config: ConfigId,
@@ -181,7 +177,7 @@ pub enum Error {
     },
     /// The request is a retry of a committed change, and the schema version that the change created was deleted with
     /// its schema or project.
-    #[error("an earlier request made this change: it created version {version} of schema {} of project {} at revision {revision}, which was deleted", .schema.name, .schema.project)]
+    #[error("an earlier request made this change: it created version {version} of schema {} of project {} at revision {revision}; the schema has since been deleted", .schema.name, .schema.project)]
     ReplayedSchemaGone {
         schema: SchemaId,
         /// The version that the original request created.
@@ -204,12 +200,12 @@ pub enum Error {
     #[error(transparent)]
     Member(MemberRefusal),
     /// Every attempt failed because documents or schemas changed between its check and its commit; retry.
-    #[error("concurrent changes repeatedly outdated the check")]
+    #[error("other requests repeatedly changed the data between validation and commit")]
     Contended,
     /// The change needs a newer format version, which members with an older release would be unable to read. Nothing
     /// was changed.
     #[error(
-        "the change needs format version {needed}, and the cluster uses {active} until its upgrade is complete"
+        "the change needs format version {needed}, but the cluster uses {active} until its upgrade is complete"
     )]
     VersionNotActive {
         /// The format version that the change requires.
@@ -225,7 +221,7 @@ pub enum Error {
     Overloaded,
     /// A member is low on disk space. Nothing was changed. Reads, deletes and pruning are still accepted.
     #[error(
-        "a member of the cluster is low on disk space; changes that need space are refused until it has more"
+        "a member of the cluster is low on disk space; changes that need space are refused until space is freed"
     )]
     DiskFull,
     /// This node did not reach the requested revision in time.
@@ -242,7 +238,7 @@ pub enum Error {
     #[error("the e-mail address or the password is wrong")]
     SignInFailed,
     /// The challenge is invalid, expired or used up, or the code is wrong; the response does not say which.
-    #[error("the code is wrong, or the sign-in took too long; begin again")]
+    #[error("the code is wrong, or the sign-in took too long; sign in again")]
     SecondFactorFailed,
     /// The refresh token is unknown or used, or its session has ended.
     #[error("the refresh token is not valid; sign in again")]
@@ -270,11 +266,7 @@ pub enum Error {
     LastAdministrator,
     /// A limit is reached.
     #[error("the limit is {max} {limit}")]
-    LimitReached {
-        limit: IdentityLimit,
-        /// The value of the limit.
-        max: u64,
-    },
+    LimitReached { limit: IdentityLimit, max: u64 },
     /// The identity provider is unreachable or too slow. Nothing was changed.
     #[error("the identity provider is not available")]
     ProviderUnavailable(#[source] Box<dyn std::error::Error + Send + Sync>),

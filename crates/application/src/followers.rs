@@ -36,12 +36,12 @@ impl PlanBounds {
         Self { documents: PLAN_FAILURES_LISTED_MAX, violations: PLAN_VIOLATIONS_MAX };
 }
 
-/// Checks the followers of one schema: the documents that follow it.
+/// Checks the followers of one schema.
 pub(crate) struct Survey<'a> {
     pub(crate) view: &'a View,
     pub(crate) schema: &'a SchemaId,
     pub(crate) validator: &'a dyn Validator,
-    /// Whether the caller may read a document. Failures of other documents are only counted, because
+    /// Whether the caller may read a document. Failures of unreadable documents are counted but not listed, because
     /// violations quote the document.
     pub(crate) may_read: &'a (dyn Fn(&ConfigId) -> bool + Sync),
     /// The merged documents of layered environments.
@@ -57,7 +57,7 @@ pub(crate) struct Stretch {
     pub(crate) failures: Vec<DocumentFailure>,
     /// The number of failing documents that the caller may not read.
     pub(crate) hidden: u64,
-    /// The last checked document, if there are more.
+    /// The last checked document; `None` if no followers are left to check.
     pub(crate) more_after: Option<ConfigId>,
 }
 

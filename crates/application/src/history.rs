@@ -52,7 +52,8 @@ impl Instant {
 }
 
 /// Whether a version is visible in the view. The version must not be newer than the view, must not be pruned, and must
-/// not belong to an earlier project or environment of the same name. The archive may contain such versions.
+/// not belong to an earlier project or environment of the same name. The archive can still contain versions that fail
+/// these conditions.
 pub(crate) fn visible(view: &View, found: &ConfigRevision) -> bool {
     found.revision <= view.state.revision()
         && found.version >= view.state.oldest_retained(&found.id)
@@ -70,7 +71,7 @@ pub(crate) fn newest(view: &View, id: &ConfigId) -> Result<Version, Error> {
     latest(view, id).map(|(version, _)| version).ok_or_else(|| Error::no_config(id))
 }
 
-/// The newest version with its revision, unless it belongs to an earlier project or environment of the same
+/// The newest version with its revision; `None` if the version belongs to an earlier project or environment of the same
 /// name.
 fn latest(view: &View, id: &ConfigId) -> Option<(Version, Revision)> {
     let live = view.state.config(id).map(|config| (config.version, config.revision));
@@ -112,7 +113,7 @@ pub(crate) async fn versions(
     let mut before = page.after.unwrap_or(newest.next()).min(newest.next());
     let mut items = Vec::new();
     while items.len() <= page.size {
-        // Use small batches, because each version is read with its document, which the list does not return.
+        // Use small batches to limit memory: each version is read with its document, although the list omits it.
         let batch = view.archive.config_history(id, Some(before), VERSIONS_BATCH)?;
         yield_now().await;
         let Some(oldest) = batch.last().map(|version| version.version) else { break };
@@ -248,11 +249,11 @@ fn walk<'a>(
 }
 
 /// Finds the version that was current at an instant. Uses binary search, because a config may have many versions.
-/// Version numbers have gaps after a restore, so the search uses ranks: the positions of the versions, counted without
-/// gaps.
+/// Version numbers have gaps after a restore, so the search runs over ranks. The rank of a version is its position when
+/// the gaps are left out.
 ///
-/// A later version has a higher revision, and its recorded time is not earlier. A missing version counts as older than
-/// the instant. If the search ends at a missing version, that version was pruned, perhaps after the view was taken.
+/// Versions are ordered by revision and by recorded time. A missing version counts as older than the instant. If the
+/// search ends at a missing version, that version was pruned, perhaps after the view was taken.
 async fn version_at(
     view: &View,
     id: &ConfigId,

@@ -35,9 +35,9 @@ impl Housekeeping {
         Self { core }
     }
 
-    /// Prunes versions according to each project's retention. Prunes extra versions if a project sets no retention and
-    /// its history is nearly full. Returns the approximate number of pruned versions. Must be called regularly on the
-    /// leader; harmless on other nodes and at any time.
+    /// Prunes versions according to each project's retention. If a project sets no retention and has nearly used up its
+    /// history quota, prunes more than the default. Returns the approximate number of pruned versions. Must be called
+    /// regularly on the leader; harmless on other nodes and at any time.
     pub async fn prune(&self) -> Result<u64, Error> {
         let view = self.core.state.view(Freshness::STALE).await?;
         let now = self.core.env.clock.now();
@@ -118,8 +118,8 @@ impl PrunePlan {
 /// The pruning rule of one project.
 struct PruneRule {
     retention: Retention,
-    /// The share of each config's history to keep, in thousandths. Set only if the project has no retention and its
-    /// history is nearly full.
+    /// The share of each config's history to keep, in thousandths. Set only if the project has no retention and has
+    /// nearly used up its history quota.
     part: Option<u64>,
 }
 

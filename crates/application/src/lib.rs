@@ -88,7 +88,7 @@ use identity::Identity;
 use ports::{BackupSource, ClusterView, Consensus, KeyMint, Membership, SchemaEngine, StateReader};
 use std::sync::Arc;
 
-/// All services, on the same ports.
+/// All services. They share one set of [`Ports`].
 #[derive(Clone, Debug)]
 pub struct Application {
     /// Projects and environments.
@@ -99,7 +99,6 @@ pub struct Application {
     /// Transactions: several changes as one revision.
     pub transactions: Transactions,
     pub housekeeping: Housekeeping,
-    /// Watches of configs.
     pub watches: Watches,
     /// Exports and imports.
     pub transfer: Transfer,
@@ -107,11 +106,11 @@ pub struct Application {
     pub access: Access,
     /// The cluster and its members.
     pub cluster: Cluster,
-    /// Users; `None` on a node without an identity database.
+    /// The services for users and sign-in; `None` on a node without an identity database.
     pub identity: Option<Box<Identity>>,
 }
 
-/// The ports of the services.
+/// The interfaces (ports) through which the services access the outside world.
 #[derive(Clone)]
 pub struct Ports {
     /// Commits commands.

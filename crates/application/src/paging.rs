@@ -7,13 +7,12 @@ use domain::Revision;
 pub struct PageRequest<K> {
     /// Maximum number of items on the page.
     pub size: usize,
-    /// Only items after this one.
+    /// The page starts after the item with this key.
     pub after: Option<K>,
-    /// The revision of the list; `None` means the current one.
+    /// The revision at which to read the list; `None` means the current revision.
     pub at: Option<Revision>,
 }
 
-/// A page of a list.
 #[derive(Clone, Debug)]
 pub struct Page<T, K> {
     pub items: Vec<T>,

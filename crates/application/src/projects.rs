@@ -77,7 +77,7 @@ impl Projects {
         })
     }
 
-    /// Deletes a project without configs.
+    /// Deletes a project that has no configs.
     pub async fn delete(&self, ctx: &RequestContext, name: ProjectName) -> Result<ChangeResult<()>, Error> {
         Ok(self.core.commit(ctx, Command::DeleteProject { name }).await?.done())
     }
@@ -109,8 +109,8 @@ impl Projects {
     ) -> Result<Page<Project, ProjectName>, Error> {
         let (permission, now) = (Permission::ProjectRead, self.core.env.clock.now());
         let view = match &ctx.actor {
-            // A user gets the projects that the user's roles permit, possibly none. An API key must have the
-            // permission.
+            // A user gets the projects that the user's roles permit, possibly none. An API key is refused unless it has
+            // the permission to read projects.
             Actor::User(_) => {
                 let view = self.core.state.view(freshness).await?;
                 ctx.check_credential(&view, now)?;

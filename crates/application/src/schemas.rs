@@ -60,7 +60,7 @@ pub struct SchemaDetail {
     pub version: SchemaRevision,
     /// The number of configs with a binding to the schema, excluding configs that inherit the binding.
     pub bound_documents: u64,
-    /// The revision of the view that it was read from.
+    /// The revision at which the schema was read.
     pub revision: Revision,
     /// For a stale read: time since this node last heard from a leader, in milliseconds.
     pub stale_for_ms: Option<u64>,
@@ -80,7 +80,7 @@ pub struct UpdatedSchema {
 pub struct FailuresPage {
     /// The documents that the caller may read.
     pub page: Page<DocumentFailure, ConfigId>,
-    /// The number of failing documents in the range of the page that the caller may not read.
+    /// The number of failing documents that are left out of the page because the caller may not read them.
     pub hidden: u64,
     /// The newest version, which the documents were checked against.
     pub version: SchemaVersion,
@@ -120,7 +120,7 @@ impl Schemas {
     /// Registers a new version.
     ///
     /// - Under [`SchemaMode::Strict`], all documents that follow the schema (are bound to it without a pinned version)
-    ///   are checked first. If documents change meanwhile, only those are checked again.
+    ///   are checked first. If documents change during the check, only the changed documents are checked again.
     /// - Under [`SchemaMode::Ratchet`] only a dry run checks documents, to list those that would fail.
     /// - If documents change faster than they can be checked, writes to them are briefly blocked.
     pub async fn update(
@@ -245,7 +245,8 @@ impl Schemas {
                 return Err(Error::unexpected_receipt());
             };
             let (id, version) = (&schema.id, schema.latest);
-            // Version numbers are never reused, not even by a later schema of the same name.
+            // The lookup cannot find a different schema: version numbers are never reused, not even by a later schema
+            // of the same name.
             let gone = || Error::ReplayedSchemaGone { schema: id.clone(), version, revision };
             let version = view.archive.schema_revision(id, version)?.ok_or_else(gone)?;
             Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None })
@@ -278,8 +279,8 @@ impl Schemas {
         move |config| ctx.require(view, Permission::DocumentRead, Resource::Config(config), now).is_ok()
     }
 
-    /// The documents that follow the schema and do not satisfy its newest version, in order of environment
-    /// and key. Documents that the caller may not read are only counted.
+    /// The documents that follow the schema (no pinned version) and do not satisfy its newest version, sorted by
+    /// environment and key. Documents that the caller may not read are only counted.
     pub async fn failures(
         &self,
         ctx: &RequestContext,

@@ -47,7 +47,7 @@ pub enum Step {
         content: Content,
         /// How the document combines with the base's document. `None` selects the same default as in a single write.
         mode: Option<LayerMode>,
-        /// The change to its binding.
+        /// The change to the config's schema binding.
         binding: BindingChange,
         expected: Precondition,
         /// The kind of change, for the history.
@@ -60,11 +60,8 @@ pub enum Step {
 /// The kind of an operation.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum StepKind {
-    /// [`Step::Check`].
     Check,
-    /// [`Step::Put`].
     Put,
-    /// [`Step::Delete`].
     Delete,
 }
 
@@ -95,7 +92,7 @@ pub struct TransactionResult {
 pub struct StepResult {
     pub step: StepKind,
     pub id: ConfigId,
-    /// Its version after the transaction; for a delete, the version of the deletion; 0 if it does not exist.
+    /// The config's version after the transaction; for a delete, the version of the deletion; 0 if it does not exist.
     pub version: Version,
     /// Whether the put changed nothing, so that the version is the same.
     pub unchanged: bool,
@@ -148,7 +145,7 @@ impl Transactions {
 
     /// Rolls an environment back to an earlier revision, in one transaction: deletes the configs that were created
     /// after that revision, and restores the configs that were deleted or changed. Each document must satisfy its
-    /// current schema. Fails if this exceeds the limits of one transaction.
+    /// current schema. Fails if these changes exceed the limits of one transaction.
     pub async fn restore(
         &self,
         ctx: &RequestContext,
@@ -273,8 +270,8 @@ fn is_hidden(view: &View, id: &ConfigId) -> bool {
     view.state.config(id).is_some_and(|layer| layer.mode == LayerMode::Hide)
 }
 
-/// Adapts a precondition to the environment. Version 0 means that the environment has no layer of its own. In an
-/// environment without a base, version 0 is converted to `Absent`.
+/// Adapts a precondition to the environment. An expected version of 0 means that the environment has no layer of its
+/// own. In an environment without a base, version 0 is converted to `Absent`.
 fn own_version(view: &View, id: &ConfigId, expected: Precondition) -> Precondition {
     match expected {
         Precondition::Version(Version(0)) if !is_based(view, &id.environment_id()) => Precondition::Absent,
@@ -290,7 +287,7 @@ pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
     )
 }
 
-/// The result of a change that needs no steps at this revision.
+/// The result of a request that has nothing to change at this revision.
 fn unchanged(ctx: &RequestContext, revision: Revision) -> ChangeResult<TransactionResult> {
     let mode = if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed };
     ChangeResult { item: TransactionResult { results: Vec::new() }, revision, mode, unbound: Vec::new() }

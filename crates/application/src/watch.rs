@@ -73,7 +73,7 @@ pub struct ActiveWatch {
 #[derive(Debug)]
 enum Stage {
     ResetDue,
-    /// The state at this revision is being returned. The key is the last one returned so far.
+    /// The state at this revision is being returned. The second field is the last key returned so far.
     Resetting(Revision, Option<ConfigKey>),
     /// The whole state was returned.
     ResetDone(Revision),
@@ -138,7 +138,7 @@ impl Watches {
         Ok(project.quotas.watchers)
     }
 
-    /// The entity tag of a config that this node has applied; `None` if it does not exist. Reads no document.
+    /// The entity tag of a config in this node's local state; `None` if the config does not exist. Reads no document.
     pub async fn tag(&self, ctx: &RequestContext, id: &ConfigId) -> Result<Option<ConfigTag>, Error> {
         let resource = Resource::Config(id);
         let view =
@@ -209,7 +209,7 @@ impl ActiveWatch {
             }
             match &self.stage {
                 Stage::ResetDue => {
-                    // This revision is at least the one that was reported when the watch was opened.
+                    // This revision is never lower than the revision that was reported when the watch was opened.
                     let at = view.state.revision();
                     self.stage = Stage::Resetting(at, None);
                     return Ok(Some(WatchPart::ResetBegins(at)));
@@ -254,7 +254,7 @@ impl ActiveWatch {
                         return Ok(None);
                     }
                     // Skip the read if the signal reports no newer change. This is safe: the signal is checked after
-                    // the view was taken, so it has seen all changes in the view.
+                    // the view was taken, so the signal covers all changes in the view.
                     if after.is_end() && self.signal.newest() <= after.revision {
                         self.stage = Stage::Following(ChangePosition::end_of(through));
                         return Ok(None);

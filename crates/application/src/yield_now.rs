@@ -2,7 +2,7 @@
 
 use std::task::Poll;
 
-/// Yields to other tasks, so that reading a long page does not delay messages to other members.
+/// Yields to other tasks, so that reading a long page does not delay messages to other cluster members.
 pub(crate) async fn yield_now() {
     let mut yielded = false;
     std::future::poll_fn(|context| {

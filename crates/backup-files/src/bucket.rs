@@ -38,7 +38,7 @@ impl Bucket {
             return Err(io::Error::new(ErrorKind::InvalidInput, "expected s3://BUCKET/PREFIX"));
         }
         let builder = AmazonS3Builder::from_env().with_url(url);
-        // Without this, an endpoint with http:// would be refused.
+        // Without `with_allow_http`, an endpoint with http:// would be refused.
         Ok(Self::new(url, Arc::new(builder.with_allow_http(true).build()?)))
     }
 
@@ -74,7 +74,7 @@ impl Bucket {
         let found = self.store.head(&object).await?;
         let mut file = File::create(&path).await?;
         for part in parts(found.size) {
-            // All parts must come from the same object.
+            // All parts must come from the same version of the object.
             let options = GetOptions::new().with_range(Some(part)).with_if_match(found.e_tag.clone());
             let mut content = self.store.get_opts(&object, options).await?.into_stream();
             while let Some(chunk) = content.try_next().await? {

@@ -18,7 +18,7 @@ use std::io::{self, BufRead, ErrorKind, Read as _};
 const FIRST_LINE: &str = "age-encryption.org/v1\n";
 /// The HKDF `info` label for the keys that wrap the file key.
 const FILE_KEY_INFO: &[u8] = b"age-encryption.org/v1/X25519";
-/// Size of a chunk without its tag, in bytes.
+/// Size of a chunk without its authentication tag, in bytes.
 const PIECE_BYTES: usize = 64 * 1024;
 const TAG_BYTES: usize = 16;
 /// Maximum size of a header, in bytes. Enough for hundreds of keys.
@@ -108,7 +108,7 @@ impl<R: BufRead> Decryptor<R> {
         let is_first = self.cipher.pieces == 0;
         let piece = self.cipher.open(piece, self.is_done)?;
         if piece.is_empty() && !is_first {
-            return Err(invalid("the encrypted file ends with an empty piece"));
+            return Err(invalid("the encrypted file ends with an empty chunk"));
         }
         Ok(Some(piece))
     }
@@ -218,7 +218,7 @@ fn open_header(input: &mut impl BufRead, keys: &Keys) -> io::Result<FileKey> {
         let line = text[begin..].strip_suffix('\n').ok_or_else(|| invalid("the header is cut off"))?;
         if let Some(tag) = line.strip_prefix("--- ") {
             let tag = STANDARD_NO_PAD.decode(tag).map_err(|_| invalid("the header is damaged"))?;
-            // The tag covers the header up to here.
+            // The authentication tag covers the header up to here.
             text.truncate(begin + 3);
             break tag;
         }
@@ -339,8 +339,8 @@ mod tests {
         let mut file = std::mem::take(&mut encryptor.header);
         file.extend(encryptor.cipher.seal(vec![7; PIECE_BYTES], false).expect("encrypted"));
         file.extend(encryptor.cipher.seal(Vec::new(), true).expect("encrypted"));
-        let error = opened(&file, &key).expect_err("it ends with an empty piece");
-        assert!(error.to_string().contains("empty piece"), "{error}");
+        let error = opened(&file, &key).expect_err("it ends with an empty chunk");
+        assert!(error.to_string().contains("empty chunk"), "{error}");
     }
 
     #[test]

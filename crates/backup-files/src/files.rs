@@ -31,8 +31,8 @@ enum Backend {
 
 impl BackupFiles {
     /// The backups at a location: `s3://BUCKET/PREFIX`, or a folder, which is created when the first backup is written.
-    /// A relative path is relative to `base`. The credentials, the region and the endpoint of a bucket are in the
-    /// environment (`AWS_…`).
+    /// A relative path is relative to `base`. The credentials, the region and the endpoint of a bucket are read from
+    /// environment variables (`AWS_…`).
     pub fn open(location: &str, base: &Path, keys: Option<Arc<Keys>>) -> io::Result<Self> {
         let backend = if Self::is_bucket(location) {
             Backend::Bucket(Bucket::open(location)?)
@@ -77,7 +77,7 @@ impl BackupFiles {
         Ok(names)
     }
 
-    /// Reads at most the first 128 KiB of a file, which describe its content. Fails with
+    /// Reads the start of a file, at most 128 KiB. The start holds the file's metadata. Fails with
     /// [`InvalidData`](io::ErrorKind::InvalidData) if the file cannot be decrypted.
     pub async fn beginning(&self, name: &BackupName) -> io::Result<Vec<u8>> {
         let bytes = match &self.backend {

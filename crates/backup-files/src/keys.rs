@@ -46,7 +46,7 @@ impl Keys {
                 return Err(invalid(&format!("line {number} is neither age1… nor AGE-SECRET-KEY-1…")));
             }
         }
-        if keys.public.is_empty() { Err(invalid("it has no key")) } else { Ok(keys) }
+        if keys.public.is_empty() { Err(invalid("the file has no key")) } else { Ok(keys) }
     }
 
     /// Whether there is a secret key.

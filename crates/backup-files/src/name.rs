@@ -70,8 +70,8 @@ pub fn chain(names: &[BackupName], revision: u64) -> Vec<&BackupName> {
     chain
 }
 
-/// The files to delete if the newest `keep` backups are retained: older backups, and the increments that only older
-/// backups need. `names` are files of one cluster.
+/// The files to delete if only the newest `keep` backups are retained: older backups, and the increments that only
+/// older backups need. `names` are files of one cluster.
 pub fn superseded(names: &[BackupName], keep: usize) -> Vec<&BackupName> {
     let mut backups: Vec<u64> =
         names.iter().filter(|name| name.after.is_none()).map(|name| name.revision).collect();

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use tokio::fs::{self, File};
 use tokio::io::AsyncWriteExt as _;
 
-/// A file that is being written. It does not exist under its name before [`Self::finish`].
+/// A file that is being written. It gets its final name only in [`Self::finish`].
 #[derive(Debug)]
 pub struct Upload {
     target: Target,
@@ -27,7 +27,6 @@ impl Upload {
         Self { target, encryptor, bytes: 0 }
     }
 
-    /// Adds bytes.
     pub async fn write(&mut self, bytes: Vec<u8>) -> io::Result<()> {
         let bytes = match &mut self.encryptor {
             Some(encryptor) => encryptor.add(&bytes)?,

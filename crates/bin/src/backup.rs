@@ -49,7 +49,7 @@ pub fn verify(from: &str, wanted: &WantedState) -> anyhow::Result<()> {
 
 /// Prints a new key file.
 pub fn new_key() -> anyhow::Result<()> {
-    terminal::print_secret(Keys::new_file()?.trim_end()).context("cannot protect the file for the key")
+    terminal::print_secret(Keys::new_file()?.trim_end()).context("cannot make the key file owner-only")
 }
 
 /// Reads the keys from the key file on the command line, if there is one.
@@ -81,7 +81,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     let keys = keys(&args.wanted)?.or(settings.backup_keys);
     let (backup, invalid) = read(&args.from, &args.wanted, keys, work.path())?;
     if !invalid.is_empty() && !args.delete_invalid {
-        bail!("{}\nTo restore the backup without them: --delete-invalid", summary(&invalid));
+        bail!("{}\nTo restore without these documents, add --delete-invalid", summary(&invalid));
     }
     let restore = Restore {
         cluster_id: settings.cluster_id,
@@ -104,7 +104,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
         identity_check::report(&identity.database, backup.state());
     }
     terminal::print(
-        "Start this member, and all others with empty data folders: they copy the state from it.",
+        "Start this member. Start the other members with empty data folders: they copy its state.",
     );
     Ok(())
 }
@@ -113,8 +113,8 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
 /// disk. Restoring a backup would then form a second cluster with the same id.
 fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
     if settings.named_members.is_empty() {
-        // Member ids are configured, so there is no need to ask: a second cluster could form only if the other members'
-        // data folders were new too.
+        // Member ids are configured, so there is no need to ask the other members. With configured ids, a second
+        // cluster could form only if the other members' data folders were new too.
         return Ok(false);
     }
     terminal::print("Asking the other members whether the cluster exists.");
@@ -150,14 +150,14 @@ fn work_folder(within: &Path, prefix: &str) -> anyhow::Result<TempDir> {
     made.with_context(|| format!("cannot create a folder in {}", within.display()))
 }
 
-/// Reads and verifies a backup. Returns it with the documents that break their schemas.
+/// Reads and verifies a backup. Returns the backup, and the documents in it that break their schemas.
 fn read(
     from: &str,
     wanted: &WantedState,
     keys: Option<Arc<Keys>>,
     work: &Path,
 ) -> anyhow::Result<(VerifiedBackup, Vec<DocumentFailure>)> {
-    // On a single-threaded runtime, the engine would validate on this thread, whose stack may be too small.
+    // On a single-threaded runtime, the schema engine would validate on this thread, whose stack may be too small.
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start threads")?;
     let file = runtime.block_on(prepare(from, wanted, keys, work))?;

@@ -38,7 +38,7 @@ pub struct BackupSchedule {
     pub times: BackupTimes,
     /// Number of backups to keep.
     pub keep: usize,
-    /// Time between two increments; zero without increments.
+    /// Time between two increments; zero disables increments.
     pub increment_every: Duration,
 }
 
@@ -47,15 +47,15 @@ pub struct BackupSchedule {
 struct Progress {
     /// The time of the newest backup.
     newest: Timestamp,
-    /// The log position at which the last increment ends, or the backup if there is no increment. `None` if the log
-    /// does not continue from that position.
+    /// The log position at which the last increment ends. Without an increment, the position of the backup. `None` if
+    /// that position is not in this cluster's log.
     end: Option<LogPosition>,
     /// Whether the full backup on which the increments build is completely written.
     is_based: bool,
     last: Option<LastIncrement>,
-    /// The last attempt to write an increment.
+    /// The time of the last attempt to write an increment.
     extended: Option<Instant>,
-    /// The last backup that failed.
+    /// The time of the last failed backup.
     failed: Option<Instant>,
 }
 
@@ -152,7 +152,7 @@ impl BackupSchedule {
         let origin = self.files.beginning(name).await.and_then(|bytes| read(&bytes, &display_path));
         match origin {
             Err(error) if error.kind() == ErrorKind::InvalidData => {
-                tracing::warn!(%error, "backup not continued");
+                tracing::warn!(%error, "backup file unreadable: no increments will be added to it");
                 Ok(None)
             }
             origin => origin.map(Some),
@@ -191,7 +191,7 @@ impl BackupSchedule {
             let after = replaced.as_ref().map_or(end, |last| last.after.clone());
             let Some(increment) = node.increment(&after).await? else {
                 if replaced.is_none() {
-                    tracing::warn!("the log no longer continues the backups: writing a new backup");
+                    tracing::warn!("the log lacks the changes since the last file: writing a new backup");
                     known.end = None;
                 }
                 continue;
@@ -234,8 +234,9 @@ impl BackupSchedule {
         Ok(())
     }
 
-    /// The files of the cluster in the folder, sorted by revision. Files with revisions that the cluster does not have
-    /// belong to an earlier cluster with the same id. Such files are neither continued nor deleted.
+    /// The files of the cluster in the folder, sorted by revision. A file with a revision that the cluster does not
+    /// have belongs to an earlier cluster with the same id. Such a file is never deleted, and no increment builds on
+    /// it.
     async fn names(&self, node: &RaftNode) -> io::Result<Vec<BackupName>> {
         let (mut names, newest) = (self.files.list().await?, node.position().revision.0);
         names.retain(|name| name.cluster == self.cluster_id.as_str() && name.revision <= newest);

@@ -69,7 +69,7 @@ pub(crate) async fn prepare(
 /// Uses a single backup file. It holds only one state, so a target revision or time is refused.
 fn one(target: RestoreTarget, file: PathBuf) -> anyhow::Result<PathBuf> {
     if target != RestoreTarget::Newest {
-        bail!("--to-revision and --to-time need the folder or the bucket with the backups, not one of them");
+        bail!("--to-revision and --to-time need a backup folder or bucket, not a single backup file");
     }
     Ok(file)
 }
@@ -135,7 +135,7 @@ async fn base<'n>(
             return Ok(name);
         }
     }
-    bail!("there is no backup of this state")
+    bail!("there is no backup from which the requested state can be restored")
 }
 
 /// Checks that the files reach the target. `revision` is the last revision that they can restore. Fails if the target

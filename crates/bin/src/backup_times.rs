@@ -17,8 +17,8 @@ impl BackupTimes {
         times.after(Timestamp(0)).map(|_| times)
     }
 
-    /// Whether a scheduled time has passed since the newest backup. A backup dated more than an interval in the future
-    /// was written before the clock was set back, and does not count.
+    /// Whether a scheduled time has passed since the newest backup. A backup is also due if the newest backup is dated
+    /// more than one interval in the future, because the clock must have been set back since.
     pub fn is_due(&self, newest: Timestamp, now: Timestamp) -> bool {
         self.after(newest).is_some_and(|next| next <= now)
             || self.interval_seconds(now).is_some_and(|interval| newest.0 > now.0 + interval * 1000)

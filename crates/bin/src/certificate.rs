@@ -19,7 +19,7 @@ use x509_parser::time::ASN1Time;
 #[derive(Debug, thiserror::Error)]
 pub enum CertificateError {
     /// The file is not PEM, or contains no certificate.
-    #[error("{0} contains no certificate in PEM")]
+    #[error("{0} contains no PEM certificate")]
     Pem(PathBuf),
     /// A certificate is not X.509.
     #[error("the certificate is not valid X.509")]
@@ -117,7 +117,7 @@ mod tests {
     fn other_files_are_refused() {
         for text in ["", "-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n", "certificate"] {
             let refused = chain(Path::new("cert.pem"), text.as_bytes()).expect_err(text);
-            assert_eq!(refused.to_string(), "cert.pem contains no certificate in PEM");
+            assert_eq!(refused.to_string(), "cert.pem contains no PEM certificate");
         }
     }
 }

@@ -27,7 +27,7 @@ pub fn version() -> &'static str {
 #[derive(Debug, Parser)]
 #[command(name = "guardian", version = version(), about, after_help = "Try it: guardian dev")]
 pub struct Cli {
-    /// The command.
+    /// The command to run.
     #[command(subcommand)]
     pub command: ProgramCommand,
 }
@@ -249,7 +249,7 @@ pub enum BackupCommand {
         /// File that `guardian cluster backup` wrote, or the value of `backup.dir`: a folder or `s3://BUCKET/PREFIX`.
         #[arg(value_name = "PATH")]
         from: String,
-        /// The state.
+        /// Which state to use, if there are several backups.
         #[command(flatten)]
         wanted: WantedState,
     },
@@ -285,7 +285,7 @@ pub struct RestoreArgs {
     /// File that `guardian cluster backup` wrote, or the value of `backup.dir`: a folder or `s3://BUCKET/PREFIX`.
     #[arg(long, value_name = "PATH")]
     pub from: String,
-    /// The state.
+    /// Which state to use, if there are several backups.
     #[command(flatten)]
     pub wanted: WantedState,
     /// The settings of the first member of the new cluster.
@@ -295,7 +295,7 @@ pub struct RestoreArgs {
     #[arg(long)]
     pub delete_invalid: bool,
     /// Restores only on the member with this name. Also does nothing if the data folder already has data, or if the
-    /// other members already form a cluster. Use this if the command runs before each start of a node.
+    /// other members already form a cluster. Use this option if the command runs before each start of a node.
     #[arg(long, value_name = "NAME")]
     pub only_on: Option<String>,
 }

@@ -1,5 +1,5 @@
-//! The files of a new cluster: its certificate authority, and a folder per member with settings, certificates
-//! and the data folder. Each folder is complete and may be moved.
+//! The files of a new cluster: its certificate authority, and a folder per member with settings, certificates and the
+//! data folder. Each member's folder is self-contained and may be moved.
 
 use crate::pki::ClusterCa;
 use crate::settings::{IdentitySection, MemberEntry, PeerSection, Settings, load_with};
@@ -50,12 +50,12 @@ pub struct MemberPlan {
 
 /// A cluster id from the prefix and 32 random bits.
 pub fn random_cluster_id(prefix: &str) -> anyhow::Result<ClusterId> {
-    let random = OsRng.try_next_u32().context("no random numbers from the operating system")?;
+    let random = OsRng.try_next_u32().context("cannot get random numbers from the OS")?;
     Ok(ClusterId::parse(&format!("{prefix}-{random:08x}"))?)
 }
 
-/// Creates all files in `dir`, which must not exist or be empty. Returns the secret of the administrator key;
-/// the files contain only its digest. Atomic: on an error nothing is left.
+/// Creates all files in `dir`, which must be empty or not exist yet. Returns the secret of the administrator key; the
+/// files contain only its digest. Atomic: on an error nothing is left.
 pub fn create(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
     create_with(dir, plan, |_, _| Ok(()))
 }
@@ -87,7 +87,7 @@ fn unfinished_name(dir: &Path) -> anyhow::Result<PathBuf> {
     let mut name = dir.file_name().context("the folder has no name")?.to_owned();
     name.push(format!(
         ".unfinished-{:08x}",
-        OsRng.try_next_u32().context("no random numbers from the operating system")?
+        OsRng.try_next_u32().context("cannot get random numbers from the OS")?
     ));
     Ok(dir.with_file_name(name))
 }
@@ -155,8 +155,8 @@ fn write_member(folder: &Path, settings: &Settings, ca: &ClusterCa) -> anyhow::R
     Ok(())
 }
 
-/// Creates the folder of a new member in `dir`, which [`create`] created. Returns the member's id. The cluster settings
-/// are copied from another member's folder.
+/// Creates the folder of a new member in `dir`, a cluster folder made by [`create`]. Returns the member's id. The
+/// cluster settings are copied from another member's folder.
 pub fn add(dir: &Path, planned: &MemberPlan) -> anyhow::Result<u64> {
     check_name(&planned.name)?;
     let folder = dir.join(&planned.name);
@@ -197,7 +197,7 @@ pub fn add(dir: &Path, planned: &MemberPlan) -> anyhow::Result<u64> {
     Ok(id)
 }
 
-/// The settings and the folder of the member in `dir` whose name sorts first.
+/// The settings and the folder of the first member in `dir`, by name.
 pub(crate) fn existing_settings(dir: &Path) -> anyhow::Result<(Settings, PathBuf)> {
     let entries = fs::read_dir(dir).with_context(|| format!("{} cannot be read", dir.display()))?;
     let mut files: Vec<PathBuf> = entries
@@ -205,7 +205,7 @@ pub(crate) fn existing_settings(dir: &Path) -> anyhow::Result<(Settings, PathBuf
         .filter(|file| file.is_file())
         .collect();
     files.sort();
-    let file = files.first().with_context(|| format!("{} contains no folder of a member", dir.display()))?;
+    let file = files.first().with_context(|| format!("{} contains no member folder", dir.display()))?;
     let text = fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))?;
     let settings = toml::from_str(&text).with_context(|| format!("{} cannot be read", file.display()))?;
     Ok((settings, file.parent().unwrap_or(dir).to_owned()))

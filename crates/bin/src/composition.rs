@@ -180,7 +180,7 @@ impl RunningServer {
         self.http.addr()
     }
 
-    /// The replicated core, for tests.
+    /// The Raft node, for tests.
     pub fn node(&self) -> &Arc<RaftNode> {
         &self.node
     }
@@ -214,7 +214,7 @@ impl RunningServer {
     }
 }
 
-/// Replaces members that lost their disk, after `after_minutes`. 0 disables the replacement.
+/// Replaces a member that lost its disk, once it has not responded for `after_minutes`. 0 disables the replacement.
 async fn replace_lost_members(node: Arc<RaftNode>, after_minutes: u64) {
     if after_minutes > 0 {
         node.replace_lost_members(Duration::from_secs(after_minutes * 60)).await;
@@ -298,7 +298,7 @@ mod tests {
         tokio::time::timeout(Duration::from_secs(20), ready).await.expect("ready in time");
         let own = [PeerInfo { name: own.name, peer_addr: own.peer_addr, api_url: own.api_url }];
         let asked = tokio::time::timeout(Duration::from_secs(20), cluster_exists(peer_tls, &own)).await;
-        assert!(asked.expect("a response in time"), "no backup may be restored beside this cluster");
+        assert!(asked.expect("a response in time"), "the running cluster must prevent a restore");
         let is_backup = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "backup");
         let written = async {
             loop {

@@ -10,7 +10,8 @@ use guardian_cli::VerifyArgs;
 use std::path::Path;
 use std::time::Duration;
 
-/// Maximum time until a node has stored a new anchor in its data folder.
+/// Maximum time that a node needs to store a new audit anchor (the verified start and end of the audit log) in its data
+/// folder.
 const ANCHOR_KEPT_WITHIN: Duration = Duration::from_secs(5);
 const NO_DATABASE: &str = "identity.database is not set";
 

@@ -27,7 +27,7 @@ pub(crate) struct ForwardedForWarning {
 }
 
 impl ForwardedForWarning {
-    /// For a node with this data folder. Removes the note if proxies are trusted now.
+    /// Creates the warning for a node with this data folder. Removes the note if proxies are trusted now.
     pub(crate) fn new(data_dir: &Path, trusted_proxies: usize) -> Self {
         let note = data_dir.join(NOTE_FILE);
         if trusted_proxies > 0 {

@@ -28,7 +28,7 @@ const AUDIENCE: &str = "guardian";
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between two removals of expired records.
 const TIDY_INTERVAL: Duration = Duration::from_mins(1);
-/// A follower does the leader's work once in this many rounds.
+/// A follower also does the leader's background work, but only once in this many rounds.
 const FOLLOWER_EVERY: u64 = 5;
 /// Maximum time that a stopping node waits for pending audit records to be written.
 const FLUSHED_WITHIN: Duration = Duration::from_secs(2);
@@ -75,7 +75,7 @@ impl IdentityRuntime {
         let database = match Database::open(&settings.database, settings.migrate).await {
             Ok(database) => database,
             Err(error) if error.is_unavailable() => {
-                tracing::warn!(%error, "identity database not available: sign-in is off until it is");
+                tracing::warn!(%error, "identity database not available: users cannot sign in");
                 reachable = false;
                 Database::open_later(&settings.database, settings.migrate).context("identity.database")?
             }
@@ -138,8 +138,8 @@ impl IdentityRuntime {
         self.reachable.clone()
     }
 
-    /// Starts the background work: raises users' epochs in the cluster after their rights were revoked, writes audit
-    /// records of changes and refusals, and removes expired records.
+    /// Starts the background work: invalidates the access tokens of users whose rights were revoked (by raising their
+    /// epochs), writes audit records of changes and refusals, and removes expired records.
     pub(crate) fn spawn(&self, node: Arc<RaftNode>, data_dir: PathBuf) -> JoinHandle<()> {
         let (identity, database, reachable) =
             (self.services.clone(), self.database.clone(), self.reachable.clone());

@@ -9,8 +9,8 @@ use domain::State;
 /// Maximum number of projects that the message names.
 const PROJECTS_SHOWN: usize = 20;
 
-/// Compares the identity database with the state of a restored backup, and prints the result. The restore is complete
-/// without the database, so a failure is only printed.
+/// Compares the identity database with the state of a restored backup, and prints the result. The restore does not
+/// depend on the database, so an error in the comparison is only printed.
 pub(crate) fn report(database: &DatabaseSettings, state: &State) {
     terminal::print(match compare(database, state) {
         Ok(found) => describe(&found),
@@ -30,8 +30,9 @@ fn describe(found: &IdentityMismatch) -> String {
     let mut lines = Vec::new();
     if found.is_older {
         lines.push(
-            "It is older than the backup, or of another cluster: it lacks audit records that the backup names. \
-             Check the roles of users: rights that were revoked since then are valid again."
+            "It is older than the backup, or belongs to another cluster: it lacks audit records that the \
+             backup refers to. Check the roles of users: rights that were revoked after this copy of the \
+             database was made are valid again."
                 .to_owned(),
         );
     }
@@ -45,7 +46,8 @@ fn describe(found: &IdentityMismatch) -> String {
         });
         let (names, count) = (names.collect::<Vec<_>>().join(", "), found.missing_projects.len());
         lines.push(format!(
-            "It has roles or owners of {count} projects that the backup lacks: {names}. The new cluster removes them."
+            "It has roles or owners of {count} projects that the backup lacks: {names}. The new cluster \
+             removes these roles and owners."
         ));
     }
     if lines.is_empty() {

@@ -53,7 +53,7 @@ pub fn add_member(args: &AddMemberArgs) -> anyhow::Result<()> {
     terminal::print(format_args!(
         "Copy {dir}/{name} to the machine of {name} and run there: guardian server --config {name}/guardian.toml"
     ));
-    terminal::print("When the node is running, add it: guardian cluster add 'MEMBER', with this member:");
+    terminal::print("When the node is running, add it with guardian cluster add 'MEMBER', where MEMBER is:");
     terminal::print(format_args!(
         r#"{{"id":"{id}","name":"{name}","peer_addr":"{}","api_url":"{}"}}"#,
         planned.peer_addr, planned.api_url

@@ -33,7 +33,7 @@ impl StopSignals {
         })
     }
 
-    /// As [`Self::listen`], and for SIGHUP, which reloads the log filter.
+    /// Like [`Self::listen`], but also installs a handler for SIGHUP, which reloads the log filter.
     pub fn listen_with_hang_up() -> io::Result<Self> {
         Ok(Self { hang_up: Some(signal(SignalKind::hangup())?), ..Self::listen()? })
     }
@@ -77,7 +77,7 @@ pub async fn run_until_signal(
             Ok(())
         }
         () = signals.next() => {
-            tracing::warn!("exiting at once: received a second signal");
+            tracing::warn!("exiting immediately: received a second signal");
             exit(EXIT_INTERRUPTED)
         }
     }

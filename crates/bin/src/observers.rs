@@ -30,7 +30,7 @@ const CONFIG_OPERATIONS: [(&str, &str); 17] = [
     ("export_environment", "export"),
 ];
 
-/// Observes the replicated core.
+/// Records the metrics of the Raft node.
 #[derive(Debug)]
 pub(crate) struct RaftMetrics(pub(crate) Arc<Metrics>);
 

@@ -27,7 +27,7 @@ pub struct PeerFiles {
 
 impl PeerFiles {
     /// Checks the files in a loop, and replaces the credentials if the files changed. If the new files are not usable,
-    /// logs this once and keeps the current credentials.
+    /// logs the error once and keeps the current credentials.
     pub(crate) async fn follow(self, tls: PeerTls, metrics: Arc<Metrics>) {
         self.report(&metrics, false);
         let (mut known, mut last_error) = (None, None);
@@ -44,7 +44,7 @@ impl PeerFiles {
                 Err(error) => {
                     let error = format!("{error:#}");
                     if last_error.as_ref() != Some(&error) {
-                        tracing::error!(error, "new certificate for peers not usable; the current one stays");
+                        tracing::error!(error, "new certificate for peers not usable: keeping the old one");
                     }
                     last_error = Some(error);
                 }
@@ -65,7 +65,7 @@ impl PeerFiles {
             let authorities = certificate::chain(&self.authorities, &ca)?;
             // The other members would refuse this certificate.
             if !certificate::is_trusted(&own, &authorities, SystemClock.now()) {
-                bail!("{} has expired or is of another authority", self.certificate.display());
+                bail!("{} has expired or is not signed by a trusted CA", self.certificate.display());
             }
             tls.replace(&ca, &chain, &key)?;
         }

@@ -28,7 +28,7 @@ pub enum PkiError {
     #[error("the certificate could not be created")]
     Rcgen(#[from] rcgen::Error),
     /// The clock is out of range.
-    #[error("the time of the clock is outside the range of certificates")]
+    #[error("the system time is outside the range that certificates support")]
     Clock(#[from] time::error::ComponentRange),
 }
 
@@ -81,8 +81,8 @@ impl ClusterCa {
         Ok(Self { cluster_id: cluster_id.clone(), issuer, cert_pem: cert_pem.to_owned(), now })
     }
 
-    /// A new authority that replaces this one. Its PEM text also contains the former certificates, so that both
-    /// authorities are trusted.
+    /// A new authority that replaces this one. Its PEM text also contains the certificates of the former authorities,
+    /// so that members trust the old and the new ones.
     pub fn successor(&self, now: Timestamp) -> Result<Self, PkiError> {
         let next = Self::new(&self.cluster_id, now)?;
         Ok(Self { cert_pem: next.cert_pem.clone() + &self.cert_pem, ..next })
@@ -99,7 +99,8 @@ impl ClusterCa {
         Credentials { cert_pem: self.cert_pem.clone(), key_pem: self.issuer.key().serialize_pem() }
     }
 
-    /// Issues the credentials of a member, as server and client. `*` stands for every member.
+    /// Issues the credentials of a member, valid for both TLS server and TLS client. The name `*` gives a wildcard
+    /// certificate for every member.
     pub fn issue(&self, member: &str) -> Result<Credentials, PkiError> {
         let name = peer_dns_name(self.cluster_id.as_str(), member);
         self.sign(format!("Guardian member {member}"), vec![name], NODE_VALIDITY)

@@ -18,18 +18,18 @@ pub enum PkiCommand {
     /// Copy the folder `tls` of each member to its machine. Running nodes use the new files within seconds.
     #[command(after_help = "Example: guardian pki renew --cluster cluster --member node1")]
     Renew(RenewArgs),
-    /// Do the next step to replace the certificate authority.
+    /// Run the next step of a certificate authority rotation.
     ///
-    /// There are three steps: members trust a new authority in addition to the current one, members get certificates
-    /// from the new authority, and the former authority is no longer trusted. After each step, copy the folder `tls` of
-    /// each member to its machine, and wait until all nodes have logged `certificate replaced`.
+    /// There are three steps. First, members trust a new authority in addition to the current one. Second, they get
+    /// certificates from the new authority. Third, they stop trusting the former authority. After each step, copy the
+    /// folder `tls` of each member to its machine, and wait until all nodes have logged `certificate replaced`.
     #[command(after_help = "Example: guardian pki rotate --cluster cluster")]
     Rotate(ClusterFolder),
     /// Create and renew the Secrets of a cluster on Kubernetes. Runs in a pod.
     ///
     /// Creates `NAME-secrets` and `NAME-peer-tls` for the members, `NAME-ca` with the authority, and `NAME-admin` with
-    /// the administrator key. Existing Secrets stay. Certificates and their authority are renewed a year before they
-    /// expire, with at least half a day between two steps.
+    /// the administrator key. Existing Secrets are kept. Certificates and their authority are renewed a year before
+    /// they expire. The steps of a renewal are at least half a day apart.
     #[command(after_help = "Example: guardian pki kubernetes --name guardian --cluster-id prod")]
     Kubernetes(KubernetesArgs),
 }
@@ -47,7 +47,7 @@ pub struct ClusterFolder {
 pub struct RenewArgs {
     #[command(flatten)]
     folder: ClusterFolder,
-    /// A member. May be repeated. Default: every member.
+    /// Member whose certificate to renew. May be repeated. Default: every member.
     #[arg(long = "member", value_name = "NAME")]
     members: Vec<String>,
 }
@@ -70,7 +70,7 @@ pub fn run(command: &PkiCommand) -> anyhow::Result<()> {
                     "Step 1 of 3: members also trust a new authority. Repeat the command for step 2."
                 }
                 Step::NewCertificates => {
-                    "Step 2 of 3: members have certificates of the new authority. Repeat the command for step 3."
+                    "Step 2 of 3: members have certificates from the new authority. Repeat the command for step 3."
                 }
                 Step::DropFormer => "Step 3 of 3: members trust only the new authority.",
             };

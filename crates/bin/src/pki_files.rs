@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 pub(crate) struct PkiFiles {
     dir: PathBuf,
     ca: ClusterCa,
-    /// The names of the members with a folder, sorted.
+    /// The sorted names of the members that have a subfolder.
     members: Vec<String>,
     now: Timestamp,
 }
@@ -60,7 +60,11 @@ impl PkiFiles {
     pub(crate) fn renew(&self, members: &[String]) -> anyhow::Result<Vec<String>> {
         let renewed: &[String] = if members.is_empty() { &self.members } else { members };
         for member in renewed {
-            ensure!(self.members.contains(member), "{} has no folder of {member}", self.dir.display());
+            ensure!(
+                self.members.contains(member),
+                "{} has no folder for the member {member}",
+                self.dir.display()
+            );
         }
         let authorities = self.authorities()?;
         for member in renewed {
@@ -78,7 +82,7 @@ impl PkiFiles {
         Ok(renewed.to_vec())
     }
 
-    /// Does the next step to replace the authority.
+    /// Runs the next step of the authority's rotation.
     pub(crate) fn rotate(&mut self) -> anyhow::Result<Step> {
         let chains =
             self.members.iter().map(|member| self.chain(member)).collect::<anyhow::Result<Vec<_>>>()?;

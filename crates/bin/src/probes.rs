@@ -6,7 +6,7 @@ use adapter_raft::{NodeHealth, READY_LAG_ENTRIES_MAX, RaftNode};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Answers probes from local state, without any request.
+/// Answers probes from local state, without network requests.
 #[derive(Debug)]
 pub(crate) struct NodeProbes {
     pub(crate) node: Arc<RaftNode>,
@@ -44,7 +44,7 @@ fn liveness(health: &NodeHealth) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether the node should receive these requests. `identity`: whether the identity database responds.
+/// Whether the node should receive this kind of `traffic`. `identity` is whether the identity database responds.
 fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> Readiness {
     let missing = if health.missing.is_empty() {
         String::new()
@@ -157,7 +157,8 @@ mod tests {
         (health, true)
     }
 
-    /// Formats the probe result as in that table: the status, and the name of the failed check that explains it.
+    /// Formats the probe result as in the table in `docs/operations.md`: the status, and the name of the failed check
+    /// that explains it.
     fn shown(readiness: &Readiness) -> String {
         let degraded = readiness.checks.iter().any(|(_, passed, _)| !passed);
         match (readiness.ready, degraded) {

@@ -1,4 +1,4 @@
-//! `guardian recover`: after the loss of a majority, makes a cluster from the data of one member.
+//! `guardian recover`: after the loss of a majority, creates a cluster from the data of one member.
 
 use crate::certificate::format_time;
 use crate::cli::RecoverArgs;

@@ -35,7 +35,8 @@ pub struct RolloutArgs {
 ///
 /// # Errors
 ///
-/// If the Kubernetes API refuses a request, or a pod does not get ready in time. The other pods then stay as they are.
+/// If the Kubernetes API refuses a request, or a pod does not become ready in time. The remaining pods are then not
+/// restarted.
 pub fn run(args: &RolloutArgs) -> anyhow::Result<()> {
     let rollout =
         Rollout { account: Account::of_pod()?, name: &args.name, timeout: Duration::from_secs(args.timeout) };
@@ -52,7 +53,7 @@ struct Rollout<'a> {
     timeout: Duration,
 }
 
-/// The `StatefulSet` after an update.
+/// The desired state of the `StatefulSet`.
 struct Target {
     /// The revision that its pods should have.
     revision: String,
@@ -66,7 +67,7 @@ impl Rollout<'_> {
     async fn run(&self) -> anyhow::Result<usize> {
         let mut restarted = 0;
         loop {
-            // Read again, because another update may have begun.
+            // Read the `StatefulSet` again, because another update may have begun.
             let target = self.target().await?;
             let Some(pod) = self.next(&target).await? else {
                 // An earlier run may have ended before its last pod was ready.
@@ -96,7 +97,7 @@ impl Rollout<'_> {
                     settled: Duration::from_secs(set["spec"]["minReadySeconds"].as_u64().unwrap_or(0)),
                 });
             }
-            self.pause(deadline, "Kubernetes does not process the StatefulSet").await?;
+            self.pause(deadline, "Kubernetes has not processed the StatefulSet").await?;
         }
     }
 
@@ -148,7 +149,7 @@ impl Rollout<'_> {
             } else {
                 since = None;
             }
-            self.pause(deadline, &format!("{name} does not get ready")).await?;
+            self.pause(deadline, &format!("{name} did not become ready")).await?;
         }
     }
 
@@ -190,7 +191,7 @@ mod tests {
     use std::sync::{Arc, Mutex};
     use tokio::net::TcpListener;
 
-    /// The pods by their names, and the evicted ones in order.
+    /// The pods by name, and the evicted pods in the order of their eviction.
     #[derive(Default)]
     struct Pods {
         all: BTreeMap<String, Value>,
@@ -216,7 +217,7 @@ mod tests {
         pods.lock().expect("no panic").all.get(&name).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
     }
 
-    /// The new pod is ready at once.
+    /// The new pod is ready immediately.
     async fn evict(State(pods): State<SharedPods>, Path(name): Path<String>) -> Json<Value> {
         let mut pods = pods.lock().expect("no panic");
         pods.all.insert(name.clone(), pod("new", "True"));
@@ -249,6 +250,6 @@ mod tests {
         pods.lock().expect("no panic").all.insert("g-2".to_owned(), pod("new", "False"));
         rollout.timeout = Duration::ZERO;
         let failed = rollout.run().await.expect_err("a pod is not ready").to_string();
-        assert!(failed.starts_with("g-2 does not get ready"), "{failed}");
+        assert!(failed.starts_with("g-2 did not become ready"), "{failed}");
     }
 }

@@ -1,4 +1,4 @@
-//! `guardian server`: runs one node from settings to a clean stop.
+//! `guardian server`: loads the settings and runs one node until it shuts down.
 
 use crate::cli::ServerArgs;
 use crate::lifecycle::{StopSignals, exit_on_fatal, run_until_signal};
@@ -7,7 +7,7 @@ use adapter_telemetry::init_tracing;
 use anyhow::Context as _;
 use rustix::process::{Resource, Rlimit};
 
-/// Runs until a signal. Invalid settings fail before anything is opened or bound.
+/// Runs until a stop signal arrives. With invalid settings, fails before it opens the data folder or a port.
 pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     let (file, overrides) = (args.settings.config.clone(), args.settings.overrides.clone());
     let mut settings = settings::load(&file, &overrides).with_context(|| file.display().to_string())?;

@@ -19,7 +19,7 @@ fn guardian_openapi_prints_the_committed_document() {
     let committed = fs::read_to_string(committed).expect("openapi.yaml can be read");
     assert!(
         String::from_utf8_lossy(&printed.stdout).trim_end() == committed.trim_end(),
-        "guardian openapi prints another document than openapi.yaml"
+        "guardian openapi prints a document that differs from openapi.yaml"
     );
 }
 
@@ -76,7 +76,7 @@ fn a_restore_can_run_before_each_start_of_every_member() {
     }
 }
 
-/// Includes commands that no documented shell session runs, such as the commands in `docs/alerts.md`.
+/// Also covers commands that no test executes, such as those in `docs/alerts.md`.
 #[test]
 fn the_commands_in_the_documentation_exist() {
     let mut program = guardian::cli::program();
@@ -88,7 +88,7 @@ fn the_commands_in_the_documentation_exist() {
         }
         let text = fs::read_to_string(&page).expect("the page can be read");
         let commands = text.split('`').chain(text.lines()).filter(|code| code.starts_with("guardian "));
-        // Quoted arguments need a shell. The documented shell sessions cover such commands.
+        // Skip commands with quoted arguments, which need a shell. The tests that execute the documentation cover them.
         for command in commands.filter(|command| !command.contains(['\'', '"', '`'])) {
             // The command ends at several spaces (an explanation follows) or at one of these shell characters.
             let end = command.find("   ").unwrap_or(command.len());

@@ -3,15 +3,15 @@
 use guardian_client::Error;
 use guardian_client::api::Code;
 
-/// The advice for an error; `None` if the reason is sufficient.
+/// The advice for an error; `None` if the error message is sufficient.
 pub fn of(error: &Error) -> Option<String> {
     let text = match error {
         Error::Unavailable { .. } => {
             "check that the nodes run and that the address is right: --server, GUARDIAN_SERVER or `guardian context list`"
         }
-        Error::OutcomeUnknown { .. } => "read the state before you repeat the command",
+        Error::OutcomeUnknown { .. } => "check the current state before you repeat the command",
         Error::SignedOut => "sign in again: guardian login",
-        Error::InvalidAnswer { .. } => "check that the address is that of a node of Guardian",
+        Error::InvalidAnswer { .. } => "check that the address points to a Guardian node",
         Error::Refused(_) => return error.code().and_then(of_code).map(str::to_owned),
         _ => return None,
     };
@@ -38,7 +38,7 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::ChangeBreaksDocuments => {
             "change the layers of these environments first, or all layers in one transaction"
         }
-        Code::LayerModeRequired => "add --merge to change some members, or --replace to end the inheritance",
+        Code::LayerModeRequired => "add --merge to change some fields, or --replace to stop inheriting",
         Code::Inherited => "to hide a config of the base: guardian delete KEY --hide",
         Code::PromotionConflicts => "choose a side with --strategy, or skip values with --exclude",
         Code::EnvironmentNotEmpty | Code::ProjectNotEmpty => "delete the configs first",
@@ -46,7 +46,7 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::SecretShownOnce => "get a new secret: guardian api-key rotate ID",
         Code::ReadOnly => "try again after the maintenance; it ends with `guardian cluster read-only off`",
         Code::UpgradeIncomplete => "see which release each member runs: guardian cluster members",
-        Code::DiskFull => "free space on the nodes; deletes still work",
+        Code::DiskFull => "free up disk space on the nodes; deletes still work",
         _ => return None,
     })
 }

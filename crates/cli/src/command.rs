@@ -38,7 +38,8 @@ pub const GROUPS: &[(&str, &[&str])] = &[
 enum Command {
     /// Print a document
     ///
-    /// Pretty on a terminal, the exact bytes in a pipe. `-o json` prints the whole config with its version and author.
+    /// Pretty-prints to a terminal, and writes the exact bytes to a pipe. `-o json` prints the whole config with its
+    /// version and author.
     #[command(after_help = "Example: guardian get checkout.limits --pointer /max_items")]
     Get(config::GetArgs),
     /// Create or change a config
@@ -63,7 +64,7 @@ enum Command {
     /// List the configs
     #[command(after_help = "Example: guardian list checkout.")]
     List(config::ListArgs),
-    /// Find a text in keys and documents
+    /// Find text in keys and documents
     #[command(after_help = "Example: guardian search timeout")]
     Search(config::SearchArgs),
     /// List the versions of a config, or show one
@@ -81,8 +82,8 @@ enum Command {
     Rollback(config::RollbackArgs),
     /// Apply changes from one environment to another
     ///
-    /// Values that only the target changed are kept. Shows the effects first, including those in environments above the
-    /// target.
+    /// Values that were changed only in the target are kept. The command shows the effects first, including those in
+    /// environments that inherit from the target.
     #[command(after_help = "Example: guardian promote --from staging --to prod --exclude /db/url")]
     Promote(config::PromoteArgs),
     /// Write configs to files and serve them on this machine, even while no node can be reached
@@ -90,7 +91,7 @@ enum Command {
         after_help = "Examples:\n  guardian agent --config agent.toml\n  guardian agent --config agent.toml --once"
     )]
     Agent(agent::AgentArgs),
-    /// Print changes, or run a command for each
+    /// Print changes, or run a command for each change
     #[command(
         after_help = "Examples:\n  guardian watch checkout.\n  guardian watch checkout. -- ./notify.sh"
     )]
@@ -106,8 +107,8 @@ enum Command {
     Plan(folder::PlanArgs),
     /// Change the server to match a folder
     ///
-    /// Changes are made in transactions of 128. The command stops at the first config that was changed concurrently. It
-    /// can be interrupted and run again.
+    /// Changes are made in transactions of up to 128 configs. The command stops at the first config that was changed
+    /// concurrently. It can be interrupted and run again.
     #[command(after_help = "Example: guardian apply -f config --yes -m \"$(git rev-parse HEAD)\"")]
     Apply(folder::ApplyArgs),
     /// Write the configs and schemas of the server to a folder
@@ -149,13 +150,13 @@ enum Command {
     /// Roles and their permissions
     #[command(subcommand)]
     Role(role::RoleCommand),
-    /// Organisations: projects with common members
+    /// Organisations: projects with shared members
     #[command(subcommand, name = "org")]
     Organisation(organisation::OrganisationCommand),
     /// Invitations of new users
     #[command(subcommand)]
     Invitation(invitation::InvitationCommand),
-    /// Sign-ins of a user
+    /// Sign-in sessions of a user
     #[command(subcommand)]
     Session(session::SessionCommand),
     /// Audit records
@@ -214,8 +215,8 @@ pub struct ClientCommand {
 }
 
 impl ClientCommand {
-    /// The arguments of `audit verify` with a settings file. The program then reads the database itself,
-    /// without a server.
+    /// The arguments of `audit verify`, if the command was given a settings file. The program then reads the database
+    /// itself, without a server.
     pub fn offline_audit(&self) -> Option<&audit::VerifyArgs> {
         match &self.command {
             Command::Audit(audit::AuditCommand::Verify(args)) if args.config.is_some() => Some(args),

@@ -1,4 +1,4 @@
-//! Completion in the shell, with the keys, environments and schemas of the server.
+//! Shell completion. It fetches config keys, environments and schemas from the server.
 
 use crate::context::{Options, Target};
 use crate::failure::{Failure, Result};

@@ -9,7 +9,7 @@ pub const USAGE: u8 = 2;
 pub const NOT_FOUND: u8 = 3;
 /// Something is not in the expected state: it was changed, exists already, or is still in use.
 pub const CONFLICT: u8 = 4;
-/// A document breaks its schema, or a schema breaks documents.
+/// A document violates its schema, or existing documents would violate a new schema version.
 pub const INVALID: u8 = 5;
 /// Not signed in, or not permitted.
 pub const FORBIDDEN: u8 = 6;
@@ -19,7 +19,7 @@ pub const UNAVAILABLE: u8 = 7;
 pub const DIFFERENT: u8 = 8;
 /// The change may or may not have been made.
 pub const UNKNOWN: u8 = 9;
-/// `guardian run` itself failed; its other statuses are those of the command.
+/// `guardian run` itself failed; otherwise it exits with the status of its command.
 pub const RUN_FAILED: u8 = 125;
 /// `guardian run`: the command cannot be executed.
 pub const NOT_EXECUTABLE: u8 = 126;

@@ -48,7 +48,6 @@ impl Failure {
         Self::new(status, "")
     }
 
-    /// A usage error.
     pub fn usage(message: impl Into<String>) -> Self {
         Self::new(exit::USAGE, message)
     }
@@ -116,7 +115,7 @@ impl From<Error> for Failure {
         let message = match &error {
             Error::Refused(problem) => match &problem.code {
                 ProblemCode::Known(_) => problem.detail.clone(),
-                // This version cannot explain the codes of a newer server.
+                // The code is from a newer server and unknown to this client, so print it as it is.
                 ProblemCode::Unknown(code) => format!("{} ({code})", problem.detail),
             },
             _ => with_cause(&error),

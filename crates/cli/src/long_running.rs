@@ -1,4 +1,4 @@
-//! Long-running commands. Every container may run one, so they must use little memory.
+//! Long-running commands. They must use little memory, because one may run in every container.
 
 use crate::agent::AgentArgs;
 use crate::command::ClientCommand;

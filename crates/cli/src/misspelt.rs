@@ -27,7 +27,7 @@ async fn find(invocation: &Invocation, code: Option<Code>) -> Option<String> {
         let call = invocation.project().ok()?.call(Method::GET, &["environments"]);
         (invocation.target.environment_name(), names(call, |item: EnvironmentBody| item.name).await?)
     };
-    // If this name exists, a different name in the command is misspelt.
+    // If the name exists, suggest nothing: the error is about another name in the command.
     if names.iter().any(|name| name == wanted) {
         return None;
     }

@@ -1,5 +1,5 @@
-//! Questions to the user at the terminal. Without a terminal, secrets come from standard input, and consent
-//! from `--yes`.
+//! Questions to the user at the terminal. Without a terminal, secrets come from standard input, and confirmation needs
+//! `--yes`.
 
 use crate::failure::{Failure, Result};
 use dialoguer::{Input, Password};
@@ -37,7 +37,7 @@ pub fn secret(question: &str) -> Result<Secret> {
 /// Prompts for a text. Without a terminal, fails and suggests the command-line `option` instead.
 pub fn text(question: &str, option: &str) -> Result<String> {
     if !is_terminal() {
-        return Err(Failure::usage(format!("{question}: there is no terminal to ask"))
+        return Err(Failure::usage(format!("{question}: cannot prompt without a terminal"))
             .advise(format!("use {option}")));
     }
     Input::new().with_prompt(question).interact_text().map_err(failed)
@@ -49,7 +49,7 @@ pub fn confirm(question: &str, yes: bool) -> Result {
         return Ok(());
     }
     if !is_terminal() {
-        let missing = Failure::usage("there is no terminal to ask for your consent");
+        let missing = Failure::usage("cannot ask for confirmation without a terminal");
         return Err(missing.advise("check what the command does, then add --yes"));
     }
     // The prompt of `dialoguer` hides the cursor, and Ctrl-C would leave it hidden.

@@ -32,7 +32,7 @@ impl Replacement {
         Ok(Self::File(file, path))
     }
 
-    /// Flushes the content to the disk. Must be called before [`Self::complete`] if the content is valuable.
+    /// Flushes the content to the disk. Call it before [`Self::complete`] if the content must survive a power loss.
     pub fn sync(&self) -> io::Result<()> {
         match self {
             Self::File(file, _) => file.as_file().sync_all(),

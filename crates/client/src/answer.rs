@@ -30,7 +30,7 @@ impl ApiResponse {
         self.header(ETAG.as_str())?.trim_matches('"').parse().ok()
     }
 
-    /// The body as a value. A response without a body counts as an empty object.
+    /// Deserializes the JSON body. A response without a body counts as an empty object.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Error> {
         let invalid = |error: serde_json::Error| Error::InvalidAnswer {
             status: self.status,
@@ -58,7 +58,7 @@ impl Download {
         let status = self.response.status().as_u16();
         let cut = |error: reqwest::Error| Error::InvalidAnswer {
             status,
-            detail: format!("it was cut off: {}", error.without_url()),
+            detail: format!("the response was cut off: {}", error.without_url()),
         };
         let chunk = self.response.chunk().await.map_err(cut)?;
         Ok(chunk.map(Into::into))

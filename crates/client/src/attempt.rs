@@ -1,4 +1,4 @@
-//! The observable data of each attempt of a call.
+//! Information about each attempt of a call, for logs and metrics.
 
 use reqwest::Method;
 use std::fmt;

@@ -99,7 +99,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Calls a function after each attempt of a call, for logs and metrics. It must return quickly.
+    /// Calls a function after each attempt of a call, for logs and metrics. The function must return quickly.
     pub fn on_attempt(mut self, hook: impl Fn(&Attempt<'_>) + Send + Sync + 'static) -> Self {
         self.on_attempt = Some(AttemptHook(Arc::new(hook)));
         self

@@ -39,7 +39,6 @@ impl Call {
         Self { transport, request: Request::new(method, path) }
     }
 
-    /// Adds a query parameter.
     pub fn query(mut self, name: &str, value: impl Display) -> Self {
         self.request.query.push((name.to_owned(), value.to_string()));
         self
@@ -53,7 +52,6 @@ impl Call {
         }
     }
 
-    /// Sets a header.
     pub fn header(mut self, name: &str, value: impl Display) -> Self {
         self.request.set_header(name, value.to_string());
         self
@@ -85,8 +83,8 @@ impl Call {
         self.header(CONTENT_TYPE.as_str(), media_type)
     }
 
-    /// Replaces the generated `Idempotency-Key`, so that another process can repeat the call. The key has 1 to 255
-    /// visible ASCII characters. The server stores it for 24 hours.
+    /// Replaces the generated `Idempotency-Key`, so that another process can safely repeat the call. The key has 1 to
+    /// 255 visible ASCII characters. The server stores it for 24 hours.
     pub fn idempotency_key(mut self, key: impl Into<String>) -> Self {
         self.request.idempotency_key = Some(key.into());
         self

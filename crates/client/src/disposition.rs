@@ -10,7 +10,6 @@ use std::time::Duration;
 pub(crate) enum Failure {
     /// The server refused the request.
     Refused {
-        /// The refusal.
         problem: Box<ProblemBody>,
         /// The pause that the server requests.
         retry_after: Option<Duration>,
@@ -18,12 +17,11 @@ pub(crate) enum Failure {
     /// The response is not from Guardian. It may be from a proxy.
     Foreign {
         status: u16,
-        /// The beginning of the body, or its error.
+        /// The beginning of the body or, for a redirect, advice about its target.
         detail: String,
     },
     /// There is no response, or only a part of it.
     Transport {
-        /// The cause.
         source: Box<dyn StdError + Send + Sync>,
         /// Whether the node may have received the request.
         sent: bool,

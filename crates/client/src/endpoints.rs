@@ -29,7 +29,7 @@ impl Endpoints {
     /// Switches to the next node, unless another call has already done so.
     pub(crate) fn leave(&self, at: usize) {
         let next = (at + 1) % self.urls.len();
-        // If the exchange fails, another call has already switched nodes.
+        // If the compare-and-swap fails, another call has already switched nodes.
         let _ = self.current.compare_exchange(at, next, Ordering::Relaxed, Ordering::Relaxed);
     }
 

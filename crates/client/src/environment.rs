@@ -28,12 +28,10 @@ impl EnvironmentClient {
         Self { transport, project, name }
     }
 
-    /// The name of the project.
     pub fn project(&self) -> &str {
         &self.project
     }
 
-    /// The name of the environment.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -45,7 +43,7 @@ impl EnvironmentClient {
         Call::new(self.transport.clone(), method, operation::path(&path))
     }
 
-    /// Reads a document as a value. The result reflects every change that was acknowledged before the call.
+    /// Reads a document and deserializes it. The result reflects every change that was acknowledged before the call.
     pub async fn get<T: DeserializeOwned>(&self, key: &str) -> Result<T, Error> {
         let answer = self.call(Method::GET, &["configs", key, "content"]).send().await?;
         let differs = |source| Error::Document { key: key.to_owned(), source };
@@ -80,7 +78,7 @@ impl EnvironmentClient {
         self.patch_as("application/merge-patch+json", key, patch, state)
     }
 
-    /// Changes a document by operations (JSON Patch, RFC 6902).
+    /// Applies a list of operations to a document (JSON Patch, RFC 6902).
     pub fn patch(&self, key: &str, patch: &JsonPatch, state: CallPrecondition) -> Change<ConfigBody> {
         self.patch_as("application/json-patch+json", key, patch, state)
     }
@@ -101,8 +99,8 @@ impl EnvironmentClient {
         Change::new(self.call(Method::DELETE, &["configs", key]).precondition(state.of_existing()))
     }
 
-    /// Writes the document of an earlier version again. This also restores a deleted config
-    /// ([`CallPrecondition::Absent`]).
+    /// Writes the document of an earlier version again. With [`CallPrecondition::Absent`], this restores a deleted
+    /// config.
     pub fn rollback(&self, key: &str, to_version: u64, state: CallPrecondition) -> Change<ConfigBody> {
         let call = self.call(Method::POST, &["configs", key, "rollback"]).precondition(state.of_existing());
         Change::new(call.body(&RollbackBody { to_version, message: None }))

@@ -111,8 +111,8 @@ impl Error {
     }
 }
 
-/// Whether the node refuses a watch because the project or the principal has too many watchers on that node. Another
-/// node may still have room, for example if all watchers of a failed node reconnected to this node.
+/// Whether the node refuses a watch because the project or the principal has too many watchers on that node. This can
+/// happen when all watchers of a failed node reconnect to the same node. Another node may still have room.
 pub(crate) fn is_watcher_quota(problem: &ProblemBody) -> bool {
     problem.code == ProblemCode::Known(Code::QuotaExceeded)
         && problem.limit.as_ref().is_some_and(|limit| limit == "watchers")

@@ -10,8 +10,9 @@
 //!
 //! If the cluster is not available, a call is retried on the next node with backoff and jitter, and never earlier than
 //! the server requests. Each change carries an `Idempotency-Key`, so that a retried change takes effect once. Changes
-//! to users and cluster members have no such key. Unless they use `PUT`, they are retried only if they were certainly
-//! not applied; otherwise the call ends with [`Error::OutcomeUnknown`].
+//! to users and cluster members have no such key. Those that use `PUT` are idempotent and are retried too. The others
+//! are retried only if they were certainly not applied; if that is unknown, the call ends with
+//! [`Error::OutcomeUnknown`].
 //!
 //! # Example
 //!

@@ -10,7 +10,7 @@ use std::fmt;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-/// The largest `page_size` of a list. It needs the fewest requests.
+/// The largest `page_size` of a list. This size reads a list in the fewest requests.
 pub const PAGE_SIZE_MAX: u16 = 1000;
 
 /// The items of a list. A page is read when its first item is needed. All pages have the same revision.

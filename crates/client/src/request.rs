@@ -47,7 +47,6 @@ impl Request {
         operation::is_change(&self.method)
     }
 
-    /// Sets a header.
     pub(crate) fn set_header(&mut self, name: &str, value: String) {
         self.headers.retain(|(other, _)| !other.eq_ignore_ascii_case(name));
         self.headers.push((name.to_owned(), value));

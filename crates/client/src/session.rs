@@ -22,8 +22,8 @@ const REFRESH_BEFORE: Duration = Duration::from_secs(30);
 /// Maximum time to wait for another process that refreshes the session.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(20);
 const LOCK_PAUSE: Duration = Duration::from_millis(20);
-/// Timeout for a refresh with all its retries. After a lost response, a retry is safe for 10 s. After that, the server
-/// treats the refresh token as stolen.
+/// Timeout for a refresh with all its retries. If a response is lost, the refresh can safely be retried for 10 s. On a
+/// later retry, the server treats the refresh token as stolen.
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(8);
 const REFRESH_PAUSE: Duration = Duration::from_millis(100);
 
@@ -94,7 +94,7 @@ impl SessionFile {
         }
     }
 
-    /// Removes the file. The session itself ends with `auth/logout`.
+    /// Removes the file. This does not end the session on the server; `auth/logout` does.
     pub fn remove(&self) -> Result<(), Error> {
         match fs::remove_file(&self.path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(self.error(error)),

@@ -30,7 +30,7 @@ pub struct SnapshotState {
 pub struct Item {
     pub content: Document,
     pub version: u64,
-    /// The revision that made the version.
+    /// The revision that created this version.
     pub revision: u64,
     /// The schema version that validated the document.
     pub schema: Option<SchemaRefBody>,
@@ -44,7 +44,7 @@ impl From<WatchPut> for Item {
 }
 
 impl SnapshotState {
-    /// A document as a value; `None` if the config does not exist.
+    /// Deserializes a document; `None` if the config does not exist.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
         let differs = |source| Error::Document { key: key.to_owned(), source };
         self.items.get(key).map(|item| item.content.parse()).transpose().map_err(differs)

@@ -140,14 +140,14 @@ pub enum Denial {
     /// The API key has expired.
     #[error("the API key has expired")]
     ExpiredKey,
-    /// A scope of the principal covers the resource, but without this permission.
+    /// A scope of the principal covers the resource, but the principal lacks this permission there.
     #[error("the credential lacks the permission {}", .0.as_str())]
     MissingPermission(Permission),
     /// No scope of the principal covers the resource.
     #[error("the credential's scope does not cover this resource")]
     OutOfScope,
-    /// The rights in the request are outdated: they were resolved before rights or sessions of the user were revoked,
-    /// which raised the user's epoch.
+    /// The rights in the request are outdated. After they were resolved, a right or session of the user was revoked,
+    /// which incremented the user's epoch (a revocation counter).
     #[error("the access token was issued before a change to the user's rights or sessions; refresh it")]
     Outdated,
 }

@@ -34,7 +34,7 @@ pub enum ChangeKind {
     Promote {
         /// The other environment.
         environment: EnvironmentName,
-        /// The version of the other environment's layer up to which changes were applied. For a promoted deletion, the
+        /// The last version of the other environment's layer whose changes were applied. For a promoted deletion, the
         /// version of the deletion.
         from: Version,
     },
@@ -51,7 +51,6 @@ impl ChangeKind {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigRevision {
     pub id: ConfigId,
-    /// The version of the config.
     pub version: Version,
     /// The revision that created this version.
     pub revision: Revision,
@@ -82,7 +81,6 @@ pub struct ConfigRevision {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct SchemaRevision {
     pub id: SchemaId,
-    /// The version of the schema.
     pub version: SchemaVersion,
     /// The revision that created this version.
     pub revision: Revision,

@@ -1,7 +1,7 @@
 //! The audit chain: one entry for each accepted command, linked by hashes.
 //!
-//! An entry's record is canonical JSON (RFC 8785: members sorted, no spaces; the members here are
-//! ASCII and the numbers integers, so sorting the fields is enough). Documents appear only by digest.
+//! An entry's record is canonical JSON (RFC 8785): sorted fields, no spaces. No further normalisation is needed,
+//! because all field names are ASCII and all numbers are integers. Documents appear only as digests.
 //! `head = SHA-256(0x01 || previous head || record)`; the first previous head is 32 zero bytes.
 //! Equal heads at equal revisions mean equal histories.
 

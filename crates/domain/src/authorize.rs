@@ -77,8 +77,8 @@ pub fn authorize(
     }
 }
 
-/// Whether the resource is in an abstract environment that the scope of the API key does not name. Documents there may
-/// be incomplete, so a service must not read them by accident.
+/// Whether the resource is in an abstract environment that the API key's scope does not list explicitly. An abstract
+/// environment is only a base for others. Its documents may be incomplete, so a service must not read them by accident.
 fn is_unnamed(state: &State, key: &ApiKey, resource: Resource<'_>) -> bool {
     let named = |id: &EnvironmentId| key.environments.as_ref().is_some_and(|named| named.contains(&id.name));
     let is_hidden = |id: &EnvironmentId| state.is_abstract(id) && !named(id);
@@ -165,8 +165,8 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
     })
 }
 
-/// Whether the principal has all of these permissions in the whole scope, with no expiry. Granting a role requires
-/// this. Always false for an API key that expires.
+/// Whether the principal permanently has all of these permissions in the whole scope. A principal needs this to grant a
+/// role. Always false for an API key that expires.
 pub fn holds(
     state: &State,
     who: Principal<'_>,
@@ -191,8 +191,8 @@ pub fn holds(
 }
 
 impl UserRights {
-    /// The rights to store in a command: only the grants of the platform and of the command's projects, at
-    /// most [`GRANTS_MAX`].
+    /// The rights to store in a command: only the grants that apply to the whole platform or to the command's projects.
+    /// At most [`GRANTS_MAX`] grants are kept.
     #[must_use]
     pub fn about(&self, command: &Command) -> Self {
         let counts = |grant: &&Grant| grant.project.as_ref().is_none_or(|project| command.is_about(project));

@@ -30,7 +30,7 @@ pub struct Proposal<C> {
     /// The idempotency key of the request, if it had one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idempotency: Option<Idempotency>,
-    /// The resolved rights of a user; `None` for other actors.
+    /// The user's grants, as looked up for this request; `None` if the actor is not a user.
     #[serde(default, rename = "person", skip_serializing_if = "Option::is_none")]
     pub user_rights: Option<Arc<UserRights>>,
     /// The origin of the request.
@@ -102,7 +102,8 @@ impl Command {
         }
     }
 
-    /// Whether the command permanently increases disk use. Deletions, revocations and upkeep do not.
+    /// Whether the command permanently increases disk use. False for deletions, revocations and upkeep (see
+    /// [`Self::is_upkeep`]).
     pub fn grows(&self) -> bool {
         match self {
             Self::Layered { command, .. } => command.grows(),
@@ -171,7 +172,7 @@ impl Command {
 }
 
 impl<C> Proposal<C> {
-    /// The principal: the actor with the rights of the request.
+    /// The actor, together with the user rights that the request carries.
     pub fn principal(&self) -> Principal<'_> {
         Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }
     }
@@ -187,8 +188,8 @@ fn written(operation: &Operation) -> Option<usize> {
 
 /// The condition that a config must meet for a change to be accepted (RFC 9110 section 13).
 ///
-/// In an environment with a base, inherited configs exist too. A version then refers to the environment's own layer,
-/// and is 0 if there is no such layer.
+/// In an environment with a base, an inherited config counts as existing. A version then refers to the environment's
+/// own layer, and is 0 if there is no such layer.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Precondition {
@@ -216,7 +217,7 @@ pub enum BindingChange {
     Inherit,
 }
 
-/// One operation of a transaction. Every operation is decided on the state before the transaction.
+/// One operation of a transaction. Every operation sees the state as it was before the transaction.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
@@ -295,11 +296,11 @@ pub enum Command {
     DeleteEnvironment { id: EnvironmentId },
     /// Creates a schema with its first version. The name must be unused.
     CreateSchema(SchemaCreation),
-    /// Registers a new version of a schema. At the revision `checked`, all documents that follow the schema
-    /// satisfied the new version.
+    /// Registers a new version of a schema. The proposer has validated all documents that follow the schema against the
+    /// new version, at the revision `checked`.
     UpdateSchema(SchemaUpdate),
-    /// Blocks or unblocks writes of documents that follow a schema. A schema change blocks them briefly if concurrent
-    /// writes keep invalidating its check.
+    /// Blocks or unblocks writes of documents that follow a schema. A schema change blocks these writes briefly if they
+    /// keep changing the documents that it has just validated.
     HoldSchema { id: SchemaId, hold: bool },
     /// Deletes a schema that no config is bound to and no other schema refers to.
     DeleteSchema { id: SchemaId, expected: Option<SchemaVersion> },
@@ -318,7 +319,8 @@ pub enum Command {
     RevokeApiKey { key: KeyRef },
     /// Replaces the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
     RotateApiKey(KeyRotation),
-    /// Invalidates resolved rights and access tokens of these users. System actor only.
+    /// Invalidates the access tokens of these users, and the grants that were looked up for them earlier. System actor
+    /// only.
     RaiseEpochs { users: Vec<UserId> },
     /// Sets the audit anchor: the start and the end of the audit log in the database. System actor only.
     AnchorAudit { cut: AuditPosition, end: AuditPosition },
@@ -328,11 +330,11 @@ pub enum Command {
     RetireMember { id: MemberId },
     /// Permits a member to change its addresses.
     UpdateMember { member: NewMember },
-    /// A change to environments with a base, or to their bases. Its effects on all effective documents were checked at
-    /// the revision `checked`.
+    /// Wraps a command that changes an environment that has a base or is a base. The proposer has validated all
+    /// affected effective documents at the revision `checked`.
     Layered { checked: Revision, command: Box<Command> },
-    /// Blocks or unblocks layer changes by other requests in a project. A change to a base blocks them briefly if
-    /// concurrent changes keep invalidating its check.
+    /// Blocks or unblocks config changes by other requests in a project. A change that involves bases blocks other
+    /// requests briefly if they keep changing the documents that it has just validated.
     HoldLayers { project: ProjectName, hold: bool },
     /// Makes the cluster read-only for maintenance, or writable again. A read-only cluster accepts only upkeep.
     SetReadOnly { on: bool },

@@ -1,8 +1,8 @@
 //! Normalises an entered e-mail address to its canonical form: ASCII lower case, NFC, no invisible characters.
 //!
 //! Only ASCII letters are folded. Unicode case folding maps some other characters to ASCII letters (KELVIN
-//! SIGN to `k`), which would give two users the same address; characters that NFC maps to ASCII letters are
-//! refused.
+//! SIGN to `k`), which would give two users the same address. For the same reason, characters that NFC maps to ASCII
+//! letters are refused.
 
 use crate::Email;
 use crate::limits::{EMAIL_BYTES_MAX, EMAIL_LOCAL_BYTES_MAX};
@@ -11,8 +11,9 @@ use unicode_normalization::UnicodeNormalization as _;
 /// The text is not an acceptable e-mail address.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 #[error(
-    "must be an address: 1 to {EMAIL_LOCAL_BYTES_MAX} bytes without blanks, control characters and invisible \
-     characters, '@', and a host of ASCII letters, digits, '.' and '-'; at most {EMAIL_BYTES_MAX} bytes"
+    "must be an address of the form name@host, at most {EMAIL_BYTES_MAX} bytes: the name has 1 to \
+     {EMAIL_LOCAL_BYTES_MAX} bytes and no spaces, control characters or invisible characters; the host has \
+     only ASCII letters, digits, '.' and '-'"
 )]
 pub struct EmailError;
 
@@ -48,8 +49,8 @@ const REFUSED: &[(char, char)] = &[
 ];
 
 impl Email {
-    /// The accepted input, as a regular expression (ECMA-262, Unicode). It counts characters; the byte limits
-    /// are stricter for characters outside of ASCII.
+    /// The accepted input, as a regular expression (ECMA-262, Unicode). The expression counts characters, but the
+    /// limits are in bytes, so it accepts some non-ASCII addresses that are too long.
     pub const INPUT_PATTERN: &str = "^[^\\u0000-\\u0020\\u0040\\u007f-\\u00a0\\u00ad\\u034f\\u061c\
         \\u115f-\\u1160\\u1680\\u17b4-\\u17b5\\u180b-\\u180f\\u2000-\\u200f\\u2028-\\u202f\\u205f-\\u206f\
         \\u2100-\\u214f\\u2800\\u3000\\u3164\\ue000-\\uf8ff\\ufdd0-\\ufdef\\ufe00-\\ufe0f\\ufeff\\uffa0\

@@ -1,4 +1,4 @@
-//! The entities of the replicated state, and the composite ids that order them.
+//! The entities of the replicated state, and the composite ids by which they are sorted.
 //!
 //! Fields are public because no invariant involves several fields, and the name and text types validate their own
 //! values. These types are stored and replicated: fields are only added, each with a default.
@@ -20,9 +20,7 @@ pub struct Project {
     /// The name, as used in paths.
     pub name: ProjectName,
     pub display_name: DisplayName,
-    /// When it was created.
     pub created_at: Timestamp,
-    /// When it was last changed.
     pub updated_at: Timestamp,
     /// The revision that created the project. Older history belongs to an earlier project of the same name and is not
     /// returned.
@@ -34,7 +32,7 @@ pub struct Project {
     /// The retention of its history.
     #[serde(default)]
     pub retention: Retention,
-    /// Set while one request blocks changes to layers by other requests.
+    /// Set while one request blocks config changes by all other requests in the project.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layers_hold: Option<LayersHold>,
 }
@@ -116,7 +114,7 @@ pub struct Schema {
     pub id: SchemaId,
     /// The newest version, which documents with an unpinned binding must satisfy.
     pub latest: SchemaVersion,
-    /// The oldest version since the schema was last created. Lower versions belong to a deleted schema of the same
+    /// The first version of this schema. Lower versions belong to a deleted schema of the same
     /// name.
     pub first: SchemaVersion,
     /// The dialect of the newest version.
@@ -129,8 +127,8 @@ pub struct Schema {
     pub created_by: Actor,
     /// The revision that registered the newest version.
     pub revision: Revision,
-    /// The last revision that wrote a document that follows this schema. A check of the bound documents is still valid
-    /// if it ran at this revision or later.
+    /// The revision of the last write to a document that follows this schema (is bound to it without a pinned version).
+    /// A validation of these documents is still current if it ran at this revision or later.
     pub bound_changed: Revision,
     /// The schemas that any version of this schema refers to.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -141,7 +139,7 @@ pub struct Schema {
     /// The size of all versions, in bytes. Versions registered by older releases are not counted.
     #[serde(default)]
     pub bytes: u64,
-    /// The version numbers that the schema skips.
+    /// The version numbers that were skipped because of a restore.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -221,13 +219,13 @@ pub struct SchemaRef {
 #[derive(Clone, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub struct SchemaUse {
     pub name: SchemaName,
-    /// The version that the reference resolves to, permanently.
+    /// The version that the reference resolves to. It never changes.
     pub version: SchemaVersion,
     /// Whether the reference names no version. Such a reference was resolved to the newest version at registration.
     pub newest: bool,
 }
 
-/// The metadata of a live config.
+/// The metadata of a live (not deleted) config.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Config {
     pub id: ConfigId,
@@ -259,7 +257,7 @@ pub struct Config {
     /// The size of the earlier documents in the history, in bytes; `None` in rows written by older releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub past_bytes: Option<u64>,
-    /// The version numbers that the config skips.
+    /// The version numbers that were skipped because of a restore.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -295,7 +293,7 @@ pub struct DeletedConfig {
     /// The size of the documents in the history, in bytes; 0 in rows of older releases.
     #[serde(default)]
     pub past_bytes: u64,
-    /// The version numbers that the config skips.
+    /// The version numbers that were skipped because of a restore.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
 }
@@ -307,7 +305,7 @@ impl DeletedConfig {
     }
 }
 
-/// The id of an API key within its owner.
+/// Identifies an API key by its owner (a project or the platform) and its id.
 #[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
 pub struct KeyRef {
     /// The owning project; `None` for a key of the platform.
@@ -332,9 +330,7 @@ pub struct ApiKey {
     pub key_prefixes: Option<BTreeSet<String>>,
     /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
-    /// When it was created.
     pub created_at: Timestamp,
-    /// Who created it.
     pub created_by: Actor,
     /// The revision that created it or last rotated its secret.
     pub revision: Revision,

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Environment {
     pub id: EnvironmentId,
-    /// When it was created.
     pub created_at: Timestamp,
     /// The revision that created it.
     pub revision: Revision,
@@ -67,7 +66,7 @@ impl Environment {
         self.links.last().is_some_and(|link| link.is_abstract)
     }
 
-    /// A copy without the earlier bases, of which there may be many. Keeps stored receipts small.
+    /// A copy with only the current base. Omitting the earlier bases keeps stored receipts small.
     pub(crate) fn without_past(&self) -> Self {
         Self { links: self.links.last().cloned().into_iter().collect(), ..self.clone() }
     }

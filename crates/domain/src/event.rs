@@ -52,7 +52,7 @@ pub enum Event {
     /// An environment was deleted, so it was removed from the scope of an API key. This keeps the key from accessing a
     /// later environment of the same name.
     ApiKeyNarrowed { key: KeyRef, environment: EnvironmentName },
-    /// Rights of a user that were resolved before this epoch are no longer accepted.
+    /// A user's epoch was raised. Grants that were looked up in an earlier epoch are no longer accepted.
     EpochRaised { user: UserId, epoch: Epoch },
     /// The audit anchor was set.
     AuditAnchored { anchor: AuditAnchor },
@@ -66,7 +66,7 @@ pub enum Event {
     MemberRetired { id: MemberId },
     /// A member was permitted to change its addresses.
     MemberUpdated { member: NewMember },
-    /// Layer changes by other requests were blocked or unblocked.
+    /// Config changes by other requests in the project were blocked or unblocked.
     LayersHeld { project: ProjectName, hold: bool },
     /// The cluster became read-only, or writable again.
     ReadOnlySet { on: bool },
@@ -86,7 +86,6 @@ pub struct NewEnvironmentVersion {
     /// The base environment, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<EnvironmentName>,
-    /// Whether it is abstract.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
@@ -97,7 +96,6 @@ pub struct NewEnvironmentVersion {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewSchemaVersion {
     pub id: SchemaId,
-    /// The number of the version.
     pub version: SchemaVersion,
     /// Whether this version created the schema.
     pub first: bool,
@@ -115,10 +113,8 @@ pub struct NewSchemaVersion {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NewConfigVersion {
     pub id: ConfigId,
-    /// The number of the version.
     pub version: Version,
     pub kind: ChangeKind,
-    /// The binding of the config.
     pub binding: Option<Binding>,
     /// The schema version that the document satisfies.
     pub schema: Option<SchemaRef>,
@@ -134,8 +130,8 @@ pub struct NewConfigVersion {
     /// Whether the binding is inherited from the base.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_binding: bool,
-    /// The schemas of the configs with the same key in this environment and in those above and below it (see
-    /// [`State::near`](crate::State::near)).
+    /// The schemas that configs with the same key follow: in this environment, in its bases, and in the environments
+    /// that inherit from it (see [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
 }
@@ -155,8 +151,8 @@ pub struct ConfigTombstone {
     pub version: Version,
     pub created_at: Timestamp,
     pub message: Message,
-    /// The schemas of the configs with the same key in this environment and in those above and below it (see
-    /// [`State::near`](crate::State::near)).
+    /// The schemas that configs with the same key follow: in this environment, in its bases, and in the environments
+    /// that inherit from it (see [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
 }

@@ -1,8 +1,8 @@
 //! Format versions. They let members of two consecutive releases form one cluster.
 //!
 //! A cluster has one *active version*. The active version never decreases, and is raised only when all members support
-//! the next version. Until then, no node proposes a command that the older release cannot decode, so every member can
-//! still be downgraded.
+//! the next version. Until it is raised, no node proposes a command that the older release cannot decode, so every
+//! member can still be downgraded.
 
 use crate::{
     AdmissionRequest, BindingChange, ChangeKind, Command, ConfigWrite, DeletionRequest, LayerMode, Operation,
@@ -30,7 +30,7 @@ pub(crate) fn is_format_version_min(version: &u32) -> bool {
 }
 
 impl Command {
-    /// The oldest format version that supports the command in this form.
+    /// The oldest format version that supports this command with all the features that it uses.
     pub fn format_version(&self) -> u32 {
         let is_of_version_2 = match self {
             Self::DefineEnvironment(_)

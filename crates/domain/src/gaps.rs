@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 #[serde(transparent)]
 pub struct NumberGaps(Box<[NumberGap]>);
 
-/// The numbers on both sides of a gap.
+/// A gap, given by the numbers just before and just after it.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 struct NumberGap {
-    /// The last number before the gap; 0 if the series begins after it.
+    /// The last number before the gap; 0 if the series begins after the gap.
     after: u64,
     /// The first number after the gap.
     next: u64,

@@ -1,4 +1,5 @@
-//! Layers: the parts of a document from each environment in a chain.
+//! Layers. A layer is the part of a document that one environment contributes. The layers of an environment and of its
+//! bases combine into the *effective document*.
 
 use crate::limits::SCHEMA_HOLD_MS;
 use crate::{RequestId, Revision, Timestamp, Version};
@@ -8,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LayerMode {
-    /// The layer is the whole document. The only mode without a base.
+    /// The layer is the whole document. An environment without a base allows only this mode.
     #[default]
     Replace,
     /// The layer is a merge patch (RFC 7396) for the base's document.
@@ -27,7 +28,6 @@ impl LayerMode {
         }
     }
 
-    /// Whether it is [`Self::Replace`].
     pub fn is_replace(&self) -> bool {
         *self == Self::Replace
     }
@@ -51,7 +51,7 @@ pub struct LayerTag {
     pub revision: Revision,
 }
 
-/// A hold on changes to layers: while one request changes a base, other requests wait.
+/// A short lock on a project: while one request changes layers or bases, config changes by other requests must wait.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct LayersHold {
     /// When it began.
@@ -61,8 +61,8 @@ pub struct LayersHold {
 }
 
 impl LayersHold {
-    /// Whether a change by this request must wait at the time `at`. Like a hold on a schema, the hold also covers times
-    /// shortly before its start.
+    /// Whether a change by this request must wait at the time `at`. The hold also covers times shortly before its
+    /// start, because the clocks of nodes differ.
     pub fn holds(&self, request_id: &RequestId, at: Timestamp) -> bool {
         self.request_id != *request_id && at.0.abs_diff(self.at.0) < SCHEMA_HOLD_MS.unsigned_abs()
     }

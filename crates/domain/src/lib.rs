@@ -6,7 +6,7 @@
 //! apply the same commands therefore have the same state.
 //!
 //! Terms: a *project* owns *environments*, *schemas* and *API keys*. An environment holds *configs*: JSON
-//! documents under a key. The *revision* counts the accepted commands of the whole cluster, the *version*
+//! documents under a key. The *revision* counts the accepted commands of the whole cluster. The *version*
 //! counts the changes to one config. The *archive* holds the document bodies, schema bodies and audit
 //! entries, which the state does not carry.
 

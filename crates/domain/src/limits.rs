@@ -39,7 +39,7 @@ pub const KEY_LABEL_BYTES_MAX: usize = 100;
 pub const REQUEST_ID_BYTES_MAX: usize = 128;
 /// Length of a trace id (W3C trace context), in bytes.
 pub const TRACE_ID_BYTES: usize = 32;
-/// Default quota of API keys in one project, and limit of API keys of the platform.
+/// Default quota of API keys in one project. Also the maximum number of platform API keys.
 pub const API_KEYS_PER_PROJECT_DEFAULT: u64 = 1000;
 /// Default quota of live documents in one project.
 pub const DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
@@ -48,7 +48,7 @@ pub const BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
 /// Default quota for the history of one project, in bytes, excluding the current documents. Applies if the project sets
 /// neither a history quota nor a quota of document bytes.
 pub const HISTORY_BYTES_PER_PROJECT_DEFAULT: u64 = 16 * 1024 * 1024 * 1024;
-/// Lower bound of a history quota that is derived from the quota of document bytes, in bytes.
+/// Minimum history quota, in bytes, if that quota is derived from the quota of document bytes.
 pub const HISTORY_BYTES_PER_PROJECT_MIN: u64 = 16 * 1024 * 1024;
 /// The derived history quota is the quota of document bytes times this factor.
 pub const HISTORY_BYTES_PER_DOCUMENT_BYTE: u64 = 8;
@@ -86,9 +86,9 @@ pub const API_KEY_OVERLAP_MS_MAX: u64 = 30 * 24 * 60 * 60 * 1000;
 pub const API_KEY_OVERLAP_MS_DEFAULT: u64 = 24 * 60 * 60 * 1000;
 /// Maximum number of environments in one project.
 pub const ENVIRONMENTS_PER_PROJECT_MAX: usize = 1000;
-/// Maximum number of environments in a chain: an environment, its base, and the bases below.
+/// Maximum number of environments in a chain: an environment, its base, the base of that base, and so on.
 pub const ENVIRONMENTS_PER_CHAIN_MAX: usize = 4;
-/// Maximum number of environments in a tree: a root and all environments above it.
+/// Maximum number of environments in a tree: a root environment and all environments that inherit from it.
 pub const ENVIRONMENTS_PER_TREE_MAX: usize = 64;
 /// Maximum number of changes to the base of one environment. Reads at earlier revisions need every earlier base.
 pub const BASE_LINKS_MAX: usize = 1000;
@@ -98,8 +98,8 @@ pub const EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 pub const SCHEMAS_PER_PROJECT_MAX: usize = 10_000;
 /// Maximum length of an address of a member, in bytes.
 pub const MEMBER_ADDRESS_BYTES_MAX: usize = 255;
-/// Number of extra revisions that a restore skips, beyond those that a client may have seen. It exceeds the number of
-/// revisions whose changes are retained, so no watch can resume across a restore.
+/// Number of extra revisions that a restore skips, beyond those that a client may have seen. A node retains the changes
+/// of fewer revisions than this, so no watch can resume across a restore.
 pub const RESTORED_REVISIONS_SKIPPED: u64 = 1 << 24;
 /// Maximum number of members of a cluster, including those without a vote.
 pub const MEMBERS_MAX: usize = 7;
@@ -114,8 +114,8 @@ pub const RECEIPT_LIFETIME_MS: i64 = 24 * 60 * 60 * 1000;
 /// Maximum number of stored receipts of one project, or of the platform. Beyond this limit, the oldest receipts are
 /// evicted.
 pub const ANSWERS_PER_PROJECT_MAX: usize = 10_000;
-/// Maximum number of stored receipts in total. Beyond this limit, the oldest receipts of the project with the most
-/// receipts are evicted.
+/// Maximum number of stored receipts in total. Beyond this limit, the project with the most receipts loses its oldest
+/// receipts.
 pub const ANSWERS_MAX: usize = 100_000;
 /// Maximum number of expired receipts that one command removes.
 pub const ANSWERS_CLEARED_MAX: usize = 8;
@@ -126,8 +126,8 @@ pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = 255;
 pub const EMAIL_BYTES_MAX: usize = 254;
 /// Maximum length of the part before the `@`, in bytes (RFC 5321 section 4.5.3.1.1).
 pub const EMAIL_LOCAL_BYTES_MAX: usize = 64;
-/// Maximum number of grants of one user in a token and in a command. If a user has more, the grants are looked up
-/// instead of being read from the token.
+/// Maximum number of a user's grants that an access token or a command carries. If a user has more, the grants are
+/// looked up instead of being read from the token.
 pub const GRANTS_MAX: usize = 64;
 /// Maximum number of users with an epoch in the replicated state.
 pub const EPOCHS_MAX: usize = 1_000_000;

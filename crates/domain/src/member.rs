@@ -73,15 +73,14 @@ pub struct NewMember {
 /// A node that may join the cluster.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Admission {
-    /// The node.
     pub member: NewMember,
-    /// Whether it gets no vote.
+    /// Whether the node joins as a learner, without a vote.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub learner: bool,
 }
 
-/// The newest accepted changes to the members. If the Raft membership lacks one of them, the change was interrupted,
-/// and the leader finishes it. Recorded only in format version 2 and later.
+/// The most recent admission and retirement. If the Raft membership does not reflect one of them, that change was
+/// interrupted, and the leader finishes it. Recorded only in format version 2 and later.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct MemberChanges {
     /// The member that was retired last.

@@ -22,8 +22,8 @@ pub struct NameError {
     pub pattern: &'static str,
 }
 
-/// Whether the text is a label: its first and last character are lower-case letters or digits, and the
-/// characters between may also be one of `extra`.
+/// Whether the text is a label: its first and last character are lower-case letters or digits, and the other characters
+/// may also come from `extra`.
 fn is_label(text: &str, bytes_max: usize, extra: &[u8]) -> bool {
     let edge = |byte: &u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
     let bytes = text.as_bytes();
@@ -237,8 +237,8 @@ impl ConfigKey {
     }
 
     /// The smallest key that starts with `prefix`; `None` if there is none. A prefix that is not a key
-    /// itself, such as `app.`, is padded with `+`, the smallest character, and ends with `0`, the smallest
-    /// letter or digit.
+    /// itself, such as `app.`, is padded with `+` (the smallest character), and then `0` (the smallest letter or digit)
+    /// is appended.
     pub fn least_with(prefix: &str) -> Option<Self> {
         let filled = || Self::parse(&format!("{prefix:+<width$}0", width = CONFIG_KEY_BYTES_MAX - 1));
         Self::parse(prefix).or_else(|_| filled()).or_else(|_| Self::parse(&format!("{prefix}0"))).ok()

@@ -41,8 +41,8 @@ counter!(
 );
 
 counter!(
-    /// A counter for each user, starting at 0. It is raised whenever rights or sessions of the user are revoked. Rights
-    /// that were resolved in an earlier epoch are no longer accepted.
+    /// A counter for each user, starting at 0. It is raised whenever rights or sessions of the user are revoked. Grants
+    /// that were looked up in an earlier epoch are no longer accepted.
     Epoch
 );
 

@@ -28,7 +28,6 @@ pub enum Outcome {
     Rejected {
         /// The revision of the state that rejected the command.
         revision: Revision,
-        /// The reason.
         rejection: Rejection,
     },
 }

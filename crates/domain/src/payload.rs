@@ -9,8 +9,8 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A write of a whole document, alone or in a transaction. The document satisfies the schema version `checked`, the
-/// version that the binding resolved to at the time of the check.
+/// A write of a whole document, alone or in a transaction. The proposer has validated the document against the schema
+/// version `checked`. The binding resolved to that version at the time of the validation.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigWrite {
     pub id: ConfigId,
@@ -22,7 +22,7 @@ pub struct ConfigWrite {
     pub checked: Option<SchemaRef>,
     pub expected: Precondition,
     pub kind: ChangeKind,
-    /// Whether to create no version if the document and the binding are unchanged.
+    /// If true, a write that changes neither the document nor the binding creates no new version.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keep_same: bool,
     /// How the document combines with the base's document. A write that hides a config has an empty document.
@@ -70,9 +70,9 @@ pub struct SchemaUpdate {
     pub dialect: Dialect,
     /// The new mode; `None` keeps the current mode.
     pub mode: Option<SchemaMode>,
-    /// The version that must be the newest; `None` for any.
+    /// Precondition: the schema's newest version must be this one. `None` means no precondition.
     pub expected: Option<SchemaVersion>,
-    /// The revision at which all documents that follow the schema satisfied the new version.
+    /// The revision at which the documents that follow the schema were validated against the new version.
     pub checked: Revision,
     /// The schema versions that the new version refers to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -32,33 +32,34 @@ pub struct Quotas {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_bytes: Option<u64>,
     /// Effective documents. A layer counts once for its own environment and once for each environment that inherits it.
-    /// This quota limits only changes to environments with a base, and to their bases.
+    /// This quota applies only to changes in environments that have a base or are a base.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub effective_documents: Option<u64>,
 }
 
 impl Quotas {
-    /// The effective quota of live documents.
+    /// The quota of live documents, or its default.
     pub fn documents(&self) -> u64 {
         self.documents.unwrap_or(DOCUMENTS_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of live documents, in bytes.
+    /// The size quota of live documents in bytes, or its default.
     pub fn bytes(&self) -> u64 {
         self.bytes.unwrap_or(BYTES_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of API keys.
+    /// The quota of API keys, or its default.
     pub fn api_keys(&self) -> u64 {
         self.api_keys.unwrap_or(API_KEYS_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of watchers on each node.
+    /// The quota of watchers on each node, or its default.
     pub fn watchers(&self) -> u64 {
         self.watchers.unwrap_or(WATCHERS_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of history, in bytes. Derived from the quota of document bytes unless it is set.
+    /// The size quota of the history, in bytes. If the project sets none, it is derived from the quota of document
+    /// bytes.
     pub fn history_bytes(&self) -> u64 {
         self.history_bytes.unwrap_or_else(|| {
             let many = self.bytes().saturating_mul(HISTORY_BYTES_PER_DOCUMENT_BYTE);
@@ -66,22 +67,22 @@ impl Quotas {
         })
     }
 
-    /// The effective quota of versions in the history.
+    /// The quota of versions in the history, or its default.
     pub fn history_versions(&self) -> u64 {
         self.history_versions.unwrap_or(HISTORY_VERSIONS_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of schema versions.
+    /// The quota of schema versions, or its default.
     pub fn schema_versions(&self) -> u64 {
         self.schema_versions.unwrap_or(SCHEMA_VERSIONS_PER_PROJECT_DEFAULT)
     }
 
-    /// The effective quota of schema versions, in bytes.
+    /// The size quota of schema versions in bytes, or its default.
     pub fn schema_bytes(&self) -> u64 {
         self.schema_bytes.unwrap_or(SCHEMA_BYTES_PER_PROJECT_DEFAULT)
     }
 
-    /// The quota that applies to effective documents.
+    /// The quota of effective documents, or its default.
     pub fn effective_documents(&self) -> u64 {
         self.effective_documents.unwrap_or(EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT)
     }
@@ -123,7 +124,6 @@ impl Retention {
 
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct HistorySize {
-    /// Number of versions.
     pub versions: u64,
     /// The size of these versions in bytes, including [`HISTORY_ROW_BYTES`] for each.
     pub bytes: u64,
@@ -148,6 +148,6 @@ pub struct Usage {
     pub schema_versions: u64,
     /// Size of all schema versions, in bytes.
     pub schema_bytes: u64,
-    /// The number of inherited layers. A layer counts once for each environment above its own.
+    /// The number of inherited layers. A layer counts once for each environment that inherits it.
     pub inherited: u64,
 }

@@ -38,7 +38,7 @@ pub enum Limit {
     RetentionVersions,
     /// The retention in milliseconds.
     RetentionAgeMs,
-    /// The overlap of a rotation, in milliseconds.
+    /// How long the previous secret of a rotated API key stays valid, in milliseconds.
     OverlapMs,
     /// Operations of a transaction.
     OperationsPerTransaction,
@@ -50,9 +50,9 @@ pub enum Limit {
     Epochs,
     /// Users whose epochs one command raises.
     EpochsRaised,
-    /// Environments of a chain.
+    /// Environments in a chain: an environment, its base, and so on.
     EnvironmentsPerChain,
-    /// Environments of a tree.
+    /// Environments in a tree: a root environment and all that inherit from it.
     EnvironmentsPerTree,
     /// Changes to the base of one environment.
     BaseChanges,
@@ -129,7 +129,7 @@ pub enum Rejection {
     #[error("{0}")]
     Denied(Denial),
     /// The command would issue or control an API key with permissions that the principal does not have.
-    #[error("an API key cannot grant more than its creator has")]
+    #[error("an API key cannot have more permissions than its creator")]
     GrantExceedsOwn,
     /// The cluster already has an id.
     #[error("the cluster is already bootstrapped")]
@@ -164,7 +164,7 @@ pub enum Rejection {
         version: Option<SchemaVersion>,
     },
     /// Configs are bound to the schema.
-    #[error("schema {} is bound to {bound_documents} documents", .id.name)]
+    #[error("{bound_documents} documents are bound to schema {}", .id.name)]
     SchemaInUse {
         id: SchemaId,
         /// The number of configs that are bound to it.
@@ -183,7 +183,7 @@ pub enum Rejection {
     /// checks again and retries.
     #[error("the schema of {0} changed during the check")]
     CheckOutdated(ConfigId),
-    /// A document that follows the schema was written after the check of the new schema version. The caller
+    /// After the new schema version was checked, another request wrote a document that follows the schema. The caller
     /// checks again and retries.
     #[error("documents bound to schema {} changed during the check", .0.name)]
     BoundDocumentsChanged(SchemaId),
@@ -208,7 +208,6 @@ pub enum Rejection {
     Operation {
         /// The index of the operation, from 0.
         operation: u32,
-        /// The reason.
         rejection: Box<Rejection>,
     },
     /// Two operations of a transaction concern the same config.
@@ -259,7 +258,7 @@ pub enum Rejection {
     },
     /// A reference of the schema now resolves to another version, or forms a cycle. The caller resolves the references
     /// again and retries.
-    #[error("what schema {} refers to changed during the check", .0.name)]
+    #[error("a schema referenced by schema {} changed during the check", .0.name)]
     ReferencesOutdated(SchemaId),
     /// Writes of documents that follow the schema are blocked while the schema is being changed. The caller waits and
     /// retries.
@@ -278,7 +277,7 @@ pub enum Rejection {
     #[error("project {} has no environment {} to use as a base", .0.project, .0.name)]
     BaseUnknown(EnvironmentId),
     /// The environment would be its own base, directly or indirectly.
-    #[error("environment {} would be a base of itself", .0.name)]
+    #[error("environment {} would be its own base", .0.name)]
     BaseCycle(EnvironmentId),
     /// Other environments have this one as their base.
     #[error("environment {} is the base of {}", .id.name, environments(.by))]
@@ -294,12 +293,13 @@ pub enum Rejection {
     #[error("config {0} is inherited from the base; hide it instead")]
     Inherited(ConfigId),
     /// A layer with the config's key, a base or a schema changed after the check. The caller checks again and retries.
-    #[error("layers near {0} changed during the check")]
+    #[error("a layer, base or schema that affects {0} changed during the check")]
     LayersChanged(ConfigId),
     /// A layer, a base or a schema changed after the base change was checked. The caller checks again and retries.
-    #[error("layers near environment {} changed during the check", .0.name)]
+    #[error("a layer, base or schema related to environment {} changed during the check", .0.name)]
     TreeChanged(EnvironmentId),
-    /// Another request is changing a base and blocks changes to layers. The caller waits and retries.
+    /// Another request is changing layers or bases, and blocks config changes in the project. The caller waits and
+    /// retries.
     #[error("a base in project {0} is being changed")]
     LayersHeld(ProjectName),
 }

@@ -1,8 +1,9 @@
 //! Roles, and the rights that they give a user.
 //!
-//! Role assignments are not part of the replicated state. A request of a user carries the resolved grants and the
-//! user's epoch at that time. The epoch is a counter that is raised when rights are revoked. The state stores only the
-//! current epoch of each user, and refuses grants that were resolved before that epoch.
+//! Role assignments are not part of the replicated state. Instead, a user's grants are looked up (*resolved*)
+//! beforehand. The request carries these grants, and the user's epoch at the time of the lookup. The epoch is a counter
+//! that is raised when rights are revoked. The state stores only the current epoch of each user, and refuses grants
+//! that were resolved before that epoch.
 
 use crate::access::{Permission, Scope};
 use crate::{EnvironmentName, Epoch, ProjectName, Revision, RoleName};
@@ -47,7 +48,7 @@ impl BuiltInRole {
     }
 }
 
-/// The permissions of one role in one scope. Part of stored commands: fields are only added.
+/// The permissions of one role in one scope. This type is part of stored commands, so fields may only be added.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Grant {
     /// The role that gives the permissions; for information only.

@@ -17,7 +17,7 @@ pub enum CompactError {
 }
 
 /// Checks that `text` is one JSON value without duplicate members, and removes insignificant white space. Numbers,
-/// strings and names keep their text. Arrays and objects are nested at most `nesting_max` levels.
+/// strings and names keep their text. Fails if arrays and objects are nested deeper than `nesting_max` levels.
 pub fn compact(text: &str, nesting_max: usize) -> Result<String, CompactError> {
     let compacted = strip(text, nesting_max).ok_or(CompactError::TooDeep)?;
     let mut deserializer = serde_json::Deserializer::from_str(&compacted);

@@ -4,7 +4,6 @@ use crate::number;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// The text of `null`.
 const NULL: &str = "null";
 
 /// A JSON value.
@@ -47,7 +46,6 @@ impl JsonNode<'_> {
         JsonNode::Scalar(NULL)
     }
 
-    /// Whether it is `null`.
     pub fn is_null(&self) -> bool {
         matches!(self, JsonNode::Scalar(text) if *text == NULL)
     }
@@ -139,7 +137,7 @@ fn same_members(a: &[JsonMember<'_>], b: &[JsonMember<'_>], compare: Compare) ->
     a.iter().all(|member| by_name.get(&member.name()).is_some_and(|b| member.value.same(b, compare)))
 }
 
-/// Whether two scalars with different texts are equal.
+/// Whether two scalars with different texts have the same value.
 fn equal(a: &str, b: &str) -> bool {
     match (a.starts_with('"'), b.starts_with('"')) {
         (true, true) => decoded(a) == decoded(b),

@@ -59,7 +59,6 @@ pub enum PatchError {
         operation: usize,
         /// The path of the operation.
         pointer: String,
-        /// The reason.
         message: String,
     },
     /// The document would be nested too deeply.
@@ -163,7 +162,7 @@ fn malformed(operation: Option<usize>, member: &str, message: String) -> PatchEr
 pub struct PatchedDocument<'a> {
     root: JsonNode<'a>,
     limits: PatchLimits,
-    /// An upper bound of the length of the text. The length is only measured when the bound exceeds the
+    /// An upper bound on the length of the text. The exact length is measured only when this bound exceeds the size
     /// limit.
     bytes_at_most: usize,
 }

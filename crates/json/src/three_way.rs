@@ -50,8 +50,8 @@ pub struct ThreeWayMerge {
 }
 
 impl ThreeWayMerge {
-    /// A merge that does not change the values at the pointers `excluded`. Fails with the first malformed pointer and
-    /// the violated rule.
+    /// Creates a merge that leaves the values at the pointers `excluded` unchanged. If a pointer is malformed, returns
+    /// that pointer and the rule that it breaks.
     pub fn new(
         excluded: BTreeSet<String>,
         prefer: Option<MergeSide>,

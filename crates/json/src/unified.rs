@@ -5,13 +5,13 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// Maximum total number of lines in both documents for which a minimal diff is computed. Above this limit, everything
-/// between the common prefix and the common suffix counts as changed.
+/// A minimal diff is computed only if both documents together have at most this many lines. Above this limit,
+/// everything between the common prefix and the common suffix counts as changed.
 const LINES_COMPARED_MAX: usize = 4000;
 /// Maximum length of a diff, in bytes. A longer diff is truncated at the end of a line.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
-/// Maximum size of an indented text of a document, in bytes. A larger document is not indented, because deep nesting
-/// would fill the memory.
+/// Maximum size of an indented text of a document, in bytes. A larger document is not indented, because indenting
+/// deeply nested values could exhaust the memory.
 const INDENTED_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Number of spaces for each level.
 const INDENT: usize = 2;

@@ -1,6 +1,6 @@
 # Number of pods. Pods beyond initialMembers wait until they are added: see docs/kubernetes.md in the repository.
 replicas: 3
-# Number of members that form the cluster, at most replicas. Do not change it when you scale.
+# Number of members that form the cluster at its first start; at most replicas. Do not change it when you scale.
 initialMembers: 3
 # The cluster id. It cannot be changed later. Default: the namespace and the name of the release.
 clusterId: ""
@@ -56,7 +56,7 @@ backup:
   # A volume to which every pod can write, such as {persistentVolumeClaim: {claimName: backups}} or {nfs: {…}}. The
   # leader writes the backups. Default: no backups.
   volume: {}
-  # An S3 bucket instead of a volume, such as s3://backups/prod. Its credentials, region and endpoint are in extraEnv,
+  # An S3 bucket instead of a volume, such as s3://backups/prod. Set its credentials, region and endpoint in extraEnv,
   # for example AWS_REGION.
   bucket: ""
   # A Secret with a key file backup.key, to encrypt the backups. Default: no encryption.
@@ -67,8 +67,8 @@ backup:
   incrementSeconds: 5
   # Number of backups to keep.
   keep: 7
-  # The backup that a new Helm release restores: a file name in the volume or bucket, or a cluster id, which selects the
-  # newest backed-up state of that cluster. See docs/kubernetes.md.
+  # The backup that a new Helm release restores: a file name in the volume or bucket, or a cluster id. A cluster id
+  # selects the newest backed-up state of that cluster. See docs/kubernetes.md.
   restoreFrom: ""
 
 persistence:

@@ -1,4 +1,4 @@
-//! Unread responses: HTTP/2 streams with a window of one byte.
+//! An attack that never reads its responses: HTTP/2 streams with a flow-control window of one byte.
 
 use crate::flood::{Stop, connect, until_over};
 use crate::tally::Tally;

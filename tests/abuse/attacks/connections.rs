@@ -1,4 +1,4 @@
-//! Idle and slow connections.
+//! Attacks with idle and slow connections.
 
 use crate::flood::{H2_PREFACE, OpenConnections, Stop, over};
 use crate::tally::Tally;
@@ -64,8 +64,8 @@ pub async fn slow_bodies(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Ve
     Vec::new()
 }
 
-/// Silent connections at every member's peer port. After the measurement of the other tenant, a member is
-/// killed and restarted while they are open.
+/// Opens connections to every member's peer port and sends nothing. After the other tenant's measurement, kills and
+/// restarts a member while the connections are still open.
 pub async fn peer_port(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let (done, held) = tokio::sync::watch::channel(false);
     let count = spread(&bed, SILENT_PEERS);

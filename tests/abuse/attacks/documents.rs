@@ -1,4 +1,4 @@
-//! The largest documents at the highest rate.
+//! An attack that writes documents of the maximum size as fast as possible.
 
 use crate::flood::{Stop, client, flood};
 use crate::tally::Tally;

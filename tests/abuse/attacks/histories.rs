@@ -1,4 +1,4 @@
-//! Growing histories.
+//! Attacks that fill the disks with versions of one config or one schema.
 
 use crate::flood::{Stop, client, flood};
 use crate::tally::Tally;

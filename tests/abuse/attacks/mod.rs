@@ -42,18 +42,18 @@ macro_rules! attacks {
 }
 
 attacks! {
-    short "schemas" schemas::register: "schemas whose check doubles with every level, hidden from a guard by $id, $ref, $schema",
+    short "schemas" schemas::register: "schemas whose cost doubles per level, disguised with $id, $ref, $schema",
     short "large-checks" schemas::check: "1,900 alternatives against arrays of a megabyte, eight at a time",
-    short "sign-ins" sign_ins::wrong: "wrong sign-ins of random addresses from the neighbour's network",
+    short "sign-ins" sign_ins::wrong: "failed sign-ins with random e-mail addresses, from the neighbour's network",
     long "refresh-tokens" sign_ins::made_up: "invalid refresh tokens from the neighbour's network",
-    short "idle-http2" connections::idle_http2: "idle HTTP/2 connections from one address, as many as the limit of files allows",
+    short "idle-http2" connections::idle_http2: "idle HTTP/2 connections from one address, up to the open-file limit",
     long "idle-http1" connections::idle_http1: "connections that send a request byte by byte",
     long "slow-bodies" connections::slow_bodies: "authorised requests that send their body byte by byte",
     short "unread-lists" answers::unread: "unread large lists, 100 streams on one connection",
     short "history" histories::history: "versions of one config against a small quota",
     long "schema-versions" histories::schema_versions: "versions of one schema against a small quota",
     short "idempotency" tables::idempotency: "changes, each with a new idempotency key",
-    short "slow-imports" tables::slow_imports: "imports by a key that only reads, line by line",
+    short "slow-imports" tables::slow_imports: "imports with a read-only API key, sent line by line",
     long "slow-exports" tables::slow_exports: "unread exports",
     short "watches" tables::watches: "as many watches as one viewer may open",
     short "refused" tables::refused: "refused requests, with a key and without",

@@ -9,9 +9,9 @@ use std::sync::Arc;
 const DRAFT_7: &str = "http://json-schema.org/draft-07/schema#";
 const DRAFT_2019: &str = "https://json-schema.org/draft/2019-09/schema";
 const DRAFT_2020: &str = "https://json-schema.org/draft/2020-12/schema";
-/// The schema depths to try. They are enough to block a node if every level doubles the work.
+/// The schema depths to try. They are deep enough to block a node if every level doubles the work.
 const LEVELS: [usize; 3] = [18, 28, 40];
-/// The number of constants that a value is compared with; `VALUES` is the number of values.
+/// The number of constants in the schema. Each of the `VALUES` values of a document is compared with them.
 const ALTERNATIVES: usize = 1900;
 const VALUES: usize = 200_000;
 const WORKERS: u64 = 8;

@@ -1,4 +1,4 @@
-//! Slots and tables that all tenants share: idempotency keys, imports and exports, watches, the audit.
+//! Attacks on resources that all tenants share: idempotency keys, imports and exports, watches, the audit.
 
 use crate::flood::{OpenConnections, Stop, client, connect, flood, until_over};
 use crate::neighbour::Neighbour;
@@ -17,12 +17,13 @@ const WATCHES: usize = 3_000;
 /// The receive buffer of a client that does not read, in bytes.
 const RECEIVES: u32 = 4096;
 
-/// Sends changes with idempotency keys continuously. The other tenant's key must still be stored afterwards.
+/// Sends changes with idempotency keys continuously. The other tenant's idempotency key must still be stored
+/// afterwards.
 pub async fn idempotency(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let neighbour = Project::create(bed.admin()).await;
     let mut faults = Vec::new();
     if let Err(why) = Neighbour::keyed(&neighbour, "the-neighbour", 1).await {
-        faults.push(format!("a keyed change by the neighbour: {why}"));
+        faults.push(format!("the neighbour's change with an idempotency key: {why}"));
     }
     let (http, nodes, hostile) = (client(2), bed.http.clone(), bed.hostile.clone());
     flood(WORKERS, &tally, &stop, move |worker, turn| {
@@ -68,7 +69,7 @@ pub async fn slow_imports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> V
     Vec::new()
 }
 
-/// Exports that are not read.
+/// Requests exports and never reads them.
 pub async fn slow_exports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let mut tasks = JoinSet::new();
     for number in 0..EXPORTS {
@@ -97,7 +98,7 @@ pub async fn slow_exports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> V
     Vec::new()
 }
 
-/// As many watches as possible, by one viewer at one node.
+/// Opens as many watches as possible on one node, with one read-only API key.
 pub async fn watches(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let to = &bed.http[0];
     let opening = format!(
@@ -111,7 +112,7 @@ pub async fn watches(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<St
     Vec::new()
 }
 
-/// Refused requests, each with an audit record.
+/// Sends requests that are refused, because refusals cause audit records.
 pub async fn refused(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let (http, nodes, hostile, viewer) =
         (client(2), bed.http.clone(), bed.hostile.clone(), bed.viewer.clone());

@@ -1,5 +1,5 @@
-//! The interface of a system under test: three nodes, and a client that performs one checked operation. It is
-//! independent of both protocols.
+//! The interface of a system under test: three nodes, and a client that performs one checked operation. The interface
+//! is the same for Guardian and etcd.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::settings::Endpoints;
 
-/// Time limit after the start until every node serves a linearizable read.
+/// Time limit for every node to serve a linearizable read.
 const READY_WITHIN: Duration = Duration::from_mins(1);
 
 /// The systems that are compared.
@@ -68,7 +68,6 @@ pub trait Cluster {
     fn system(&self) -> System;
     /// Process ids of the nodes.
     fn pids(&self) -> &[u32];
-    /// The number of nodes.
     fn nodes(&self) -> usize;
     /// Opens a new connection to node number `node`.
     fn connect(&self, node: usize) -> impl Future<Output = Result<Self::Client>>;
@@ -95,7 +94,7 @@ pub trait Cluster {
         Ok(())
     }
 
-    /// `count` connections, spread as `endpoints` says.
+    /// Opens `count` connections to the nodes that `endpoints` selects.
     async fn connect_clients(&self, endpoints: Endpoints, count: usize) -> Result<Vec<Self::Client>> {
         let mut nodes = Vec::new();
         for node in 0..self.nodes() {
@@ -121,7 +120,7 @@ pub fn authority(url: &str) -> Result<&str> {
         .with_context(|| format!("{url}: expected http://host:port"))
 }
 
-/// A connection without Nagle's delay.
+/// Opens a TCP connection with `TCP_NODELAY`.
 pub async fn dial(authority: &str) -> Result<TcpStream> {
     let stream = TcpStream::connect(authority).await.with_context(|| format!("connect to {authority}"))?;
     stream.set_nodelay(true)?;

@@ -32,7 +32,7 @@ pub struct Document {
 }
 
 impl Document {
-    /// The document between `before` and `after`, for instance the rest of a request body.
+    /// A document wrapped in the texts `before` and `after`, such as the surrounding parts of a request body.
     pub fn new(before: &str, after: &str) -> Self {
         let fixed = BEFORE_NOTE.len() + BEFORE_SEQUENCE.len() + BEFORE_KEY.len() + END.len();
         let note = "n".repeat(BYTES - fixed - SEQUENCE_DIGITS - KEY_DIGITS);
@@ -48,7 +48,7 @@ impl Document {
         Self { bytes: text.into_bytes(), content, sequence, key }
     }
 
-    /// The bytes to send for `key`, number `sequence`.
+    /// Writes `key` and `sequence` into the document, and returns the bytes to send.
     pub fn fill(&mut self, key: usize, sequence: u64) -> &[u8] {
         write_digits(&mut self.bytes[self.sequence.clone()], sequence, 16);
         write_digits(&mut self.bytes[self.key.clone()], key as u64, 10);
@@ -72,7 +72,7 @@ fn write_digits(place: &mut [u8], mut number: u64, base: u64) {
     }
 }
 
-/// Key number `key` as the last part of its name.
+/// The last part of the name of key number `key`.
 pub fn key_name(key: usize) -> String {
     format!("bench-{key:04}")
 }

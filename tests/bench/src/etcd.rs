@@ -1,8 +1,8 @@
 //! etcd through its v3 gRPC API: `Put` and `Range` on one HTTP/2 connection for each client.
 //!
 //! The messages are those of etcd 3.4's `rpc.proto` and `kv.proto`, cut down to the fields in use (unknown
-//! fields are skipped). The connection is hyper's own rather than tonic's `Channel`: one connection needs
-//! no queue in front of it, and the generator shares its cores with the servers.
+//! fields are skipped). The client uses a hyper connection directly instead of tonic's `Channel`. A single connection
+//! does not need the channel's queue, and the generator must save CPU because it shares its cores with the servers.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -195,7 +195,7 @@ impl EtcdClient {
         let request = RangeRequest { key: self.keys[key].clone(), serializable };
         let answer: RangeResponse = self.unary(RANGE, request).await?;
         let [found] = &answer.kvs[..] else { anyhow::bail!("{} values", answer.kvs.len()) };
-        ensure!(self.document.matches(key, &found.value), "the value differs from the last written one");
+        ensure!(self.document.matches(key, &found.value), "the value is not a document of this key");
         Ok(())
     }
 }

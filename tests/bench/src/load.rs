@@ -129,7 +129,7 @@ pub async fn measure<C: Client>(
     }
     sleep(window.settling).await;
     total.in_all = Usage::so_far(pids)?.since(at_first);
-    // The counters may cover slightly more than the window, so scale them.
+    // The counters may cover slightly more than the window, so scale them to its length.
     let scale = window.measured.as_secs_f64() / (after.at - before.at).as_secs_f64();
     total.seconds = window.measured.as_secs_f64();
     total.client_cpu_seconds = (after.client - before.client) * scale;
@@ -250,7 +250,7 @@ mod tests {
         assert_eq!(outcome.errors, 0);
         assert!((2..=80).contains(&outcome.latency_us.len()), "{}", outcome.latency_us.len());
         assert!(outcome.latency_us.min() >= 5_000);
-        assert!(outcome.operations >= outcome.latency_us.len(), "those of the warm-up count too");
+        assert!(outcome.operations >= outcome.latency_us.len(), "warm-up operations count too");
         Ok(())
     }
 

@@ -10,7 +10,7 @@ use crate::settings::{Endpoints, Settings};
 
 /// The number of nodes of each system.
 const NODES: f64 = 3.0;
-/// CPU of other processes above which a run counts as disturbed, in percent of one core.
+/// A run counts as disturbed if other processes use more CPU than this, in percent of one core.
 const BUSY_PERCENT: f64 = 30.0;
 
 /// One system under one load, all rounds together.
@@ -61,11 +61,11 @@ struct Numbers {
     p50_us: u64,
     p99_us: u64,
     max_us: u64,
-    /// CPU time of the three nodes together, with the background work after writes.
+    /// CPU time of the three nodes together, including the background work after writes.
     server_cpu_us_per_op: f64,
     /// CPU time of the load generator.
     client_cpu_us_per_op: f64,
-    /// Bytes that each node had written to disk, with the background work after writes.
+    /// Bytes that each node wrote to disk, including the background work after writes.
     written_bytes_per_op_and_node: f64,
     /// CPU of the load generator, in percent of one core.
     client_cpu_percent: f64,
@@ -102,7 +102,6 @@ struct Ratio {
     p99: f64,
 }
 
-/// One line of the table.
 #[derive(Debug, Serialize)]
 pub struct Row {
     operation: Operation,

@@ -55,13 +55,13 @@ pub struct Settings {
     /// Measure watches instead, with these numbers of watchers, such as `1,100,1000,10000`.
     #[arg(long, value_delimiter = ',')]
     pub watchers: Vec<usize>,
-    /// Measured seconds for each cell, system and round.
+    /// Measured seconds for each system, round and cell (one operation with one number of clients).
     #[arg(long, default_value_t = 4.0)]
     pub seconds: f64,
     /// Seconds of load before each measurement.
     #[arg(long, default_value_t = 1.0)]
     pub warm_up: f64,
-    /// Seconds after each load of writes in which background work still counts: checkpoints, the audit.
+    /// Seconds after each write load during which background work (checkpoints, the audit) is still measured.
     #[arg(long, default_value_t = 6.0)]
     pub settling: f64,
     /// How often the systems take turns in each cell.

@@ -45,7 +45,8 @@ pub struct Settings {
     /// How often writes without and with snapshots take turns.
     #[arg(long, default_value_t = 4)]
     pub turns: usize,
-    /// Also measure writes while a member gets the whole state. Takes half a minute longer for each size.
+    /// Also measure writes while a member receives a snapshot of the whole state. Takes half a minute longer for each
+    /// size.
     #[arg(long)]
     pub behind: bool,
 
@@ -95,7 +96,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
             during.add(with)?;
         }
         print(&revisions.to_string(), &before, &during);
-        println!("{:>10}   turns from {lowest:.2} to {highest:.2}", "");
+        println!("{:>10}   throughput ratio per turn: {lowest:.2} to {highest:.2}", "");
         if settings.behind {
             written += catch_up(&cluster, settings.clients, measured).await?;
         }

@@ -1,5 +1,5 @@
-//! The agent is killed repeatedly while its targets change. A reader never sees an incomplete file, or files of two
-//! revisions.
+//! The agent is killed repeatedly while its targets change. A reader never sees an incomplete file, or a mix of files
+//! from two revisions.
 
 use super::machine::{Machine, SOON};
 use guardian_client::api::{
@@ -34,7 +34,7 @@ fn put(key: &str, content: &Value) -> TransactionOperationBody {
     }
 }
 
-/// The number in a file, which must be complete.
+/// Reads the number in a file, and asserts that the file is complete.
 fn number(path: &Path) -> Option<u64> {
     let text = fs::read_to_string(path).ok()?;
     let value: Value =

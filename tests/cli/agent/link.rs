@@ -1,11 +1,12 @@
-//! The network between an agent and a cluster. It can be closed, drop all data, or lead to another cluster.
+//! The network between an agent and a cluster. A test can make it close connections, drop all data, or forward to
+//! another cluster.
 
 use std::net::SocketAddr;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-/// The handling of connections.
+/// What the link does with connections.
 #[derive(Clone, Copy, Debug)]
 pub enum Network {
     /// Connections are forwarded to this address.
@@ -48,7 +49,7 @@ impl Link {
         self.set(Network::Open(address(url)));
     }
 
-    /// Makes the port forward new connections to a URL. Open connections do not notice.
+    /// Makes the port forward new connections to a URL. Open connections are not affected.
     pub fn lead_only_new_to(&self, url: &str) {
         self.network.send_if_modified(|network| {
             *network = Network::Open(address(url));
@@ -61,7 +62,7 @@ fn address(url: &str) -> SocketAddr {
     url.trim_start_matches("http://").parse().expect("the address of a node")
 }
 
-/// Forwards bytes until the network changes. A black hole holds the connection until then.
+/// Forwards bytes until the network changes. A black hole keeps the connection open until then.
 async fn carry(mut client: TcpStream, mut network: watch::Receiver<Network>) {
     let now = *network.borrow_and_update();
     if let Network::Open(node) = now {

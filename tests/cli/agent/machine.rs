@@ -51,7 +51,7 @@ impl Machine {
         self.agent = Some(command.spawn().expect("the agent can be started"));
     }
 
-    /// Kills the agent at once.
+    /// Kills the agent immediately.
     pub fn kill(&mut self) {
         if let Some(mut agent) = self.agent.take() {
             agent.kill().expect("the agent can be killed");
@@ -70,7 +70,7 @@ impl Machine {
         until(&what, SOON, async || (self.text(file) == text).then_some(())).await;
     }
 
-    /// The copy of the last known good state on disk.
+    /// The path of the agent's on-disk copy of the last known good state.
     pub fn copy(&self) -> PathBuf {
         self.shell.path(&format!("agent.state/{}.default", self.shell.variable("GUARDIAN_PROJECT")))
     }
@@ -98,7 +98,7 @@ impl Machine {
         self.get(&format!("/api/v1/projects/{project}/environments/default/configs{path}")).await
     }
 
-    /// Waits until a target has a state, with a reason that contains this text. Returns its status.
+    /// Waits until the target `file` is in `state`, with a reason that contains `reason`. Returns the target's status.
     pub async fn is_in(&self, file: &str, state: &str, reason: &str) -> Value {
         until(&format!("{file} is {state}: {reason}"), SOON, async || {
             let (_, _, status) = self.get("/status").await?;

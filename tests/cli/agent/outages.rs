@@ -27,7 +27,7 @@ async fn an_agent_without_a_node_uses_its_last_known_good_state() {
     machine.kill();
     machine.link.set(Network::Closed);
     fs::remove_file(machine.shell.path("web.json")).expect("the file exists");
-    // The clock was changed by years in between.
+    // Simulate that the clock changed by years while the agent was down.
     assert!(Command::new("touch").args(["-d", "2035-01-01"]).arg(&copy).status().expect("touch").success());
     machine.start();
     machine.has("web.json", "1\n").await;
@@ -44,7 +44,7 @@ async fn an_agent_without_a_node_uses_its_last_known_good_state() {
         machine.text("log").contains("the copy is damaged").then_some(())
     })
     .await;
-    until("the agent does not serve it", SOON, async || {
+    until("the agent does not serve the damaged copy", SOON, async || {
         (machine.config("/web").await?.0 == 503).then_some(())
     })
     .await;

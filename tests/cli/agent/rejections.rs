@@ -1,4 +1,5 @@
-//! New content is rejected: the old content stays, with the reason in the status, until a later change is accepted.
+//! When the agent rejects new content, the old content stays until a later change is accepted. The status shows the
+//! reason.
 
 use super::machine::Machine;
 

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use testkit::TransportError;
 
-/// Timeout of a request. Longer than a node waits for a leader, shorter than the longest pause.
+/// Timeout of a request. It is longer than a node waits for a leader, and shorter than the longest SIGSTOP pause.
 const TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The number of changes acknowledged to any client.

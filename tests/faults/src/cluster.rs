@@ -25,7 +25,7 @@ const PEER_PORT: u16 = 9080;
 /// The required properties of a cluster.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ClusterOptions {
-    /// The nodes with a separate disk, and its size in MiB.
+    /// The nodes with a separate disk, and the size of each disk in MiB.
     pub disks: Option<(&'static [usize], u64)>,
     /// `raft.snapshot_every_entries`.
     pub snapshot_every: Option<u64>,
@@ -170,7 +170,7 @@ impl Cluster {
         match ready.await {
             Some(Ok(())) => Ok(()),
             Some(Err(status)) => {
-                bail!("{} ended instead of getting ready: {status}: {}", node.name(), last_line(node))
+                bail!("{} exited before it became ready: {status}: {}", node.name(), last_line(node))
             }
             None => bail!("{} did not become ready within {READY_WITHIN:?}", node.name()),
         }
@@ -224,7 +224,8 @@ impl Cluster {
         self.views().await.iter().flatten().map(term).max().unwrap_or_default()
     }
 
-    /// Waits until all nodes have the same revision; returns their audit heads. No client may write meanwhile.
+    /// Waits until all nodes have the same revision; returns the heads of their audit chains. No client may write
+    /// meanwhile.
     pub async fn heads(&self, within: Duration) -> anyhow::Result<Vec<String>> {
         try_until("all nodes are at one revision", within, async || {
             let views: Vec<Value> = self.views().await.into_iter().collect::<Option<_>>()?;

@@ -1,6 +1,6 @@
 //! A separate disk for a node: a file system in an image file, with simulated power cuts.
 //!
-//! The journal is written only every 300 s, so unflushed data is only in memory. A copy of the image
+//! The file system's journal is written only every 300 s, so unflushed data is only in memory. A copy of the image
 //! therefore contains what a disk contains after a power cut.
 
 use crate::network::PREFIX;

@@ -1,6 +1,6 @@
-//! Real faults on real `guardian server` processes: kills, pauses, partitions, disks that fail, fill up or
-//! lose power. Each scenario runs the clients of `proof` against three nodes and checks their history. Most
-//! scenarios need root; those that cannot run are reported.
+//! Real faults on real `guardian server` processes: kills, pauses, partitions, disks that fail, fill up or lose power.
+//! Each scenario runs the clients of `proof` against three nodes and checks their history. Most scenarios need root;
+//! scenarios that cannot run are reported as not run.
 
 mod caller;
 mod cluster;
@@ -53,7 +53,7 @@ struct Cli {
     /// Run only this part of the scenarios.
     #[arg(long, value_enum)]
     slice: Option<Slice>,
-    /// The seed of random choices. By default a random one, which is printed.
+    /// The seed of random choices. By default, a random seed is used and printed.
     #[arg(long)]
     seed: Option<u64>,
     /// How long each scenario injects faults, in seconds.
@@ -73,7 +73,7 @@ struct Cli {
 /// A part of the scenarios.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
 enum Slice {
-    /// Short versions of the most important scenarios, about three minutes.
+    /// Short versions of the most important scenarios. They take about three minutes.
     Ci,
 }
 
@@ -192,8 +192,8 @@ async fn one(scenario: &Scenario, conditions: &Conditions, unusable: &BTreeMap<T
         return Row::not_run(scenario.id, scenario.what, conditions.seed, why.clone());
     }
     let row = run::run(scenario, conditions).await;
-    // If disks ignore flushes, the logs can conflict so that nodes panic. The checker then cannot read the data, so it
-    // cannot find the lost writes that this control scenario must show.
+    // A control scenario must show lost writes. But if disks ignore flushes, the Raft logs can conflict and make nodes
+    // panic. The checker then cannot read the data and finds no lost writes, so the scenario is repeated once.
     if row.verdict == Verdict::Missed && row.violations.iter().any(|text| text.contains("panicked at")) {
         print(format_args!("{}: nodes panicked before the check; repeating the control once", scenario.id));
         return run::run(scenario, conditions).await;

@@ -1,7 +1,7 @@
 //! Network namespaces: one per node, joined by a bridge that the clients use too.
 //!
-//! A partition is a rule in a node's namespace that drops packets by the address of another node. Clients therefore
-//! always reach every node. Without the required privileges the nodes share the loopback interface and cannot be
+//! A partition is a rule in a node's namespace that drops packets from or to another node. Clients are not affected:
+//! they always reach every node. Without the required privileges the nodes share the loopback interface and cannot be
 //! isolated.
 
 use crate::shell::{run, run_now, try_now};

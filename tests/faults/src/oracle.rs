@@ -1,4 +1,4 @@
-//! The checks after everything is healed.
+//! The checks that run after all faults are healed.
 
 use crate::cluster::last_line;
 use crate::network::NODES;
@@ -21,7 +21,7 @@ pub struct CheckResult {
     pub lost: usize,
 }
 
-/// Runs all checks; adds the violations to those of the stage.
+/// Runs all checks; adds the violations to `stage.violations`.
 pub async fn judge(stage: &mut Stage) -> CheckResult {
     recovered(stage).await;
     if let Err(error) = stage.load.stop().await {

@@ -1,4 +1,4 @@
-//! Standard output; nothing else prints.
+//! Writes to standard output. No other module prints.
 
 use std::fmt::Display;
 use std::io::Write as _;

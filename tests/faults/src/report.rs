@@ -8,10 +8,10 @@ use std::time::Duration;
 pub enum Verdict {
     /// No violation.
     Held,
-    /// A control scenario, which must cause a violation: the checker detected the violation.
+    /// The checker detected the violation that a control scenario causes on purpose.
     Caught,
     Violated,
-    /// A control scenario: the checker did not detect the expected violation.
+    /// The checker missed the violation that a control scenario causes on purpose.
     Missed,
     /// The machine lacks a required tool.
     NotRun,
@@ -54,7 +54,6 @@ pub struct Row {
     pub violations: Vec<String>,
     /// Measurements, or the reason why the scenario was not run.
     pub notes: Vec<String>,
-    /// The duration in seconds.
     pub seconds: f64,
 }
 
@@ -82,7 +81,6 @@ impl Row {
         Self { seconds: time.as_secs_f64(), ..self }
     }
 
-    /// The line of text.
     pub fn line(&self) -> String {
         let Self { id, what, injected, operations, acknowledged, unknown, seconds, .. } = self;
         if self.verdict == Verdict::NotRun {
@@ -105,6 +103,5 @@ pub struct Report<'a> {
     pub seconds: u64,
     /// The program under test.
     pub binary: &'a str,
-    /// The scenarios.
     pub rows: &'a [Row],
 }

@@ -16,7 +16,6 @@ use testkit::try_until;
 /// A cluster under load, for fault injection.
 #[derive(Debug)]
 pub struct Stage {
-    /// The clients.
     pub load: Load,
     pub cluster: Cluster,
     /// The random source, from the seed.
@@ -38,7 +37,7 @@ impl Stage {
         self.notes.push(text.into());
     }
 
-    /// Records a violation unless `good`.
+    /// Records a violation if `good` is false.
     pub fn demand(&mut self, good: bool, what: impl FnOnce() -> String) {
         if !good {
             self.violations.push(what());

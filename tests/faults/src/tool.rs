@@ -54,7 +54,7 @@ impl Tool {
     }
 }
 
-/// The unavailable tools with reasons. Installs missing ones if permitted.
+/// The unavailable tools with reasons. Installs missing tools if permitted.
 pub fn unusable(wanted: &[Tool]) -> BTreeMap<Tool, String> {
     let mut found = BTreeMap::new();
     let root = rustix::process::geteuid().is_root();

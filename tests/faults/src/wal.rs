@@ -1,6 +1,7 @@
 //! Finds the records of a node's log by their checksums alone.
 //!
-//! This module relies only on the format that docs/adr/0002 and 0004 specify: a type, fields, and a CRC-32 of both.
+//! This module relies only on the format that docs/adr/0002 and 0004 specify: a type, fields, and a CRC-32 of the type
+//! and the fields.
 
 use anyhow::Context as _;
 use std::fs;
@@ -14,7 +15,6 @@ const VOTE_BYTES: usize = 18;
 const ID_BYTES: usize = 25;
 const CHECKSUM_BYTES: usize = 8;
 
-/// The kind of a record.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Kind {
     Vote,
@@ -45,7 +45,7 @@ fn is_log(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "wal")
 }
 
-/// All records of the above kinds, in order.
+/// All records of a known [`Kind`], in order.
 pub fn records(file: &[u8]) -> Vec<WalRecord> {
     let (mut found, mut at) = (Vec::new(), 0);
     while at < file.len() {

@@ -1,5 +1,5 @@
-//! Encoded commands: invalid bytes are refused, a decoded command is equal after encoding and decoding again,
-//! and applying a command never panics and changes nothing if it is refused.
+//! Encoded commands. Invalid bytes are refused. A decoded command survives a round trip through the encoding. Applying
+//! a command never panics, and a refused command changes nothing.
 
 use adapter_raft::codec::command::{decode_command, decode_outcome, encode_command, encode_outcome};
 use domain::{Actor, Command, ConfigWrite, Outcome, Precondition, Proposal, Row, State};

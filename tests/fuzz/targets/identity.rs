@@ -1,5 +1,5 @@
-//! The identity file of a data folder: whatever it contains, a node of another cluster refuses to start with
-//! the folder and does not change the file.
+//! The identity file of a data folder. Whatever the file contains, a node of another cluster refuses to start with that
+//! folder, and leaves the file unchanged.
 
 use crate::scratch;
 use adapter_raft::network::{PeerIdentity, PeerTls};
@@ -85,6 +85,6 @@ fn identity() {
         }
         assert_eq!(fs::read(&file).expect("the identity file exists"), bytes, "a refused file was changed");
         let others = fs::read_dir(dir.path()).expect("a folder").count();
-        assert_eq!(others, 2, "only the identity and the lock");
+        assert_eq!(others, 2, "the folder must contain only the identity file and the lock");
     });
 }

@@ -1,7 +1,7 @@
 //! Fuzz targets for all parsers of input from clients, peers and disks.
 //!
-//! One test per target. The crate documentation describes how they run. The README describes how to repeat
-//! one.
+//! One test per target. The documentation of the crate `fuzz` describes how the targets run. The README describes how
+//! to repeat a run.
 
 use std::alloc::System;
 
@@ -24,8 +24,8 @@ mod snapshot;
 mod wal;
 mod world;
 
-/// More memory than all targets need together. A parser that allocates from a length prefix before it has the bytes
-/// exceeds this limit, which ends the process.
+/// More memory than all targets need together. If a parser trusts a length prefix and allocates before it has the
+/// bytes, it exceeds this limit, and the process aborts.
 const MEMORY_BYTES_MAX: usize = 1536 * 1024 * 1024;
 
 #[global_allocator]

@@ -1,5 +1,5 @@
-//! Names and short texts: accepted exactly if they match the documented pattern, and equal after encoding and
-//! decoding.
+//! Names and short texts: they are accepted if and only if they match the documented pattern, and they survive a round
+//! trip through the encoding.
 
 use domain::limits::{DISPLAY_NAME_BYTES_MAX, KEY_LABEL_BYTES_MAX, MESSAGE_BYTES_MAX};
 use domain::{

@@ -34,7 +34,7 @@ fn quoted_number(tag: &str) -> Option<u64> {
     (*first == '"' && *last == '"' && canonical).then(|| number(&middle.iter().collect::<String>())).flatten()
 }
 
-/// The parts of a list between commas outside quotes.
+/// Splits a list at the commas that are outside quotes.
 fn listed(text: &str) -> Vec<String> {
     let (mut parts, mut quoted) = (vec![String::new()], false);
     for c in text.chars() {
@@ -171,7 +171,7 @@ fn check(world: &World, bytes: &[u8]) {
         12 => {
             for name in ["x-api-key", "authorization"] {
                 let Some(answer) = header(world, "GET", "/api/v1/cluster", name, value) else { continue };
-                // The request also has the administrator's key, so another credential conflicts.
+                // The request also has the administrator's key, so a second credential may be refused as a conflict.
                 assert!(matches!(answer.status, 200 | 400 | 401), "{name} {value:?}: {}", answer.status);
             }
         }

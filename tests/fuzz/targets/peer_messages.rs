@@ -1,5 +1,5 @@
-//! Protobuf messages of peers and of the log. They are refused, or decoded without loss and equal after
-//! encoding again.
+//! Protobuf messages of peers and of the log. Each message is either refused, or survives a round trip through the
+//! encoding without loss.
 
 use adapter_raft::codec::{DecodeError, proto};
 use adapter_raft::type_config::{RaftMembership, SnapshotMeta, StoredMembership, TypeConfig};
@@ -72,7 +72,7 @@ impl Tidy for proto::AppendRequest {
     }
 }
 
-/// Decodes a message as `M` and converts it to the type of openraft, without loss in either direction.
+/// Decodes a message as `M` and converts it to its openraft type, without loss in either direction.
 fn check_as<M, T>(bytes: &[u8], read: impl Fn(M) -> Result<T, DecodeError>, write: impl Fn(&T) -> M)
 where
     M: Message + Default + Clone + PartialEq + Tidy,

@@ -1,5 +1,5 @@
-//! Sequences of nearly valid requests: documented operations with names, headers and bodies that are valid,
-//! belong to another operation, or are invalid.
+//! Sequences of nearly valid requests: each calls a documented operation. Its names, headers and body may be valid,
+//! invalid, or taken from another operation.
 
 use crate::schemas::document;
 use crate::world::{Request, World};

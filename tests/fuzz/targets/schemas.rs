@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 /// Time limit for one input, even on a slow machine without optimisation.
 const TIME_MAX: Duration = Duration::from_secs(10);
-/// How deep composed schemas and documents are.
+/// Maximum nesting depth of generated schemas and documents.
 const DEPTH_MAX: usize = 5;
 
 const DIALECTS: [&str; 6] = [
@@ -175,7 +175,8 @@ async fn check(schema: &str, document: &str) {
 fn schemas() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
     Target::new("schemas").check(|bytes| {
-        // The input is either a schema and a document with an empty line between them, or a sequence of choices.
+        // The input is either a schema and a document with an empty line between them, or a sequence of choices for
+        // generating them.
         if bytes.starts_with(b"{") {
             let text = String::from_utf8_lossy(bytes);
             let (schema, document) = text.split_once("\n\n").unwrap_or((&text, "null"));

@@ -1,5 +1,5 @@
-//! Settings from a file, the environment and the command line. They are refused with a list of errors, or are
-//! within their limits.
+//! Settings from a file, the environment and the command line. They are either refused with a list of errors, or
+//! accepted with every value within its limits.
 
 use crate::scratch;
 use domain::{ClusterId, Timestamp};

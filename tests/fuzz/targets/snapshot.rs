@@ -1,5 +1,5 @@
-//! Snapshot files: damaged ones are refused and change nothing. Well-formed ones with invalid records never
-//! cause a panic, and are restored or refused as a whole.
+//! Snapshot files: damaged files are refused and change nothing. Well-formed files with invalid records never cause a
+//! panic, and are restored or refused as a whole.
 
 use crate::commands::settled_commands;
 use crate::scratch;
@@ -55,7 +55,7 @@ impl StoreFixture {
     fn install(&self, bytes: &[u8]) -> bool {
         scratch::write(&self.file(), bytes);
         let verified = snapshot::verify(&self.file());
-        // A read of only the beginning may not detect the damage, but never panics.
+        // Reading only the head of the file may miss the damage, but must never panic.
         let _ = snapshot::head(&self.file());
         let installed = self.store.install(&self.file());
         assert!(verified.is_ok() || installed.is_err(), "a damaged snapshot was installed");

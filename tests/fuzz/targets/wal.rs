@@ -1,4 +1,4 @@
-//! The log on disk after damage. It is refused, or contains exactly a prefix of the written records.
+//! Damaged Raft log files. The log is either refused, or contains exactly a prefix of the written records.
 
 use crate::scratch;
 use crate::snapshot::damaged;
@@ -141,7 +141,7 @@ impl LogFixture {
     }
 }
 
-/// A truncated file contains a prefix of the records, and at least as many as a shorter file.
+/// A truncated file contains a prefix of the records. A longer file never has fewer records than a shorter file.
 #[test]
 fn a_truncated_log_contains_a_prefix_of_the_records() {
     let runtime = runtime();

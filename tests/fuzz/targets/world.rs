@@ -107,7 +107,8 @@ impl World {
         world
     }
 
-    /// Resets the state to a project, a schema and two configs, one of which is bound and was changed once.
+    /// Resets the state to a project, a schema and two configs, one of which is bound to the schema and was changed
+    /// once.
     pub fn renew(&self) {
         let test = application_with(Arc::new(JsonSchemaEngine::new()));
         self.swap.replace(test.ports.clone());
@@ -223,7 +224,7 @@ fn judge(method: &str, route: &str, answer: &Answer) {
 
 fn unchanged_when_refused(answer: &Answer, safe: bool, before: &State, after: &State) {
     let rows = |state: &State| state.rows().collect::<Vec<Row>>();
-    // 202: the node began work on its own data.
+    // 202: the node started a task on its local data, which does not change the replicated state.
     if safe || answer.status >= 300 || answer.status == 202 {
         assert_eq!(after.revision(), before.revision(), "{}: {}", answer.request, answer.status);
         assert!(rows(after) == rows(before), "{}: {} changed the state", answer.request, answer.status);

@@ -1,4 +1,4 @@
-//! A client that checks every response against the contract.
+//! A client that checks every response against the API contract, `openapi.yaml`.
 
 use crate::openapi::{check_problem, contract};
 use crate::{Answer, EventStream, fresh_name, leaks};
@@ -27,7 +27,7 @@ impl From<reqwest::Error> for TransportError {
     }
 }
 
-/// A client of one node. Each test creates its own: connections belong to the runtime of a test.
+/// A client of one node. Each test creates its own client, because connections belong to the async runtime of one test.
 #[derive(Clone, Debug)]
 pub struct TestClient {
     http: reqwest::Client,
@@ -37,21 +37,21 @@ pub struct TestClient {
 }
 
 impl TestClient {
-    /// A client of the node at `url`, with an API key or without.
+    /// A client of the node at `url`, with or without an API key.
     pub fn new(url: &str, key: Option<&str>) -> Self {
         key.into_iter().for_each(leaks::secret);
         let http = reqwest::Client::builder().no_proxy().tcp_nodelay(true).build().expect("a client");
         Self { http, url: url.to_owned(), key: key.map(str::to_owned), timeout: TIMEOUT }
     }
 
-    /// The same node with another key.
+    /// A client of the same node, with another API key.
     #[must_use]
     pub fn with_key(&self, key: &str) -> Self {
         leaks::secret(key);
         Self { key: Some(key.to_owned()), ..self.clone() }
     }
 
-    /// The same node without a key.
+    /// A client of the same node, without an API key.
     #[must_use]
     pub fn anonymous(&self) -> Self {
         Self { key: None, ..self.clone() }
@@ -67,7 +67,6 @@ impl TestClient {
         &self.url
     }
 
-    /// The API key.
     pub fn key(&self) -> Option<&str> {
         self.key.as_deref()
     }

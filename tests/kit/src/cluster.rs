@@ -38,7 +38,7 @@ pub struct Options {
     pub database: Option<String>,
     /// Environment variables of every node.
     pub env: Vec<(&'static str, String)>,
-    /// Whether the cluster waits to start until no other cluster with this option is running in this process.
+    /// Clusters with this option run one at a time within a test process.
     pub alone: bool,
     /// Restores a backup on the first node, with these arguments of `guardian restore`. Empty for a new cluster.
     pub restore: Vec<String>,
@@ -84,7 +84,7 @@ impl TestCluster {
                 return cluster;
             }
             let taken = cluster.nodes.iter().any(|node| node.log_text().contains(PORT_TAKEN));
-            assert!(taken, "a node exited instead of getting ready");
+            assert!(taken, "a node exited before it became ready");
             turn = cluster.into_turn();
         }
         panic!("no free ports in {ATTEMPTS_MAX} attempts");
@@ -126,7 +126,7 @@ impl TestCluster {
         let mut settings = vec![
             ("http.listen".to_owned(), format!("127.0.0.1:{}", member.http)),
             ("peer.listen".to_owned(), format!("127.0.0.1:{}", member.peer)),
-            // Tests have no load balancer.
+            // Tests have no load balancer, so a stopping node need not wait for one.
             ("shutdown.lame_duck_ms".to_owned(), "0".to_owned()),
         ];
         settings.extend(self.settings.iter().cloned());
@@ -193,7 +193,6 @@ impl TestCluster {
         self.folder.path()
     }
 
-    /// The administrator key.
     pub fn admin_key(&self) -> &str {
         &self.admin_key
     }
@@ -252,7 +251,7 @@ impl TestCluster {
     pub async fn ready(&self, at: usize) {
         let client = self.client(at);
         wait::until(&format!("{} is ready", self.nodes[at].name()), READY_WITHIN, async || {
-            assert!(self.nodes[at].is_up(), "{} ended instead of getting ready", self.nodes[at].name());
+            assert!(self.nodes[at].is_up(), "{} exited before it became ready", self.nodes[at].name());
             is_ready(&client).await.then_some(())
         })
         .await;
@@ -278,7 +277,8 @@ impl TestCluster {
         answer.ok().filter(|answer| answer.status == 200).map(|answer| answer.json())
     }
 
-    /// Waits until every node has applied `revision` and returns the audit head, equal on all.
+    /// Waits until every node has applied `revision` and asserts that their audit chains have the same head. Returns
+    /// that head.
     pub async fn agreed_audit_head(&self, revision: u64) -> String {
         let mut heads = Vec::new();
         for (at, client) in self.clients().iter().enumerate() {

@@ -70,7 +70,6 @@ impl DevCluster {
         self.record["nodes"][at]["url"].as_str().expect("a node has a URL")
     }
 
-    /// The administrator key.
     pub fn api_key(&self) -> &str {
         self.record["api_key"].as_str().expect("there is a key")
     }

@@ -17,7 +17,6 @@ pub struct StreamEvent {
     pub event: String,
     /// The revision after which a watch may be resumed; not on every event.
     pub id: Option<u64>,
-    /// The data as text.
     pub text: String,
 }
 

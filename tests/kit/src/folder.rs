@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A folder of one cluster. When the test fails, it is kept until a later run.
+/// A folder of one cluster. If the test fails, the folder is kept until a later run removes it.
 #[derive(Debug)]
 pub struct RunFolder(PathBuf);
 

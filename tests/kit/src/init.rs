@@ -43,7 +43,7 @@ impl ClusterFiles<'_> {
         Ok(key.to_owned())
     }
 
-    /// Creates the files of a further member; returns the body of the request that adds it.
+    /// Creates the files of an additional member; returns the body of the request that adds it.
     pub fn add_member(&self, member: &MemberAddress) -> anyhow::Result<Value> {
         let output = self.run("add-member", "--cluster", std::slice::from_ref(member))?;
         let body = output.lines().find(|line| line.starts_with('{'));

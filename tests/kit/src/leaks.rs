@@ -1,6 +1,6 @@
-//! Leak detection. With `GUARDIAN_LEAKS_DIR` set, every secret of a run is written there, and so is every
-//! text that must not contain one: logs, metrics, errors, and the responses to reads. `scripts/leaks` then
-//! searches the texts for the secrets.
+//! Leak detection. If `GUARDIAN_LEAKS_DIR` is set, every secret of a run is written to that folder. So is every text
+//! that must not contain a secret: logs, metrics, errors, and the responses to reads. `scripts/leaks` then searches the
+//! texts for the secrets.
 
 use crate::Answer;
 use serde_json::Value;
@@ -28,7 +28,7 @@ const MEMBERS: [&str; 12] = [
     "secret",
     "token",
 ];
-/// The start of an API key and its minimum length; a displayed prefix is shorter.
+/// The prefix of an API key. `KEY_BYTES_MIN` tells a whole key from the shorter part of it that may be displayed.
 const KEY_PREFIX: &str = "gdn_";
 const KEY_BYTES_MIN: usize = 24;
 /// Minimum length of a secret: a shorter text could be in a log by chance.

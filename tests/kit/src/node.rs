@@ -74,7 +74,7 @@ impl Node {
         let mut child = self.child();
         if let Some(before) = child.as_mut() {
             match before.try_wait()? {
-                Some(status) => bail!("{} has ended by itself: {status}", self.config.name),
+                Some(status) => bail!("{} exited unexpectedly: {status}", self.config.name),
                 None => bail!("{} is running already", self.config.name),
             }
         }
@@ -84,7 +84,7 @@ impl Node {
         Ok(())
     }
 
-    /// Starts a second process on the same folder, with overriding settings. The caller waits for its end.
+    /// Starts a second process on the same folder, with overriding settings. The caller must wait for it to exit.
     pub fn spawn_second(&self, settings: &[(&str, &str)]) -> anyhow::Result<Child> {
         self.start(self.command(&[], settings)?)
     }
@@ -111,10 +111,10 @@ impl Node {
         spawner::spawn(command).with_context(|| format!("{} cannot be started", self.config.name))
     }
 
-    /// Sends SIGKILL, even to a paused process. Nothing is flushed. Fails if the process exited by itself before.
+    /// Sends SIGKILL, even to a paused process. Nothing is flushed. Fails if the process has already exited.
     pub fn kill(&self) -> anyhow::Result<()> {
         if let Some(status) = self.ended() {
-            bail!("{} has ended by itself: {status}", self.config.name);
+            bail!("{} exited unexpectedly: {status}", self.config.name);
         }
         self.kill_if_running()
     }

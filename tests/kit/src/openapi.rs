@@ -129,8 +129,8 @@ impl Contract {
         Ok(())
     }
 
-    /// Panics if the response has one of Guardian's own headers that its operation does not document. Not usable with
-    /// the committed document, which lists the headers common to all operations only once.
+    /// Panics if the response has one of Guardian's own headers that its operation does not document. Does not work
+    /// with the committed `openapi.yaml`, which lists common headers once instead of for each operation.
     #[track_caller]
     pub fn check_own_headers(&self, method: &str, template: &str, answer: &Answer) {
         let responses = &self.document["paths"][template][method.to_lowercase()]["responses"];
@@ -280,7 +280,7 @@ pub(crate) fn check_problem(answer: &Answer) -> Result<(), String> {
     text("title").ok_or("the problem has no title")?;
     text("detail").ok_or("the problem has no detail")?;
     if text("type") != Some(format!("/problems/{code}")) {
-        return Err(format!("the type {} is not that of the code", body["type"]));
+        return Err(format!("the type {} does not match the code", body["type"]));
     }
     if body["status"] != answer.status {
         return Err(format!("the problem has the status {}", body["status"]));
@@ -291,9 +291,8 @@ pub(crate) fn check_problem(answer: &Answer) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that every documented header is present. Headers that only some responses of a status have are
-/// exempt: only stale responses have an age, only errors that a retry may solve have `Retry-After`, and a dry
-/// run creates nothing that has a tag or a location.
+/// Checks that every documented header is present. Conditional headers are exempt. Only stale reads have an age, and
+/// only retryable errors have `Retry-After`. A dry run creates nothing, so it has no entity tag or location.
 fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
     for name in documented_headers(response) {
         let expected = match name.as_str() {

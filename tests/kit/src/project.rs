@@ -82,7 +82,7 @@ impl Project {
         self.client.post(&self.path("/schemas")).json(&body).send().await.is(201)
     }
 
-    /// Creates an API key of the project: its description, and a client that uses it.
+    /// Creates an API key in the project. Returns its description and a client that uses it.
     pub async fn create_key(&self, body: &Value) -> (Value, TestClient) {
         let made = self.client.post(&self.path("/api-keys")).json(body).send().await.is(201).json();
         let secret = made["key"].as_str().expect("the key is shown").to_owned();

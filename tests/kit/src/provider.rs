@@ -54,7 +54,7 @@ impl RealProvider {
             .timeout(Duration::from_secs(10))
             .build()
             .expect("a client");
-        // By name and path: the provider sets several cookies with one name.
+        // Keyed by name and path, because the provider sets several cookies with the same name.
         let mut cookies: BTreeMap<(String, String), String> = BTreeMap::new();
         let mut url = Url::parse(url).expect("an address");
         for _ in 0..10 {

@@ -1,7 +1,7 @@
 //! One thread that lives as long as the program and spawns every node.
 //!
-//! Nodes end with their parent (`--die-with-parent`). For the kernel, the parent is the thread that spawned them, and
-//! the thread of a single test ends while other tests still use the cluster.
+//! Nodes exit with their parent (`--die-with-parent`). For the kernel, the parent is the thread that spawned them. A
+//! test's own thread cannot be the parent, because it ends while other tests still use the cluster.
 
 use std::io;
 use std::process::{Child, Command};

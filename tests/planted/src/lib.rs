@@ -1,14 +1,14 @@
-//! Faults that the simulation plants in the product, to show that it finds them, and a switch that runs
-//! blocking work in place. Compiled only with the feature `simulation` of the adapters, which only the
-//! package `sim` enables. At most one fault is active: the one that `GUARDIAN_PLANTED` names.
+//! Deliberate bugs (planted faults) in the product, which show that the simulation can find bugs. Also a switch that
+//! runs blocking work on the calling thread. Compiled only with the feature `simulation` of the adapters, which only
+//! the package `sim` enables. At most one fault is active: `GUARDIAN_PLANTED` names it.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 static IN_PLACE: AtomicBool = AtomicBool::new(false);
 
-/// Makes blocking work run on the calling thread from now on. A simulation has one thread and virtual time,
-/// which a thread pool would not follow.
+/// Makes blocking work run on the calling thread from now on. A simulation runs on one thread in virtual time, and a
+/// thread pool would run in real time.
 pub fn run_in_place() {
     IN_PLACE.store(true, Ordering::Relaxed);
 }

@@ -1,4 +1,4 @@
-//! A real PostgreSQL server for tests: Debian's, in a temporary folder, on a free port.
+//! A real PostgreSQL server for tests. It comes from Debian's package, and runs in a temporary folder on a free port.
 //!
 //! `TEST_DATABASE_URL` names another server to use; its user must be allowed to create databases. One server serves all
 //! tests of a process, each with its own databases. A supervising shell reads a pipe from the test process. When the
@@ -24,7 +24,7 @@ const START_LIMIT: Duration = Duration::from_mins(1);
 /// The password of the user `postgres`, which every connection needs, as in production.
 const PASSWORD: &str = "postgres-of-the-tests";
 const PAUSE: Duration = Duration::from_millis(50);
-/// Number of attempts to start when another process takes the port.
+/// Maximum number of attempts to start. An attempt fails when another process takes the port.
 const START_TRIES: u32 = 5;
 /// Number of attempts to create a database while its template is in use.
 const CREATE_TRIES: u32 = 100;
@@ -83,7 +83,7 @@ impl Server {
         Self { base, parameters, own, made: AtomicU32::new(0), templates: Mutex::default() }
     }
 
-    /// Starts a server for one test alone, which may stop it.
+    /// Starts a private server for one test. The test may stop it.
     pub fn start() -> Self {
         let owner = RunAs::needed();
         let folder = tempfile::Builder::new()
@@ -130,8 +130,8 @@ impl Server {
         self.url(&name)
     }
 
-    /// The address of a new database, a copy of the template `name`. `prepare` fills the template once, at the
-    /// address that it receives, and must leave no connection open.
+    /// The address of a new database, a copy of the template `name`. `prepare` is called once with the address of the
+    /// template, to fill it. It must leave no connection open.
     pub fn copy_of(&self, name: &str, prepare: impl FnOnce(&str)) -> String {
         let template = format!("guardian_template_{}_{name}", std::process::id());
         {
@@ -173,7 +173,7 @@ impl Server {
             .expect("psql can be run")
     }
 
-    /// Stops the server at once, as in a crash, and keeps its data. Only for a server that was started here.
+    /// Stops the server immediately, as in a crash, and keeps its data. Only for a server that was started here.
     pub fn stop(&self) {
         self.own.as_ref().expect("a server that was started here").stop("keep\n");
     }

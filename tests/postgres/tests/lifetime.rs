@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// Set in the process that is killed; it writes the address and waits.
+/// This variable is set in the child process that the test kills. The child writes the server's address and waits.
 const CHILD: &str = "POSTGRES_FIXTURE_CHILD";
 
 fn answers(url: &str) -> bool {

@@ -8,9 +8,8 @@ use crate::truth::{Content, Pruning, Truth, Version};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Adds pruned versions, and records differences between the audit entries and the readable history.
-/// `records` are all entries of the cluster in order; pruned documents are taken from the operations that
-/// wrote them.
+/// Adds pruned versions, and records differences between the audit entries and the readable history. `records` are all
+/// of the cluster's audit entries, in order. Pruned documents are taken from the operations that wrote them.
 pub fn complete(truth: &mut Truth, records: &[String], events: &[Event]) {
     let written = events.iter().flat_map(|event| event.operation.documents());
     let written: BTreeMap<&str, &Document> =

@@ -6,7 +6,7 @@ use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-/// The maxima of the schemas, in turn; most documents satisfy the narrowest.
+/// The values that schemas use as the maximum of `limit`. Most documents satisfy even the lowest.
 pub(crate) const MAXIMA: [u64; 4] = [40, 60, 80, 100];
 /// The maximum of the first version of a schema.
 pub(crate) const MAXIMUM_FIRST: u64 = 100;

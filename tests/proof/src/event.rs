@@ -9,7 +9,7 @@ pub struct Event {
     /// The number of the operation, in order of start.
     pub number: usize,
     pub client: usize,
-    /// The node; several joined by `+` for a list with pages from several nodes.
+    /// The name of the node. If the pages of a list came from several nodes, their names are joined by `+`.
     pub node: String,
     /// The start, by the recorder's counter.
     pub begin: u64,
@@ -58,7 +58,7 @@ pub struct Page {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// No response yet, or never if the driver dropped the operation.
+    /// There is no response yet. If the test driver dropped the operation, there never will be one.
     Pending,
     /// The change was acknowledged.
     Written {
@@ -141,7 +141,7 @@ impl Event {
         self.operation.is_change() && (self.outcome.is_unknown() || self.outcome.is_acknowledged())
     }
 
-    /// The config of a response.
+    /// The key of the config that the response is about.
     pub(crate) fn subject(&self) -> Option<&str> {
         match (&self.operation, &self.outcome) {
             (Operation::Transact { parts, .. }, Outcome::Refused { part: Some(at), .. }) => {

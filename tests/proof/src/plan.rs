@@ -15,7 +15,7 @@ pub struct Plan {
     pub bound_keys: usize,
     /// Number of keys with a schema of their own, which changes while they are written.
     pub raced_keys: usize,
-    /// Number of schemas shared by the bound keys; at least one if there are any.
+    /// Number of schemas shared by the bound keys. It must be at least 1 if there are bound keys.
     pub schemas: usize,
     /// Number of keys in the environment [`OTHER`].
     pub other_keys: usize,
@@ -27,7 +27,7 @@ pub struct Plan {
 pub const OTHER: &str = "other";
 /// The environment of keys without a prefix.
 const DEFAULT: &str = "default";
-/// The schema of the raced keys.
+/// The name of the schema that changes while its keys are written.
 const RACED: &str = "limits-raced";
 pub(crate) const ENVIRONMENTS: [&str; 2] = [DEFAULT, OTHER];
 

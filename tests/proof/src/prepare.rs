@@ -30,7 +30,7 @@ pub async fn prepare<C: Caller>(caller: &C, plan: &Plan) -> Result<Scene, String
     let other = get(caller, &scene.path(&format!("/environments/{OTHER}"))).await?;
     scene.other_born = other.body["revision"].as_u64().ok_or("the environment has no revision")?;
     scene.floor = scene.other_born;
-    // A project without a retention of its own has the default, which does not keep all versions.
+    // Always set the retention, because the default does not keep all versions.
     let versions = plan.retention.unwrap_or(EVERYTHING);
     let body = json!({ "retention": { "versions": versions } });
     let answer = caller.call(Request::new("PATCH", scene.path("")).json(body)).await;

@@ -38,7 +38,6 @@ pub struct Counts {
 }
 
 impl Recorder {
-    /// An empty history.
     pub fn new() -> Self {
         Self::default()
     }

@@ -63,7 +63,7 @@ pub struct WatchedVersion {
 }
 
 impl Watcher {
-    /// A watcher without events.
+    /// A watcher that has received no events yet.
     pub fn new(number: usize, scene: &Scene, prefix: &str) -> Self {
         let (environment, own) = split(prefix);
         let path = scene.path(&format!("/environments/{environment}/watch?prefix={own}&snapshot=one"));

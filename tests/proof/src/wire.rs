@@ -3,14 +3,13 @@
 use serde_json::Value;
 use std::fmt;
 
-/// A request. The caller adds the credential and the content type.
+/// A request. The [`Caller`] adds the credential and the content type.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Request {
     /// `GET`, `PUT`, `POST` or `DELETE`.
     pub method: &'static str,
     /// Path with optional query; starts with a slash.
     pub path: String,
-    /// Names and values.
     pub headers: Vec<(&'static str, String)>,
     /// The JSON body, sent as compact text.
     pub body: Option<Value>,

@@ -1,4 +1,4 @@
-//! Transactions, retries and pruning: a modified history is detected.
+//! Transactions, retries and pruning: the checker detects a modified history.
 
 use crate::run::{Run, run, run_keeping};
 use proof::{Event, Operation, Outcome, Part, Pruning, Rule};

@@ -1,4 +1,5 @@
-//! Each bug of the model is detected as a violation of the expected rule.
+//! The model is an in-memory server with optional bugs. The checker must report each bug as a violation of the expected
+//! rule.
 
 use crate::model::Bug;
 use crate::run::run_keeping;

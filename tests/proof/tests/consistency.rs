@@ -1,9 +1,10 @@
-//! Each modification of the truth is detected, with a message that names it.
+//! The checker detects each modification of the truth (the history that the cluster reports), and its message describes
+//! the modification.
 
 use crate::run::{Run, run};
 use proof::{Truth, Version};
 
-/// Asserts that a violation of the modified truth contains these words.
+/// Modifies the truth, and asserts that the checker reports a violation with these words.
 fn says(spoil: impl FnOnce(&mut Truth), words: &str) {
     let mut run: Run = run(4, 100, None);
     spoil(&mut run.truth);

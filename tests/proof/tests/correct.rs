@@ -1,4 +1,4 @@
-//! A correct model has no violations, for any interleaving of its clients.
+//! The checker finds no violations in a correct model (an in-memory server), for any interleaving of its clients.
 
 use crate::run::{run, run_keeping};
 use proof::{Operation, Outcome};

@@ -32,7 +32,7 @@ fn named_deletion(event: &Event) -> bool {
     named && event.token.is_none() && event.outcome.is_acknowledged()
 }
 
-/// The first acknowledged deletion of a key without unknown deletions.
+/// The first acknowledged deletion whose key has no deletion with an unknown outcome.
 fn lonely_deletion(run: &mut Run) -> &mut Event {
     let is_deletion = |event: &&Event| matches!(event.operation, Operation::Delete { .. });
     let unknown = run.events.iter().filter(is_deletion).filter(|event| event.outcome.is_unknown());

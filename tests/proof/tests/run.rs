@@ -9,7 +9,6 @@ use std::task::{Context, Poll, Waker};
 
 const CLIENTS: usize = 6;
 
-/// The result of a run.
 pub struct Run {
     pub events: Vec<Event>,
     pub truth: Truth,

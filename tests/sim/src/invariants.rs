@@ -1,4 +1,4 @@
-//! Invariants between the nodes that must hold at every moment, whatever clients see.
+//! Invariants across the nodes that must hold at every moment, whatever clients see.
 
 use crate::node::Machine;
 use crate::trace::Trace;
@@ -54,12 +54,12 @@ impl Invariants {
         }
     }
 
-    /// All nodes have applied the same entry at an index. A replaced leader commits no further entries: the
-    /// leaderships of applied entries never decrease with the index.
+    /// All nodes have applied the same entry at an index. A replaced leader commits no further entries: a later entry
+    /// never comes from an earlier leadership.
     ///
-    /// The time at which a node *claims* leadership proves nothing: its last vote may have been delayed by
-    /// the network or a slow disk, while a node with a higher id won the same term (seed 5211). Such a node
-    /// commits nothing, because a majority has accepted the later vote.
+    /// The time at which a node *claims* leadership proves nothing. The network or a slow disk may delay the last vote
+    /// for it, while a node with a higher id wins the same term (seed 5211). The delayed node commits nothing, because
+    /// a majority has accepted the later vote.
     fn check_applied(
         &mut self,
         machines: &[Arc<Machine>],
@@ -96,7 +96,7 @@ impl Invariants {
         match self.leaders.insert((term, machine.number), life) {
             None => trace.line(format_args!("{name} leads term {term}")),
             Some(then) if then != life => trace.violation(format_args!(
-                "{name} leads term {term} as process {life}, and already did as process {then}"
+                "{name} leads term {term} as process {life}, but already led it as process {then}"
             )),
             Some(_) => {}
         }

@@ -18,7 +18,7 @@ use std::time::Duration;
 const TURN_MS: u128 = 100;
 /// Maximum delay of a client at the beginning of a turn, in milliseconds.
 const DELAY_MS: u64 = 5;
-/// The environments with a watcher, by the prefixes of their keys.
+/// The key prefixes of the watched environments.
 const WATCHED: [&str; 2] = ["prod:", "moving:"];
 pub const CLIENTS: usize = 3;
 
@@ -69,7 +69,7 @@ pub async fn play_layers(
             let now = turmoil::elapsed().as_millis();
             let next = u64::try_from(TURN_MS - now % TURN_MS).unwrap_or_default();
             tokio::time::sleep(Duration::from_millis(next + random.random_range(0..=DELAY_MS))).await;
-            // A client without an answer takes the next turn through another node.
+            // If a client gets no response, it uses another node in its next turn.
             let turn = u64::try_from(turmoil::elapsed().as_millis() / TURN_MS).unwrap_or_default();
             client.turn(turn).await;
         }

@@ -1,6 +1,6 @@
-//! The Raft log on a simulated disk. Appended records are durable only after a flush, which takes time and
-//! may fail; a power cut keeps a prefix of the unflushed records. Replaces the real log, which has its own
-//! suite, fuzz target and fault matrix.
+//! The Raft log on a simulated disk. Appended records are durable only after a flush, which takes time and may fail; a
+//! power cut keeps a prefix of the unflushed records. Replaces the real log, which has its own test suite, fuzz target
+//! and fault scenarios.
 
 use crate::disk::Crash;
 use adapter_raft::log_store::OnFatal;
@@ -189,7 +189,7 @@ impl SimLog {
         Ok(())
     }
 
-    /// Flushes in sequence; each covers the records that were written when it began.
+    /// Runs one flush at a time. Each flush covers the records that were written before it began.
     async fn flushes(self, mut random: StdRng) {
         loop {
             self.wanted.notified().await;

@@ -42,7 +42,7 @@ enum Command {
     Many(many::ManyArgs),
     /// Runs each seed twice and compares the traces byte by byte.
     Twice(many::ManyArgs),
-    /// Activates each planted fault in turn and prints the seed that detects it.
+    /// Activates each planted fault (a deliberate bug) in turn and prints the seed that detects it.
     Mutants(many::MutantArgs),
 }
 

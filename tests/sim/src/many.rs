@@ -86,7 +86,7 @@ impl Run {
     }
 }
 
-/// Runs seeds in order, a limited number at a time, until none is left or `each` stops it.
+/// Runs seeds in order, a limited number at a time, until no seed is left or `each` stops the loop.
 fn for_each(
     seeds: impl Iterator<Item = u64>,
     jobs: usize,
@@ -203,7 +203,7 @@ pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {
         }
         let [first, second] = [std::fs::read(&paths[0])?, std::fs::read(&paths[1])?];
         if first == second && !first.is_empty() {
-            out(format_args!("seed {seed}: both traces of {} bytes are equal", first.len()))?;
+            out(format_args!("seed {seed}: the two traces are equal ({} bytes)", first.len()))?;
         } else {
             differing += 1;
             let differ = first.iter().zip(&second).position(|(a, b)| a != b);

@@ -43,7 +43,7 @@ pub struct Nemesis {
     /// Machines still to be restarted in a rolling restart.
     rolling: Vec<usize>,
     network_until: Option<u64>,
-    /// Passes the focus of a race to the clients. The race ends at `race_until`.
+    /// Tells the clients which race to provoke. The race ends at `race_until`.
     recorder: Recorder,
     race_until: Option<u64>,
     /// The kinds of races left in this round; when none is left, a new round of all kinds begins.
@@ -54,11 +54,11 @@ pub struct Nemesis {
     unanswered_from: Option<u64>,
     /// The time of a power cut of all machines during flushes.
     cut_at: Option<u64>,
-    /// Cut the power of all machines as soon as there is a leader of a later term than this one.
+    /// Cut the power of all machines as soon as a leader is elected in a term later than this term.
     election_after: Option<u64>,
     slow_until: BTreeMap<usize, u64>,
     operator_log: Rc<OperatorLog>,
-    /// The members, according to the responses to the operator.
+    /// The members, according to the API responses that the simulated operator received.
     members: BTreeSet<usize>,
     /// The initial number of members; removals never go below it.
     least: usize,
@@ -143,7 +143,7 @@ impl Nemesis {
             self.machines[at].disks.log.set_flush(FLUSH);
         }
         for at in std::mem::take(&mut self.broken).into_keys() {
-            // The process may not have noticed the disk error yet, so it continues.
+            // If the process has not noticed the disk error yet, it keeps running.
             self.machines[at].disks.set_broken(false);
         }
         for up_ms in self.down.values_mut().chain(self.coming_back.values_mut()) {
@@ -169,7 +169,7 @@ impl Nemesis {
                 if self.broken.remove(&at).is_some() {
                     trace.count("disk-error-ended-node", format_args!("{}: {why}", machine.host()));
                 } else {
-                    trace.violation(format_args!("{} ended by itself: {why}", machine.host()));
+                    trace.violation(format_args!("{} exited unexpectedly: {why}", machine.host()));
                 }
                 self.crash(sim, trace, at, Crash::PowerCut, outage);
                 machine.disks.set_broken(false);

@@ -38,7 +38,7 @@ const PEER_PORT: u16 = 9090;
 /// this time.
 const CERTIFICATES_MS: i64 = 3_600_000;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
-/// Small, so that a short simulation also makes snapshots because of the log's size.
+/// The log size that triggers a snapshot. It is small, so that even a short simulation reaches it.
 const SNAPSHOT_EVERY_BYTES: u64 = 256 * 1024;
 /// How long a stopping node continues to process pending requests.
 const DRAIN: Duration = Duration::from_millis(300);

@@ -42,7 +42,7 @@ impl OperatorLog {
         self.done.borrow_mut().split_off(0)
     }
 
-    /// Whether no order is pending and no result is left.
+    /// Whether no order is pending and all results have been taken.
     pub fn idle(&self) -> bool {
         self.orders.borrow().is_empty() && self.done.borrow().is_empty()
     }
@@ -68,7 +68,7 @@ pub async fn operate(
         let done = match order {
             Order::Transfer => true,
             Order::Add(_) => matches!(status, 200 | 201),
-            // An earlier attempt without a response may have succeeded.
+            // An earlier attempt may have succeeded although its response was lost.
             Order::Remove(_) => matches!(status, 204 | 404),
         };
         if done {

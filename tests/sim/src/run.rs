@@ -25,7 +25,7 @@ use turmoil::{Builder, Sim};
 const SPARES: usize = 2;
 /// Step of the virtual time.
 const TICK: Duration = Duration::from_millis(1);
-/// Maximum time to form the cluster and prepare the scene, in virtual milliseconds.
+/// Maximum time to form the cluster and prepare the test project, in virtual milliseconds.
 const READY_MS: u64 = 30_000;
 /// Maximum time after the healing until everything works and all nodes agree, in virtual milliseconds.
 const HEAL_MS: u64 = 30_000;
@@ -33,8 +33,8 @@ const HEAL_MS: u64 = 30_000;
 const READ_MS: u64 = 90_000;
 /// Interval between two comparisons of the nodes, in virtual milliseconds.
 const COMPARE_INTERVAL_MS: u64 = 5;
-/// Probability that a project prunes versions. The next two constants apply if it does: the interval of
-/// housekeeping, and the number of versions retained per config.
+/// Probability that a project prunes versions. If it does, the next two constants give the housekeeping interval and
+/// the number of versions retained per config.
 const FORGETS: f64 = 0.6;
 const HOUSEKEEPING_MS: std::ops::RangeInclusive<u64> = 200..=5000;
 const KEPT: std::ops::RangeInclusive<u64> = 1..=8;
@@ -48,7 +48,6 @@ pub struct Options {
     pub nodes: Option<usize>,
 }
 
-/// The result of a run.
 #[derive(Debug)]
 pub struct Report {
     pub trace: String,
@@ -87,7 +86,7 @@ pub fn run(options: &Options) -> anyhow::Result<Report> {
         .map(|number| SimCaller { host: host(number), secret: plan.secret.clone() })
         .collect();
     let retention = random.random_bool(FORGETS).then(|| random.random_range(KEPT));
-    // The time of a simulated step grows with the number of hosts, so a watcher shares the host of a client.
+    // The CPU time of a simulation step grows with the number of hosts, so a watcher shares the host of a client.
     let clients: Vec<String> =
         (0..random.random_range(WATCHED.len()..7)).map(|number| format!("c{number}")).collect();
     for (number, name) in clients.iter().enumerate() {
@@ -160,7 +159,7 @@ impl Driver<'_> {
             ));
         }
         stage.playing.set(false);
-        // The truth must be read after the last change, or it would lack that change.
+        // The truth is the history that the cluster reports. To be complete, it must be read after the last change.
         if !self.until(HEAL_MS, false, |_| stage.busy.get() == 0) {
             return self
                 .trace
@@ -265,7 +264,7 @@ impl Driver<'_> {
         Report { trace: self.trace.text, violations: self.trace.violations, json }
     }
 
-    /// Completes the pruned versions of the truth from the audit entries of the nodes.
+    /// Adds the pruned versions to the truth, using the nodes' audit entries.
     fn complete(&mut self, truth: &mut Truth, events: &[Event]) {
         proof::complete(truth, &self.audit_records(), events);
     }

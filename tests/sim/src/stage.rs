@@ -14,7 +14,7 @@ use std::time::Duration;
 /// served.
 const PACE_MS: std::ops::Range<u64> = 1..20;
 const RETRY_PAUSE_MS: std::ops::Range<u64> = 40..250;
-/// Pause between two requests of a client with scattered start times, in milliseconds.
+/// Pause between two requests of a client that starts its operations at random times, in milliseconds.
 const SCATTERED_MS: std::ops::Range<u64> = 1..300;
 /// The prefixes that the watchers watch: the first environment, the contended keys, the other environment.
 pub const WATCHED: [&str; 3] = ["", "hot.", "other:"];
@@ -97,7 +97,7 @@ pub async fn stage_hand(
     Ok(())
 }
 
-/// Runs one client, from when the scene is prepared until the end of the run.
+/// Runs one client. It starts once the test project is prepared, and stops at the end of the run.
 pub async fn play(
     number: usize,
     stage: Rc<Stage>,

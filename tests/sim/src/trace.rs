@@ -13,7 +13,6 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Writes a line.
     pub fn line(&mut self, what: fmt::Arguments<'_>) {
         writeln!(self.text, "{:>7} {what}", self.now_ms).expect("writing to a string succeeds");
     }

@@ -15,7 +15,7 @@ pub struct TlsConnection {
     pub key: Option<KeyRef>,
 }
 
-/// The client, as far as it is known.
+/// The client's address and use of TLS.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub(crate) struct Client {
     pub(crate) address: Option<IpAddr>,
@@ -45,7 +45,7 @@ impl Client {
     }
 }
 
-/// Whether the request has a forwarding header.
+/// Whether the request has `X-Forwarded-For`.
 pub(crate) fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(&FORWARDED_FOR)
 }

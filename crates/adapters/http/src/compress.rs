@@ -87,7 +87,7 @@ impl Coding {
     }
 }
 
-/// A text, and its compressed forms, computed once.
+/// A text with its cached compressed forms.
 pub(crate) struct PrecompressedText {
     plain: Bytes,
     gzip: Option<Bytes>,

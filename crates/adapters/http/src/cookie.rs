@@ -90,7 +90,7 @@ pub(crate) fn check_change(headers: &HeaderMap, uri: &Uri) -> Result<(), Problem
     }
 }
 
-/// Whether an HTTPS request comes from a plain-HTTP page of this host. A network attacker can inject such a page.
+/// Whether an HTTPS request comes from a plain-HTTP page of this host. A network attacker can forge such a page.
 pub(crate) fn is_of_unsafe_page(headers: &HeaderMap, uri: &Uri, https: bool) -> bool {
     let origin = headers.get(ORIGIN).and_then(|value| value.to_str().ok());
     let host = headers.get(HOST).and_then(|value| value.to_str().ok());
@@ -98,7 +98,7 @@ pub(crate) fn is_of_unsafe_page(headers: &HeaderMap, uri: &Uri, https: bool) -> 
     https && origin.is_some_and(|origin| origin.strip_prefix("http://").is_some_and(|own| Some(own) == host))
 }
 
-/// Refuses a request from another site. If `silent` is true, accepts a request that states no origin.
+/// Refuses a request from another site. A request without origin headers passes only if `silent` is true.
 pub(crate) fn check_origin(headers: &HeaderMap, uri: &Uri, silent: bool) -> Result<(), Problem> {
     let text = |name: &HeaderName| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
     let own = match (text(&FETCH_SITE), text(&ORIGIN)) {

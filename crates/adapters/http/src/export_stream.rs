@@ -1,4 +1,4 @@
-//! Streaming of export files, with bounds on number, duration and slow clients.
+//! Streaming of export files, with limits on concurrency, duration and read time.
 //!
 //! A response body is polled only when the client reads. A separate task therefore generates the parts and
 //! holds the slot, so that the slot is released even if the client stops reading.
@@ -26,7 +26,7 @@ const SENT_OF_PROJECT_MAX: usize = 2;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum duration of an export.
 const WHOLE_MAX: Duration = Duration::from_mins(30);
-/// Maximum size of a part, in bytes, which a client must read within [`READ_TIMEOUT`].
+/// Maximum size of a part, in bytes. A client must read each part within [`READ_TIMEOUT`].
 const PART_BYTES_MAX: usize = 64 * 1024;
 /// Number of buffered parts.
 const PARTS_WAITING_MAX: usize = 1;

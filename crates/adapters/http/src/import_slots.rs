@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 /// Maximum wait for another import to end.
 const SLOT_WAIT: Duration = Duration::from_secs(5);
-/// Interval between checks of whether the project's other import has ended.
+/// Interval between attempts to take the project's slot.
 const SLOT_INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum number of concurrent imports per node; each may use tens of megabytes.
 const IMPORTS_AT_ONCE_MAX: usize = 4;

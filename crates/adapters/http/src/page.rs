@@ -1,7 +1,7 @@
 //! Pages of a list: the response and the token of the next page.
 //!
-//! A token contains the revision of the first page, the last item, and a digest of the list. It is neither
-//! secret nor signed: a forged token reveals nothing that the list would not show.
+//! A token contains the revision of the first page, the last item, and a digest of the list's path and filter. It is
+//! neither secret nor signed: a forged token reveals nothing that the list would not show.
 
 use crate::extract::PageQuery;
 use crate::problem::{Code, Problem};
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 /// Maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 1024;
-/// Characters of the list's digest in a token.
+/// Length of the digest in a token, in characters.
 const LIST_DIGEST_CHARS: usize = 16;
 
 #[derive(Deserialize, Serialize)]
@@ -30,7 +30,7 @@ struct Token {
     r: u64,
     /// The last item of the previous page.
     a: String,
-    /// The digest of the list.
+    /// The digest of path and filter.
     l: String,
 }
 

@@ -14,7 +14,7 @@ use tokio::sync::watch;
 pub struct Readiness {
     /// Whether the node should receive traffic.
     pub ready: bool,
-    /// The checks: name, result, and a sentence for operators.
+    /// The checks: name, result, and a message for operators.
     pub checks: Vec<(&'static str, bool, String)>,
 }
 
@@ -114,10 +114,10 @@ pub trait LogControl: Send + Sync {
     /// The current filter.
     fn filter(&self) -> Option<String>;
 
-    /// Replaces the filter. Returns the error of an invalid filter as a sentence.
+    /// Replaces the filter. Fails with a message if the filter is invalid.
     fn set(&self, filter: &str) -> Result<(), String>;
 
-    /// The newest lines, the oldest first, without the access log.
+    /// Recent log lines in order, without the access log.
     fn recent(&self) -> Vec<String>;
 }
 
@@ -145,7 +145,7 @@ pub struct EdgeRules {
     pub requests_max: usize,
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,
-    /// The log control.
+    /// Access to the log filter.
     pub log: NodeLog,
     /// The settings of the node as a JSON object, without secrets, for support.
     pub settings: Value,

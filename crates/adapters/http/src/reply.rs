@@ -31,8 +31,7 @@ impl Reply {
         Ok(Self::body(status, JSON, Body::from(text)))
     }
 
-    /// The response to a change. The body also contains the configs that lost their schemas and, in a dry run, the
-    /// effects.
+    /// The response to a change. The body also lists the configs that lost their schemas. A dry run adds its effects.
     pub(crate) fn changed<T>(
         status: StatusCode,
         body: &impl Serialize,
@@ -114,7 +113,7 @@ impl Reply {
         self.header(LOCATION, HeaderValue::try_from(path))
     }
 
-    /// Lets the middleware compress it.
+    /// Permits compression.
     pub(crate) fn compressible(mut self) -> Self {
         self.0.extensions_mut().insert(Compressible);
         self

@@ -94,8 +94,8 @@ impl RequestInfo {
         }
     }
 
-    /// The refusal of a request over a rate limit. The response headers describe this limit, unless the request was
-    /// already counted against a limit.
+    /// The refusal of a request over a rate limit. The response headers describe the first limit that counted the
+    /// request.
     pub(crate) fn rate_limited(&self, exceeded: LimitExcess) -> Problem {
         let _ = self.limit_state.set(exceeded.limit_state);
         exceeded.into()

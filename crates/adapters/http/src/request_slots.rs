@@ -1,10 +1,11 @@
 //! Bounds the requests in progress. An overloaded node refuses excess requests early, so its queues stay short.
 //!
-//! A tenant that sends many requests never gets the last slots, so that other tenants need not wait. A tenant may use
-//! up to [`SHARE`] times the number of free slots: one busy tenant gets 80 % of all slots, two get 44 % each.
+//! A request in progress holds a slot. A busy tenant never gets the last slots, so that other tenants need not wait. A
+//! tenant may hold up to [`SHARE`] times as many slots as are free: one busy tenant gets 80 % of all slots, two get 44
+//! % each.
 //!
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
-//! tenant. Refusals are paced, because clients that retry immediately would otherwise saturate the CPUs.
+//! tenant. Refusals are delayed, so that clients that retry immediately cannot saturate the CPUs.
 //!
 //! There are three [pools](Pool) of the same size. Requests that wait for an election or a revision thus cannot block
 //! requests that need no wait.

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Responses up to this size in bytes are not counted; the limits of connections and streams bound them.
+/// Responses up to this size in bytes are not counted; the connection and stream limits cap their total.
 const UNCOUNTED_BYTES: usize = 4 * 1024;
 /// Maximum time that a request waits for the client to read earlier responses.
 const WAIT_MAX: Duration = Duration::from_secs(2);

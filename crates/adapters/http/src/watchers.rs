@@ -75,9 +75,10 @@ impl Watchers {
 
     /// Takes a watcher slot of a project, or refuses.
     ///
-    /// - `quota` is the project's quota of watchers at this node, at most three quarters of the node's slots.
-    /// - Without a quota a project has half of the node's slots.
-    /// - A principal has a quarter of the node's slots, at least [`WATCHERS_OF_ONE_MIN`], at most the project's limit.
+    /// - A project may use `quota` slots, but at most three quarters of the node's slots.
+    /// - Without a quota, a project may use half of the node's slots.
+    /// - A principal may use a quarter of the node's slots or [`WATCHERS_OF_ONE_MIN`], whichever is more. The project's
+    ///   limit still applies.
     pub(crate) fn enter(
         &self,
         actor: &Actor,

@@ -22,7 +22,7 @@ pub(crate) struct ProfileClaims {
     other: BTreeMap<String, Value>,
 }
 
-/// A boolean, or a boolean as a string, which Cognito and ADFS send.
+/// A boolean claim. Cognito and ADFS send booleans as strings.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(untagged)]
 enum BooleanClaim {
@@ -69,7 +69,7 @@ pub(crate) struct CollectedClaims {
 }
 
 impl CollectedClaims {
-    /// Adds claims that are not known yet. An email address is used only if it is verified.
+    /// Adds the claims that were not collected yet. An email address is used only if it is verified.
     pub(crate) fn add(&mut self, claims: &ProfileClaims, groups_claim: Option<&str>) {
         self.email = self.email.take().or_else(|| Email::from_input(claims.verified_email()?).ok());
         self.name = self.name.take().or_else(|| label(claims.name.as_deref()?));

@@ -16,7 +16,8 @@ use url::Url;
 
 /// Maximum age of cached metadata and keys.
 const CACHE_LIFETIME: Duration = Duration::from_hours(1);
-/// Minimum interval between key fetches. A token with an unknown key triggers a fetch, and any client can send one.
+/// Minimum interval between key fetches. A token with an unknown key triggers a fetch, and any client can send such a
+/// token.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
 /// The fields of the provider metadata (OpenID Connect Discovery section 3) that Guardian uses.
@@ -90,7 +91,7 @@ impl Discovery {
                 }
             }
         }
-        known.current.clone().ok_or_else(|| unavailable("it was unreachable a moment ago"))
+        known.current.clone().ok_or_else(|| unavailable("the latest request for its metadata failed"))
     }
 
     /// Metadata with keys newer than `seen`; `None` if keys were fetched less than [`KEYS_AGAIN`] ago.
@@ -126,7 +127,7 @@ impl Discovery {
         // Guardian never calls the authorization endpoint, but checks it too, because the user's browser visits it.
         for endpoint in direct.chain([&metadata.authorization_endpoint]) {
             if !client.permit(endpoint) {
-                return Err(invalid("its configuration names an endpoint that is not allowed"));
+                return Err(invalid("its metadata names an endpoint that is not allowed"));
             }
         }
         let keys = keys(&client, &metadata).await?;
@@ -140,13 +141,13 @@ impl Discovery {
         let address = Url::parse(&address).map_err(|_| invalid("its issuer is not a URL"))?;
         let response = self.client.get(&address, None).await.map_err(unreachable)?;
         if response.status != StatusCode::OK {
-            return Err(unavailable("its configuration does not exist"));
+            return Err(unavailable("its metadata does not exist"));
         }
         let metadata: Metadata =
-            serde_json::from_slice(&response.body).map_err(|_| invalid("its configuration is malformed"))?;
+            serde_json::from_slice(&response.body).map_err(|_| invalid("its metadata is malformed"))?;
         // The issuer strings must be identical (OpenID Connect Discovery section 4.3).
         if metadata.issuer != self.issuer {
-            return Err(invalid("its configuration names another issuer"));
+            return Err(invalid("its metadata names another issuer"));
         }
         Ok(metadata)
     }

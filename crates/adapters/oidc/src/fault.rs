@@ -14,7 +14,7 @@ pub(crate) fn unavailable(cause: &'static str) -> ProviderError {
     ProviderError::Unavailable(Box::new(Cause(cause)))
 }
 
-/// The error for a request without a response.
+/// The error for a request that got no response.
 pub(crate) fn unreachable(fault: HttpFault) -> ProviderError {
     ProviderError::Unavailable(Box::new(fault))
 }

@@ -43,7 +43,7 @@ impl KeySet {
     }
 }
 
-/// Whether `key` may verify signatures of `algorithm`: by its type and curve, its `use`, and its `alg`.
+/// Whether `key` may verify signatures of `algorithm`. Checks the key's type, curve, `use` and `alg`.
 fn fits(key: &Jwk, algorithm: Algorithm) -> bool {
     let for_signatures =
         key.common.public_key_use.as_ref().is_none_or(|usage| *usage == PublicKeyUse::Signature);

@@ -10,7 +10,6 @@ use domain::{GroupName, ProviderName, Timestamp};
 use std::collections::BTreeMap;
 use url::Url;
 
-/// The configured providers.
 #[derive(Debug)]
 pub struct OidcProviders {
     by_name: BTreeMap<ProviderName, Provider>,

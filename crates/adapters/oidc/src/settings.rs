@@ -11,7 +11,7 @@ pub const PROVIDERS_MAX: usize = 16;
 /// The settings of one provider.
 #[derive(Clone, Debug)]
 pub struct ProviderSettings {
-    /// The name in our URLs.
+    /// The provider's name in Guardian's URLs.
     pub name: ProviderName,
     /// The issuer, exactly as in the provider's tokens.
     pub issuer: String,
@@ -47,7 +47,7 @@ pub enum SettingsFault {
     #[error("at most {PROVIDERS_MAX} identity providers are allowed")]
     TooMany,
     /// Two providers have the same name.
-    #[error("identity provider {0:?}: the name must differ from those of the others")]
+    #[error("identity provider {0:?}: the name must be unique")]
     SharedName(ProviderName),
     /// An issuer or a redirect URI is malformed.
     #[error("identity provider {0:?}: {1} must be an https URL without query, fragment or user")]
@@ -154,7 +154,7 @@ mod tests {
         check(vec![provider("a", "https://idp.test", "javascript:alert(1)")], true, "redirect_uri must be");
         let (a, b) = (provider("a", "https://a.test", BACK), provider("b", "https://b.test", BACK));
         check(vec![a.clone(), b], false, "must differ from that of \"a\"");
-        check(vec![a.clone(), a], false, "name must differ");
+        check(vec![a.clone(), a], false, "name must be unique");
         let many = (0..17).map(|n| provider(&n.to_string(), "https://a.test", &format!("{BACK}{n}")));
         check(many.collect(), false, "at most 16");
     }

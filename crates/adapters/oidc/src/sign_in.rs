@@ -16,7 +16,7 @@ use url::Url;
 
 /// Lifetime of a pending sign-in, in milliseconds.
 const PENDING_MS: i64 = 10 * 60 * 1000;
-/// Timeout of all requests of one sign-in together.
+/// Total timeout for all requests of one sign-in.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length of an authorization code, in bytes.
 const CODE_BYTES_MAX: usize = 4096;

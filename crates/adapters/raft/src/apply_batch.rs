@@ -11,7 +11,8 @@ const ENTRIES_MAX: usize = 512;
 /// A batch ends when its commands reach this size, in bytes. The applier can pause only between batches.
 const BYTES_DUE: usize = 8 * 1024 * 1024;
 
-/// Waits for an entry, then returns all ready entries within the batch limits. Empty at the end of the stream.
+/// Waits for an entry, then returns all ready entries within the batch limits. Returns an empty batch at the end of the
+/// stream.
 pub(crate) async fn next_batch(
     entries: &mut (impl Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin),
 ) -> io::Result<Vec<EntryResponder<TypeConfig>>> {

@@ -1,5 +1,5 @@
-//! The start of a delta: a snapshot without the history that its receiver already has. The network layer asks the
-//! receiver for the start, and the store writes only the history after that point.
+//! The starting point of a delta. A delta is a snapshot without the history that its receiver already has. The network
+//! layer asks the receiver for the starting point, and the store writes only the history after it.
 
 use domain::{Digest, Revision};
 

@@ -11,7 +11,7 @@ pub trait Observer: Send + Sync + fmt::Debug {
     /// Applied a batch of `entries` in `seconds`.
     fn applied(&self, entries: usize, seconds: f64);
 
-    /// Appended log entries of `bytes`, which wait for a flush.
+    /// Appended log entries with a total size of `bytes`. They are not flushed yet.
     fn log_appended(&self, _bytes: usize) {}
 
     /// Flushed appended log entries to disk, `seconds` after the request.
@@ -26,8 +26,8 @@ pub trait Observer: Send + Sync + fmt::Debug {
     /// Learned of a new leader.
     fn leader_changed(&self);
 
-    /// Granted a candidate its vote in this term. A node must never return to an
-    /// earlier vote, not even after a crash or a power failure.
+    /// This node voted for `candidate` in `term`. A node must never return to an earlier vote, not even after a crash
+    /// or a power failure.
     fn stands_by_vote(&self, term: u64, candidate: NodeId);
 
     /// A connection to the peer port failed its handshake.
@@ -71,7 +71,8 @@ pub struct AppendSize {
 /// A processing step of a log entry that has just ended.
 #[derive(Clone, Copy, Debug)]
 pub struct TracedStep {
-    /// Its name: `append` until the entry is on disk, `flush` for the write that includes it, or `apply`.
+    /// The name of the step: `append` (until the entry is on disk), `flush` (the disk write that includes the entry),
+    /// or `apply`.
     pub name: &'static str,
     pub took: Duration,
     /// The number of log entries that shared the step.
@@ -91,8 +92,8 @@ impl Observer for NoRaftObserver {
     fn stands_by_vote(&self, _: u64, _: u64) {}
 }
 
-/// Creates a span only inside another span. The subscriber would otherwise allocate it for every request that is not
-/// sampled.
+/// Creates a span only inside another span. Otherwise the `tracing` subscriber would allocate a span even for requests
+/// that are not sampled.
 pub(crate) fn child_span(create: impl FnOnce() -> tracing::Span) -> tracing::Span {
     if tracing::Span::current().is_none() { tracing::Span::none() } else { create() }
 }

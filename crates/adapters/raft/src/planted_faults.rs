@@ -9,7 +9,7 @@ use domain::{
 use openraft::raft::VoteRequest;
 pub(crate) use planted::{Fault, is};
 
-/// Checks the expected version against this node's state only, and removes it from the command.
+/// Checks the expected version against this node's state only, and removes the precondition from the command.
 pub(crate) fn compared_here(state: &State, mut command: Proposal<Command>) -> Proposal<Command> {
     if let Command::PutConfig { write: ConfigWrite { id, expected, .. }, .. } = &mut command.command
         && let Precondition::Version(version) = *expected
@@ -81,7 +81,7 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     !is_relinked && !newer.is_empty() && newer.iter().all(|(own, near)| is_overlooked(state, own, near))
 }
 
-/// Whether the planted fault makes the check of a layer in the environment `own` miss a change to the layer `near`.
+/// Whether the planted fault hides a change to the layer `near` when a layer in the environment `own` is checked.
 fn is_overlooked(state: &State, own: &EnvironmentId, near: &ConfigId) -> bool {
     let place = |from: &EnvironmentId, to: &EnvironmentId| state.chain(from).iter().position(|id| id == to);
     let environment = near.environment_id();
@@ -118,7 +118,7 @@ pub(crate) fn misremembered(mut marker: Marker) -> Marker {
     marker
 }
 
-/// Pretends that the candidate has every entry.
+/// Pretends that the candidate has every log entry.
 pub(crate) fn with_complete_log(mut request: VoteRequest<TypeConfig>) -> VoteRequest<TypeConfig> {
     if is(Fault::HintWithoutLogCheck) {
         request.last_log_id = Some(LogId::new(request.vote.leader_id, u64::MAX));

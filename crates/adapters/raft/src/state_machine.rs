@@ -31,7 +31,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// The name of the current snapshot file: the last one written for another member, or the one being installed.
+/// The name of the current snapshot file: the file last written for another member, or the file being installed.
 pub(crate) const CURRENT: &str = "current.snap";
 /// Pause before checking again whether there is disk space to apply entries.
 const ROOM_INTERVAL: Duration = Duration::from_millis(200);
@@ -60,8 +60,8 @@ pub struct StateMachine {
     covered: Arc<Mutex<Option<LogId>>>,
     /// The log index of the last snapshot that this process built.
     built: watch::Sender<u64>,
-    /// Held while a snapshot file is written. Contains the last space shortage for full snapshots, and the last for
-    /// deltas.
+    /// Held while a snapshot file is written. Contains the last space shortage for each kind of file: full snapshots
+    /// and deltas.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
     /// The transfers of snapshots to other members.
     transfers: TaskTracker,
@@ -86,7 +86,8 @@ impl StateMachine {
     ) -> io::Result<Self> {
         std::fs::create_dir_all(&dir)?;
         let (covered, current) = (store.persisted(), dir.join(CURRENT));
-        // A newer snapshot was received before the process exited, or restored from a backup. openraft installs it.
+        // The file is newer than the state if it was received just before the process exited, or if it was restored
+        // from a backup. Keep such a file, because openraft installs it.
         let is_newer = || snapshot::head(&current).is_ok_and(|(found, _)| found.marker.applied > covered);
         if covered.is_some() && !is_newer() {
             remove(&current)?;
@@ -223,7 +224,7 @@ impl StateMachine {
         }
     }
 
-    /// A failure is a disk error or an unknown command; either way the node must stop.
+    /// Reports an error as fatal. The cause is a disk error or an unknown command; in both cases the node must stop.
     fn fatal(&self, error: io::Error) -> io::Error {
         (self.on_fatal)(io::Error::new(error.kind(), error.to_string()));
         error
@@ -273,11 +274,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         }
     }
 
-    /// Skips a snapshot that is not forced if there is no disk space or a member still needs the log. openraft requests
-    /// the snapshot again later.
+    /// Unless `force` is set, skips the snapshot if there is no disk space or a member still needs the log. openraft
+    /// requests the snapshot again later.
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Self> {
         if !force && self.keeps_log() {
-            tracing::debug!("snapshot postponed: a member needs the log after the last one");
+            tracing::debug!("snapshot postponed: a member still needs the log entries");
             return None;
         }
         let space = self.space.clone();

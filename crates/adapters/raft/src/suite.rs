@@ -87,7 +87,7 @@ async fn a_snapshot_file_is_written_for_members_that_need_it() {
     let third = current(&mut machine).await;
     assert!(file.exists() && third.meta.last_log_id == Some(log_id(5)), "the same file");
     machine.build_snapshot().await.expect("a checkpoint");
-    assert!(!file.exists(), "of no use any more");
+    assert!(!file.exists(), "the outdated file is deleted");
 }
 
 #[tokio::test]
@@ -99,7 +99,7 @@ async fn a_member_that_receives_a_snapshot_gets_the_log_after_it() {
         let sent = current(&mut machine).await.snapshot;
         assert!(machine.try_create_snapshot_builder(false).await.is_some(), "no member responds yet");
         let transfer = sent.transfer();
-        assert!(machine.try_create_snapshot_builder(false).await.is_none(), "it would purge the log");
+        assert!(machine.try_create_snapshot_builder(false).await.is_none(), "the transfer needs the log");
         assert!(machine.try_create_snapshot_builder(true).await.is_some(), "a start needs a snapshot");
         drop(transfer);
         // The next member gets this file.
@@ -167,7 +167,7 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     // The file fits, but free space would drop below the limit.
     let refused = current(&mut machine).await.snapshot.written().expect_err("too little space");
     assert_eq!(refused.kind(), io::ErrorKind::StorageFull);
-    assert!(!dir.path().join("snapshots").join(BUILDING).exists(), "it would only use space");
+    assert!(!dir.path().join("snapshots").join(BUILDING).exists(), "the partial file is deleted");
     disk.0.store(64 * MIB, Ordering::Relaxed);
     let cancelled = CancellationToken::new();
     cancelled.cancel();
@@ -175,7 +175,7 @@ async fn a_snapshot_file_never_causes_refusals_of_commands() {
     assert_eq!(ended.kind(), io::ErrorKind::Interrupted);
     let kept = current(&mut machine).await.snapshot.written().expect("written");
     machine.free_disk().expect("checked");
-    assert!(kept.path().exists(), "the next member gets it");
+    assert!(kept.path().exists(), "the file is kept for the next member");
     // Other files fill the disk.
     disk.0.store(7 * MIB, Ordering::Relaxed);
     space.refresh();

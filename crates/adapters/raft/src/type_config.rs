@@ -23,7 +23,7 @@ openraft::declare_raft_types!(
 pub type NodeId = u64;
 /// Identifies a log entry by leader and index.
 pub type LogId = LogIdOf<TypeConfig>;
-/// A vote for a node in a term, or its leadership.
+/// A vote for a node in a term. A committed vote means that the node is the leader.
 pub type Vote = VoteOf<TypeConfig>;
 /// A leader, by term and node.
 pub type LeaderId = LeaderIdOf<TypeConfig>;
@@ -32,7 +32,6 @@ pub type LogEntry = openraft::type_config::alias::EntryOf<TypeConfig>;
 pub type RaftMembership = openraft::Membership<NodeId, PeerInfo>;
 /// A membership, with the log id of its entry.
 pub type StoredMembership = StoredMembershipOf<TypeConfig>;
-/// The metadata of a snapshot.
 pub type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
 /// A snapshot whose content is a file.
 pub type RaftSnapshot = SnapshotOf<TypeConfig, crate::network::SnapshotFile>;

@@ -7,7 +7,7 @@ use domain::{Content, ProjectName, SchemaId, SchemaName, SchemaUse, SchemaVersio
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// One schema of a closure: a root schema and all schemas that it references. The root schema comes first.
+/// One schema of a closure. A closure is a root schema, followed by all schemas that it references.
 #[derive(Clone, Debug)]
 pub(crate) struct ClosureSchema {
     /// Name and version; `None` for the root schema.
@@ -90,8 +90,8 @@ impl Source<'_> {
         Ok(())
     }
 
-    /// Resolves the wanted version. Only a schema that is not registered yet can have invalid references. The
-    /// references of committed schemas are already resolved.
+    /// Resolves the wanted version. A reference can be invalid only in a schema that is not registered yet, because the
+    /// references of registered schemas are already resolved.
     fn version(&self, wanted: &UnloadedSchema) -> Result<SchemaVersion, SchemaFault> {
         let name = &wanted.name;
         let Some((own, state)) = self.offered.filter(|_| wanted.from == 0) else {

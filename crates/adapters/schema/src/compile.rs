@@ -32,7 +32,8 @@ pub(crate) enum CompileStep {
     Wants(Vec<UnloadedSchema>),
 }
 
-/// Compiles the first document. The other documents resolve its references. Fails with the schema's violations.
+/// Compiles the first document. The other documents are the schemas that it references. Fails with the schema's
+/// violations.
 pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Violation>> {
     let (mut values, mut left) = (Vec::with_capacity(documents.len()), SCHEMA_NODES_MAX);
     for document in documents {
@@ -41,7 +42,7 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
     }
     let Some(value) = values.first() else { return Ok(CompileStep::Wants(Vec::new())) };
     if !value.is_schema() {
-        return Err(vec![in_schema("", "type", "a schema is an object or a boolean")]);
+        return Err(vec![in_schema("", "type", "a schema must be an object or a boolean")]);
     }
     let dialect = dialect::of(value).map_err(|violation| vec![violation])?;
     let broken = meta::broken(dialect, value);
@@ -53,7 +54,7 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
             return Err(vec![document.fault(
                 "",
                 "$schema",
-                "it has another dialect than the schema that refers to it",
+                "its dialect differs from that of the schema that refers to it",
             )]);
         }
     }

@@ -6,7 +6,8 @@
 //! - The bound assumes that every alternative is tried.
 //! - A meta-schema counts as one evaluation, and a dynamic reference as its static target.
 //!
-//! The bound gives schema authors an error at registration. At run time, a separate step limit bounds each check.
+//! With this bound, a schema that is too expensive is refused when it is registered. At run time, a separate step limit
+//! bounds each check.
 
 use crate::program::{Program, ValuePart};
 use application::ports::Violation;
@@ -33,7 +34,7 @@ pub(crate) fn bound(program: &Program) -> Result<(), Violation> {
 
 struct Costs<'a> {
     program: &'a Program,
-    /// For each sub-schema, the sub-schemas of the project that it applies to the same value.
+    /// For each sub-schema: which other sub-schemas it applies to the same value. Meta-schemas are left out.
     in_place: Vec<Vec<usize>>,
     /// For each sub-schema, how often it evaluates the value itself.
     here: Vec<u64>,

@@ -41,7 +41,7 @@ fn named(uri: &str) -> Option<Dialect> {
     known.map(|(_, dialect)| *dialect)
 }
 
-/// The dialect of a schema from `$schema`; 2020-12 without `$schema`.
+/// The dialect that the schema's `$schema` names; 2020-12 if the keyword is missing.
 pub(crate) fn of(schema: &Json) -> Result<Dialect, Violation> {
     let Some(asked) = schema.get("$schema") else { return Ok(Dialect::Draft202012) };
     meant(asked).ok_or_else(|| unknown("/$schema"))
@@ -57,7 +57,7 @@ pub(crate) fn unknown(pointer: &str) -> Violation {
     in_schema(
         pointer,
         "$schema",
-        "the dialect is not known; use draft 4, 6, 7, 2019-09 or 2020-12, or leave it out for 2020-12",
+        "the dialect is not known; use draft 4, 6, 7, 2019-09 or 2020-12, or omit $schema for 2020-12",
     )
 }
 
@@ -78,7 +78,7 @@ pub(crate) fn bundled(address: &str) -> Option<&'static (String, Dialect, Json)>
     ALL.get(known.map_or(address, |(uri, _)| *uri))
 }
 
-/// The text of a meta-schema that the library bundles.
+/// The text of a meta-schema that the `jsonschema` library bundles.
 fn contents(uri: &str) -> Option<String> {
     let resolver = SPECIFICATIONS.resolver(Uri::parse(uri.to_owned()).ok()?);
     Some(resolver.lookup(uri).ok()?.contents().to_string())

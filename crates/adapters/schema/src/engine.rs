@@ -1,5 +1,5 @@
-//! The schema engine: compiles schemas, caches them, and validates documents. All work except short checks runs on the
-//! thread pool.
+//! The schema engine: compiles schemas, caches them, and validates documents. All work runs on a dedicated thread pool,
+//! except short checks of small documents.
 
 use crate::closure::{ClosureSchema, Source};
 use crate::compile::{CompileStep, CompiledProgram, compile};
@@ -20,7 +20,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 pub const CACHE_WEIGHT_MAX: u64 = 256 * 1024 * 1024;
 /// A survey validates many stored documents against one schema. It is split into this many concurrent parts.
 const SURVEY_PARTS: usize = 2;
-/// Limits of one turn, in documents and in approximate steps. After that, another project gets its turn.
+/// Limits of one turn on the thread pool, in documents and in approximate steps. When a limit is reached, another
+/// project gets its turn.
 const TURN_DOCUMENTS: usize = 64;
 const TURN_STEPS: u64 = CHECK_STEPS_MAX / 20;
 

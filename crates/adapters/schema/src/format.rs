@@ -1,4 +1,5 @@
-//! Checks of formats and encoded content. Regular expressions are checked here, all others by the library.
+//! Checks of formats and encoded content. This crate checks the format `regex`; the `jsonschema` library checks all
+//! other formats.
 
 use crate::pattern;
 use crate::program::{Format, KeywordCheck, KeywordRule};

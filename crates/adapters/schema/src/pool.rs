@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 
 /// Maximum number of waiting jobs of one project.
 pub const PROJECT_WAITING_MAX: usize = 256;
-/// Once this many jobs wait, each project may use only an equal share of the queue.
+/// Once this many jobs are waiting in total, each project may use only an equal share of the queue.
 pub const WAITING_MAX: usize = 4096;
 /// Maximum time of one job, including its wait.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);
@@ -254,7 +254,7 @@ mod tests {
             }
             let start = Instant::now();
             for _ in 0..100 {
-                assert_eq!(pool.run(&project("b"), |_| 7).await.expect("a thread is left"), 7);
+                assert_eq!(pool.run(&project("b"), |_| 7).await.expect("a thread is free"), 7);
             }
             assert!(start.elapsed() < Duration::from_secs(5), "took {:?}", start.elapsed());
         });

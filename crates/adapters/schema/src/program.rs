@@ -31,9 +31,9 @@ pub(crate) struct SubSchema {
     /// Index of its schema resource.
     pub resource: usize,
     pub content: SubSchemaContent,
-    /// The sub-schemas that it applies to the same value. A sub-schema that is applied twice is listed twice.
+    /// The sub-schemas that this schema applies to the same value. A sub-schema that is applied twice is listed twice.
     pub in_place: Vec<usize>,
-    /// The sub-schemas that it applies to members and elements.
+    /// The sub-schemas that this schema applies to members and elements.
     pub inner: Vec<(ValuePart, usize)>,
 }
 
@@ -141,7 +141,7 @@ pub(crate) enum TypeName {
     Boolean,
     Number,
     Integer,
-    /// An integer of draft 4: written without a fraction and an exponent.
+    /// An integer of draft 4: written with neither a fraction nor an exponent.
     PlainInteger,
     String,
     Array,

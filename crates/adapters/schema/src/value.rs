@@ -38,14 +38,14 @@ impl fmt::Display for JsonFault {
 impl Json {
     /// Parses a JSON text.
     pub(crate) fn read(text: &str) -> Result<Self, JsonFault> {
-        // The library checks grammar and nesting; the parser below relies on it.
+        // `serde_json` checks grammar and nesting; the parser below relies on that check.
         serde_json::from_str::<serde::de::IgnoredAny>(text)
             .map_err(|error| JsonFault::NotJson(error.to_string()))?;
         let mut reader = JsonReader { text, at: 0, path: Vec::new() };
         reader.value()
     }
 
-    /// Converts to the library's type, which rounds large numbers to the nearest double.
+    /// Converts to a `serde_json` value, which rounds large numbers to the nearest double.
     pub(crate) fn to_value(&self) -> Value {
         match self {
             Self::Null => Value::Null,
@@ -248,7 +248,7 @@ impl JsonReader<'_> {
             members.push((name, value));
         }
         self.at += 1;
-        // For duplicate names, the last member wins, as in the library.
+        // For duplicate names, the last member wins, as in `serde_json`.
         members.reverse();
         members.sort_by(|(a, _), (b, _)| a.cmp(b));
         members.dedup_by(|(a, _), (b, _)| a == b);

@@ -1,4 +1,4 @@
-//! Conversion of library errors to violations of bounded number and length.
+//! Converts errors of the `jsonschema` library to violations, and limits their number and length.
 
 use application::ports::Violation;
 use jsonschema::ValidationError;

@@ -15,7 +15,7 @@ const PREFIX: &str = "gdn_sk_";
 const RANDOM_CHARS: usize = 30;
 /// Characters of the checksum.
 const CHECKSUM_CHARS: usize = 6;
-/// Length of the start of a secret that may be displayed, in characters.
+/// Number of leading characters of a secret that may be displayed.
 const PREFIX_CHARS: usize = 12;
 
 /// Mints secrets from the random number generator of the operating system.

@@ -41,7 +41,7 @@ pub(crate) fn of_256_bits(bytes: &[u8; 32]) -> String {
         let mut remainder = 0_u32;
         for byte in &mut rest {
             let value = remainder * 256 + u32::from(*byte);
-            *byte = u8::try_from(value / 62).expect("the remainder before is less than 62");
+            *byte = u8::try_from(value / 62).expect("the previous remainder is less than 62");
             remainder = value % 62;
         }
         *digit = ALPHABET[remainder as usize];

@@ -1,7 +1,7 @@
 //! Opaque tokens: `gdn_<kind>_`, 43 base62 characters that encode 256 bits, 6 characters of checksum.
 //!
-//! Prefix and checksum serve the same purposes as in API keys. Recovery codes are typed by users and have
-//! another form.
+//! The prefix lets secret scanners find a leaked token, and the checksum detects a mistyped token. Recovery codes have
+//! a different form, because users type them.
 
 use crate::secrets::{ClusterKeys, hmac_sha256};
 use crate::{base62, recovery};
@@ -31,7 +31,7 @@ pub struct OpaqueTokenMint {
 }
 
 impl OpaqueTokenMint {
-    /// A mint that derives successors of refresh tokens with the newest of `keys`.
+    /// Uses the newest of `keys` to derive the successor of a refresh token: the token that replaces it on a refresh.
     pub fn new(keys: ClusterKeys) -> Self {
         Self { keys }
     }

@@ -2,7 +2,7 @@
 //!
 //! - The alphabet is Crockford's base 32, without letters that look like digits.
 //! - Case, blanks and hyphens are ignored; letters that look like digits are read as digits.
-//! - Attempts are per user and throttled. A stored digest cannot be reversed: there are 2^100 codes.
+//! - Attempts are throttled per user. A stored digest cannot be reversed: there are 2^100 codes.
 
 use application::ports::identity::OpaqueToken;
 use domain::Digest;

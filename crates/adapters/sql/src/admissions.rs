@@ -1,5 +1,5 @@
-//! Registration, invitations, and the epoch outbox. The outbox queues users whose epoch must be raised in the cluster,
-//! which invalidates their previously resolved rights.
+//! Registration, invitations, and the epoch outbox. Raising a user's epoch in the cluster invalidates the rights that
+//! were resolved earlier. The outbox queues the users whose epoch must be raised.
 
 use crate::connection::Connection;
 use crate::epoch_outbox::raise_user;

@@ -23,7 +23,8 @@ const COLUMNS: [&str; 15] = [
     "detail",
     "head",
 ];
-/// The row counts that have an insert statement, largest first. Each statement is prepared once per connection.
+/// There is one insert statement for each of these row counts, largest first. Each statement is prepared once per
+/// connection.
 const ROWS: [usize; 3] = [ROWS_MAX, 8, 1];
 /// Maximum number of rows of one statement.
 pub(crate) const ROWS_MAX: usize = 64;

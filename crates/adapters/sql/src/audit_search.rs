@@ -57,8 +57,8 @@ fn exactly_or_prefix(text: Option<&str>) -> (Option<&str>, Option<&str>) {
     }
 }
 
-/// Contains every filter. A filter with the value `NULL` has no effect, so all requests use the same statement.
-/// Prefixes are compared with `substr`: `LIKE` has wildcards, and ignores case in SQLite.
+/// The search statement, with every filter. A filter with the value `NULL` has no effect, so all requests use the same
+/// statement. Prefixes are compared with `substr`, because `LIKE` has wildcards and ignores case in SQLite.
 const SEARCH: &str = select_records!(
     "WHERE number < $1
        AND ($2 IS NULL OR actor = $2)
@@ -124,7 +124,8 @@ pub(crate) async fn created_or_deleted(
     Ok(resources)
 }
 
-/// Selects each record with the start and end of the chain. Without records, returns one row with only the chain.
+/// Selects each record with the start and end of the chain. If there are no records, returns one row with only the
+/// start and end.
 const CHAIN: &str = "SELECT c.pruned_number, c.pruned_head, c.number AS end_number, c.head AS end_head,
         a.number, a.at, a.actor, a.address, a.user_agent, a.action, a.resource, a.project, a.outcome,
         a.request_id, a.trace_id, a.revision, a.revision_index, a.detail, a.head

@@ -102,7 +102,6 @@ impl Connection {
         Ok(())
     }
 
-    /// Commits the transaction.
     pub(crate) async fn commit(mut self) -> Result<(), SqlError> {
         self.execute(COMMIT, &[]).await?;
         self.in_transaction = false;

@@ -34,7 +34,7 @@ pub struct Database {
     /// Set once the schema version has been checked. Nothing is read or written until then.
     prepared: Arc<OnceCell<()>>,
     observer: QueryObserver,
-    /// Sign-ins that wait for pending attempts.
+    /// Slots for sign-ins that wait until other attempts with the same throttle key have finished.
     pub(crate) wait_slots: Arc<WaitSlots>,
 }
 
@@ -69,7 +69,7 @@ impl Database {
         Ok(database)
     }
 
-    /// As [`Self::open`], for a node that starts while its database is unavailable: [`Self::ping`] opens it
+    /// As [`Self::open`], for a node that starts while its database is unavailable: [`Self::ping`] opens the database
     /// later. Until then all calls fail with
     /// [`IdentityError::Unavailable`](application::ports::identity::IdentityError::Unavailable).
     pub fn open_later(settings: &DatabaseSettings, migrate: bool) -> Result<Self, OpenError> {
@@ -235,7 +235,7 @@ impl Database {
 /// The options for connecting to a server.
 pub(crate) fn postgres_options(settings: &DatabaseSettings) -> Result<PgConnectOptions, OpenError> {
     let options = PgConnectOptions::from_str(settings.url.expose_secret())
-        .map_err(|_| OpenError::Settings("the address of the PostgreSQL database cannot be read"))?;
+        .map_err(|_| OpenError::Settings("the PostgreSQL URL cannot be parsed"))?;
     Ok(options
         .application_name("guardian")
         .log_statements(log::LevelFilter::Trace)
@@ -263,7 +263,7 @@ fn postgres_pool(settings: &DatabaseSettings) -> Result<PgPool, OpenError> {
     Ok(pool.connect_lazy_with(postgres_options(settings)?))
 }
 
-/// The options for opening a file. It must exist: [`migrations::migrate`] creates it.
+/// The options for opening a SQLite file. The file must exist: [`migrations::migrate`] creates it.
 pub(crate) fn sqlite_options(settings: &DatabaseSettings, path: &Path) -> SqliteConnectOptions {
     SqliteConnectOptions::new()
         .filename(path)

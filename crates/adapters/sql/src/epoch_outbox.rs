@@ -1,8 +1,8 @@
 //! The users affected by a change of rights, and the check for the last administrator.
 //!
 //! Raising a user's epoch in the cluster invalidates the rights that were resolved earlier. The epoch outbox queues the
-//! users for whom this must be done. They are added in the same transaction as the change: before a change that revokes
-//! rights, and after a change that grants rights.
+//! users for whom this must be done. Users are added to the outbox in the same transaction as the change: before the
+//! change if it revokes rights, and after the change if it grants rights.
 
 use crate::connection::Connection;
 use crate::error::SqlError;
@@ -53,7 +53,7 @@ const BY_ORGANISATION: &str = raise_touched!(
      WHERE o.organisation = $1"
 );
 
-/// Adds a user.
+/// Adds a user to the outbox.
 pub(crate) async fn raise_user(transaction: &mut Connection, user: &UserId) -> Result<(), SqlError> {
     transaction.execute("INSERT INTO epoch_outbox (user_id) VALUES ($1)", &values![user.as_str()]).await?;
     Ok(())

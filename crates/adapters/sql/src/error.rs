@@ -4,7 +4,8 @@ use application::ports::identity::IdentityError;
 use application::{ResourceKind, UniqueField};
 use sqlx::error::ErrorKind;
 
-/// The reason why a statement failed. Contains the server's message, but no values from its details.
+/// The reason why a statement failed. Contains the server's message, but not the error details, which may quote stored
+/// values.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SqlError {
     /// The connection was dead or was closed by the server. A retry on another connection may succeed.
@@ -65,7 +66,7 @@ impl From<sqlx::Error> for SqlError {
 fn is_not_now(error: &dyn sqlx::error::DatabaseError) -> bool {
     let Some(code) = error.code() else { return false };
     if error.try_downcast_ref::<sqlx::postgres::PgDatabaseError>().is_some() {
-        // Treat a wrong password (class 28) as temporary too, because the password may be in the middle of a change.
+        // Treat a wrong password (class 28) as temporary too, because a password rotation may be in progress.
         return NOT_NOW.iter().any(|class| code.starts_with(class))
             || NOT_NOW_EXACT.contains(&&*code)
             || code.starts_with("28");
@@ -83,7 +84,7 @@ impl From<SqlError> for IdentityError {
     }
 }
 
-/// Converts a constraint violation to the error that it means for a particular statement.
+/// Converts a constraint violation to the matching identity error, which depends on the statement.
 pub(crate) trait Meaning<T> {
     /// A violated unique constraint means that the value of `field` is in use.
     fn or_taken(self, field: UniqueField) -> Result<T, IdentityError>;
@@ -127,7 +128,7 @@ pub enum OpenError {
     },
     /// The schema is newer than this release supports.
     #[error(
-        "the database has schema version {found}, but this program knows only {known}: use a newer program"
+        "the database has schema version {found}, but this program knows only {known}: use a newer release"
     )]
     Newer {
         /// The schema version of the database.

@@ -91,8 +91,8 @@ impl SecondFactorStore for Database {
         keep: Option<&SessionId>,
     ) -> Result<bool, IdentityError> {
         let mut transaction = Database::begin(self).await?;
-        // Lock the user's row against a concurrent sign-in without the second factor. That sign-in either sees this
-        // change, or commits first, in which case this transaction ends its session.
+        // Lock the user's row against a concurrent sign-in without the second factor. If that sign-in commits later, it
+        // sees this change. If it commits first, this transaction ends the new session.
         users::hold(&mut transaction, user).await?;
         let confirm = "UPDATE second_factors SET confirmed = $3, last_step = $2
                        WHERE user_id = $1 AND NOT confirmed";

@@ -132,7 +132,8 @@ const HAS_TABLE: Statement = Statement {
 };
 
 /// Checks that this release can use the schema. The schema version must be the newest that the release knows, or one
-/// higher. One higher is safe, because no migration breaks the previous release (`migrations/README.md`).
+/// higher. A version that is one higher is safe, because no migration breaks the previous release
+/// (`migrations/README.md`).
 pub(crate) async fn check(connection: &mut Connection) -> Result<(), OpenError> {
     let mut found = Vec::new();
     if connection.any(HAS_TABLE, &[]).await? {

@@ -36,7 +36,7 @@ pub(crate) fn set<T: Ord>(
 }
 
 /// Reads the scope of a role binding: environments and key prefixes.
-#[expect(clippy::type_complexity, reason = "the two fields of a binding and of a grant as they are there")]
+#[expect(clippy::type_complexity, reason = "the same field types as in a role binding and a grant")]
 pub(crate) fn limits(
     row: &Row,
 ) -> Result<(Option<BTreeSet<EnvironmentName>>, Option<BTreeSet<String>>), SqlError> {

@@ -51,9 +51,9 @@ impl DatabaseSettings {
     pub fn check(&self) -> Result<(), OpenError> {
         match self.remote_ssl_mode()? {
             Some(PgSslMode::Prefer | PgSslMode::Allow) => Err(OpenError::Settings(
-                "the address must say how the connection to another host is secured, because 'prefer', the default, \
-                 falls back to plain text unnoticed: sslmode=verify-full, verify-ca or require, or sslmode=disable \
-                 on a network that nobody else can read",
+                "the URL of a remote database must set sslmode, because the default, 'prefer', silently \
+                 falls back to plain text: use sslmode=verify-full, verify-ca or require, or use \
+                 sslmode=disable on a trusted network",
             )),
             _ => Ok(()),
         }
@@ -63,7 +63,7 @@ impl DatabaseSettings {
     pub fn warning(&self) -> Option<&'static str> {
         match self.remote_ssl_mode() {
             Ok(Some(PgSslMode::Disable)) => Some(
-                "sslmode=disable: the connection to the database is not encrypted and can be read and changed",
+                "sslmode=disable: the database connection is not encrypted, so others can read and alter it",
             ),
             Ok(Some(PgSslMode::Require)) => Some(
                 "sslmode=require encrypts but does not verify the identity of the server: use verify-full",
@@ -99,10 +99,10 @@ impl DatabaseSettings {
                 Err(OpenError::Settings("a SQLite database needs a file"))
             }
             Some(path) if path.contains('?') => {
-                Err(OpenError::Settings("the address of a SQLite database takes no parameters"))
+                Err(OpenError::Settings("the URL of a SQLite database takes no parameters"))
             }
             Some(path) => Ok(Target::Sqlite(PathBuf::from(path))),
-            None => Err(OpenError::Settings("the address must begin with postgres:// or sqlite:")),
+            None => Err(OpenError::Settings("the URL must begin with postgres:// or sqlite:")),
         }
     }
 }

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Maximum wait for pending attempts on the same key, and the pauses between polls.
+/// Maximum wait for unfinished (pending) attempts on the same key, and the pauses between polls.
 const WAIT_MAX: Duration = Duration::from_secs(8);
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(320);
@@ -89,7 +89,8 @@ enum AttemptStart {
     Counted,
     /// Failures delay the attempt by this many milliseconds.
     Refused(i64),
-    /// Only pending attempts delay this attempt; contains the number of pending attempts on the key.
+    /// The attempt is delayed only by pending attempts, not by failures. Contains the number of pending attempts on the
+    /// key.
     Pending {
         key: String,
         pending: u64,
@@ -129,7 +130,7 @@ impl Database {
         Ok(AttemptStart::Counted)
     }
 
-    /// Waits until fewer attempts are pending on the key than before; false at the deadline.
+    /// Waits until the number of pending attempts on the key has dropped. Returns false if the deadline passes first.
     async fn fewer_pending(
         &self,
         attempt: &ThrottledAttempt,
@@ -152,8 +153,8 @@ impl Database {
         }
     }
 
-    /// Ends a pending attempt. For the key `forgotten`, deletes all failures. For every other key, deletes the attempt,
-    /// and records a failure if `failed` is true.
+    /// Ends a pending attempt. For the key given as `forgotten`, deletes all failures. For every other key, deletes the
+    /// attempt, and records a failure if `failed` is true.
     async fn end(
         &self,
         attempt: &ThrottledAttempt,

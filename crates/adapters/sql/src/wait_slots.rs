@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Maximum number of waiting attempts of one key.
+/// Maximum number of waiting attempts per throttle key.
 const PER_KEY_MAX: u32 = 32;
-/// Maximum number of waiting attempts of this process.
+/// Maximum number of waiting attempts in this process, across all keys.
 const SLOTS_MAX: u32 = 256;
 
 /// The number of waiting attempts of each key.

@@ -10,7 +10,7 @@ pub struct SystemClock;
 
 impl Clock for SystemClock {
     fn now(&self) -> Timestamp {
-        #[expect(clippy::disallowed_methods, reason = "this adapter is where the time of day comes from")]
+        #[expect(clippy::disallowed_methods, reason = "only this adapter may read the wall clock")]
         let now = SystemTime::now();
         // A clock before 1970 reads as 1970.
         let since = now.duration_since(UNIX_EPOCH).unwrap_or_default();

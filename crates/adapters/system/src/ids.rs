@@ -28,7 +28,7 @@ impl IdGenerator for RandomIds {
 
 /// 32 lower-case hexadecimal digits.
 fn simple() -> String {
-    #[expect(clippy::disallowed_methods, reason = "this adapter is where ids come from")]
+    #[expect(clippy::disallowed_methods, reason = "only this adapter may generate ids")]
     let id = Uuid::now_v7();
     id.simple().to_string()
 }

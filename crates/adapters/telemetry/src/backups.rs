@@ -18,7 +18,7 @@ impl Backups {
             last_success: gauge(
                 registry,
                 "guardian_backup_last_success_timestamp_seconds",
-                "Time of the newest scheduled backup, in seconds since 1970; 0 on a node that never led.",
+                "Time of the newest scheduled backup, in seconds since 1970; 0 if this node was never leader.",
             )?,
             interval: gauge(
                 registry,
@@ -28,8 +28,8 @@ impl Backups {
             recovery_point: gauge(
                 registry,
                 "guardian_backup_recovery_point_timestamp_seconds",
-                "Time up to which all changes are in backups and increments, in seconds since 1970; 0 on a node that \
-                 never led.",
+                "Time up to which all changes are in backups and increments, in seconds since 1970; 0 if this node \
+                 was never leader.",
             )?,
             increment_interval: gauge(
                 registry,

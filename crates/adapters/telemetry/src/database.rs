@@ -11,7 +11,6 @@ const BUCKETS_SECONDS: [f64; 11] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0
 pub struct DatabaseGauges {
     /// Open connections, idle or not.
     pub open: u64,
-    /// Idle connections.
     pub idle: u64,
     /// The maximum number of connections that this node opens.
     pub max: u64,

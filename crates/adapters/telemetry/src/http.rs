@@ -10,7 +10,7 @@ pub const UNMATCHED_ROUTE: &str = "unmatched";
 /// Maximum number of route labels; further templates count as unmatched.
 pub const ROUTES_MAX: usize = 256;
 
-/// The values of the method label; unknown methods count as the last one.
+/// The values of the method label; unknown methods count as `OTHER`.
 const METHODS: &[&str] = &["DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", OTHER_METHOD];
 const OTHER_METHOD: &str = "OTHER";
 const DURATION_BUCKETS_SECONDS: [f64; 14] =
@@ -54,7 +54,7 @@ impl Http {
             duration: histograms(
                 registry,
                 "guardian_http_request_duration_seconds",
-                "Time from the head of a request to the head of its response, in seconds.",
+                "Time from receiving the request headers to sending the response headers, in seconds.",
                 &DURATION_BUCKETS_SECONDS,
                 &[("method", METHODS), ("route", &[])],
             )?,

@@ -47,7 +47,7 @@ impl IdentityMetrics {
             audit_dropped: counter(
                 registry,
                 "guardian_audit_dropped_total",
-                "Audit records of refused requests that were lost.",
+                "Audit records that were dropped because the write queue was full.",
             )?,
             audit_lag: gauge(
                 registry,
@@ -57,7 +57,7 @@ impl IdentityMetrics {
             epochs_pending: gauge(
                 registry,
                 "guardian_epochs_pending",
-                "Users whose changed rights the cluster has not applied yet.",
+                "Users whose rights changed and whose old access tokens are not invalidated yet.",
             )?,
             available: gauges(
                 registry,

@@ -1,4 +1,5 @@
-//! Logs, metrics and traces. Does not know domain or application: callers pass numbers and fixed labels.
+//! Logs, metrics and traces. This crate does not depend on `domain` or `application`: callers pass numbers and fixed
+//! labels.
 
 mod backups;
 mod caches;

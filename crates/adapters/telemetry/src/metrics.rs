@@ -59,7 +59,7 @@ impl Metrics {
                 &registry,
                 "guardian_certificate_not_after_seconds",
                 "When a certificate of this node expires, in seconds since 1970: http (for clients), peer (for \
-                 members) or authority (of the members).",
+                 members) or authority (the CA of the peer certificates).",
                 &[("certificate", &["http", "peer", "authority"])],
             )?,
             backups: Backups::new(&registry)?,
@@ -133,7 +133,7 @@ impl Metrics {
         self.identity.event(event);
     }
 
-    /// Counts refused requests whose audit records could not be written.
+    /// Counts audit records that were dropped because the write queue was full.
     pub fn audit_dropped(&self, records: u64) {
         self.identity.audit_dropped(records);
     }
@@ -143,7 +143,7 @@ impl Metrics {
         self.identity.report(gauges);
     }
 
-    /// Sets the number of users whose epoch is not yet raised in the cluster.
+    /// Sets the number of users whose rights changed and whose old access tokens are not invalidated yet.
     pub fn epochs_pending(&self, users: u64) {
         self.identity.epochs_pending(users);
     }
@@ -163,7 +163,7 @@ impl Metrics {
         self.raft.report(gauges);
     }
 
-    /// Sets the number of log entries that each other member lacks, by name. Empty on followers.
+    /// Sets the lag of each peer, in log entries, by member name. `peers` is empty on followers.
     pub fn peers(&self, peers: &[(String, u64)]) {
         self.peers.report(peers);
     }
@@ -273,7 +273,8 @@ impl Metrics {
         self.backups.complete_up_to(at);
     }
 
-    /// Sets the time between two scheduled backups, and between two increments, in seconds; 0 without increments.
+    /// Sets the intervals of scheduled backups and of increments, in seconds. `increment_seconds` is 0 if increments
+    /// are off.
     pub fn backups_scheduled(&self, interval_seconds: i64, increment_seconds: i64) {
         self.backups.scheduled(interval_seconds, increment_seconds);
     }

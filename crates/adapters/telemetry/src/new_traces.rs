@@ -71,6 +71,6 @@ mod tests {
         let admitted = |parent: Option<&str>| (0..1000).filter(|_| traces.admit(parent, 1_000_000)).count();
         assert_eq!(admitted(Some(&format!("{PARENT}-00"))), 0);
         assert_eq!(admitted(Some(&format!("{PARENT}-01"))), 50);
-        assert_eq!(admitted(None), 5, "they do not use up the traces that begin here");
+        assert_eq!(admitted(None), 5, "continued traces do not count against new traces");
     }
 }

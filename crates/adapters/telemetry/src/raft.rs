@@ -30,7 +30,6 @@ pub enum RaftState {
 /// Gauges of the consensus at one moment.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct RaftGauges {
-    /// The Raft state of this node.
     pub state: RaftState,
     /// Whether the node knows a leader that it heard from recently.
     pub has_leader: bool,
@@ -107,7 +106,7 @@ impl Raft {
             )?,
             snapshots_installed: counter(
                 "guardian_raft_snapshots_installed_total",
-                "Snapshots of the leader that replaced the state of this node, because it was too far behind.",
+                "Snapshots that this node installed from the leader because the node was too far behind.",
             )?,
             apply: durations(
                 "guardian_raft_apply_duration_seconds",
@@ -120,7 +119,7 @@ impl Raft {
             flush_entries: histogram(
                 registry,
                 "guardian_raft_log_flush_entries",
-                "Log entries that one flush wrote to disk. A flush without entries wrote a vote or a truncation.",
+                "Log entries that one flush wrote to disk. 0 means that it wrote only a vote or a truncation.",
                 &FLUSH_ENTRIES_BUCKETS,
             )?,
             unflushed: gauge(

@@ -1,5 +1,5 @@
-//! Exports traces of requests over OTLP, if the environment names a receiver. The variables are those of OpenTelemetry,
-//! such as `OTEL_EXPORTER_OTLP_ENDPOINT`.
+//! Exports traces of requests over OTLP, if an endpoint is configured. Uses the standard OpenTelemetry environment
+//! variables, such as `OTEL_EXPORTER_OTLP_ENDPOINT`.
 //!
 //! Only spans with the target [`SPANS`] are exported, and only as parts of a sampled request. All other spans are
 //! disabled and cost almost nothing.
@@ -37,16 +37,16 @@ const FINISHED_WITHIN: Duration = Duration::from_secs(2);
 
 /// The tracer of this process; not set if nothing is exported.
 static TRACER: OnceLock<SdkTracer> = OnceLock::new();
-/// The limits for traces; not set if the environment names a sampler.
+/// The limits for traces; not set if an environment variable selects a sampler.
 static LIMITS: OnceLock<RequestTraces> = OnceLock::new();
 
-/// The export of traces, if the environment asks for it.
+/// The export of traces, if environment variables enable it.
 #[derive(Debug)]
 #[must_use]
 pub struct Traces(Option<SdkTracerProvider>);
 
 impl Traces {
-    /// Starts the export if the environment names a receiver. For gRPC, this must be called inside a Tokio runtime.
+    /// Starts the export if an OTLP endpoint is configured. For gRPC, this must be called inside a Tokio runtime.
     pub(crate) fn from_environment(node: &str) -> Result<Self, ExporterBuildError> {
         let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
         if !is_wanted(variable) {
@@ -85,7 +85,7 @@ impl Traces {
     }
 }
 
-/// Whether the environment asks for traces.
+/// Whether the environment variables enable trace export.
 fn is_wanted(variable: impl Fn(&str) -> Option<String>) -> bool {
     let is = |name, value| variable(name).is_some_and(|set| set.eq_ignore_ascii_case(value));
     let endpoints = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
@@ -284,7 +284,7 @@ mod tests {
             assert_eq!(inner.span_context.trace_id(), request.span_context.trace_id());
         }
         assert_eq!(flush.attributes, [KeyValue::new("guardian.log_entries", 3_i64)]);
-        let took = flush.end_time.duration_since(flush.start_time).expect("it begins first");
+        let took = flush.end_time.duration_since(flush.start_time).expect("start is before end");
         assert_eq!(took, Duration::from_millis(5));
     }
 

@@ -52,13 +52,13 @@ pub enum TracingError {
     /// Logging is already set up.
     #[error("logging is already set up")]
     AlreadySet(#[source] tracing_subscriber::util::TryInitError),
-    /// The environment asks for the export of traces, but a variable is not valid.
+    /// Trace export is enabled, but one of its environment variables is invalid.
     #[error("traces cannot be exported: check the variables OTEL_EXPORTER_OTLP_*")]
     Traces(#[source] ExporterBuildError),
 }
 
-/// Sets up logging, and trace export if the environment asks for it. Call it once per process, inside a Tokio runtime.
-/// `filter` is a log filter such as `info,openraft=warn`. `node` is the name of the node in traces.
+/// Sets up logging, and trace export if environment variables enable it. Call it once per process, inside a Tokio
+/// runtime. `filter` is a log filter such as `info,openraft=warn`. `node` is the name of the node in traces.
 pub fn init_tracing(format: LogFormat, filter: &str, node: &str) -> Result<Traces, TracingError> {
     let (filtering, handle) = reload::Layer::new(parse(filter)?);
     let exported = Traces::from_environment(node).map_err(TracingError::Traces)?;
@@ -123,8 +123,8 @@ fn parse(filter: &str) -> Result<EnvFilter, TracingError> {
         if !directive.contains('[')
             && (module.is_empty() || level.is_empty() || level.parse::<LevelFilter>().is_err())
         {
-            let rule = "write a level (off, error, warn, info, debug, trace), or module=level";
-            return Err(refused(format!("{directive:?} is neither: {rule}")));
+            let rule = "a level (off, error, warn, info, debug, trace) nor module=level";
+            return Err(refused(format!("{directive:?} is neither {rule}")));
         }
     }
     EnvFilter::try_new(filter).map_err(|error| refused(error.to_string()))

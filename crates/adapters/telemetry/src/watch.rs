@@ -27,7 +27,7 @@ impl Watch {
             resets: counter(
                 registry,
                 "guardian_watch_resets_total",
-                "Resets sent to watchers: the whole state, because the watcher is new or its position is no longer available.",
+                "Resets (full snapshots) sent to watchers that are new or whose position is no longer available.",
             )?,
         })
     }

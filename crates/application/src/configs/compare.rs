@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 const COMPARED_BYTES_MAX: usize = 1024 * 1024;
 /// Number of configs of each environment that are read at a time.
 const BATCH_CONFIGS: usize = 64;
-/// The limits of a batch. A list examines at most this many keys for each batch, even if it returns few configs.
+/// The limits of a batch. They bound the number of keys that a batch examines, even if few of the keys match.
 const BATCH_COST: PageCost =
     PageCost { content_bytes_max: LIST_CONTENT_BYTES_MAX, reads_max: 4 * BATCH_CONFIGS };
 /// Maximum number of batches per page. At this limit the page ends early, possibly empty, with a continuation key.
@@ -94,7 +94,7 @@ impl Configs {
             let to =
                 list_resolved(&view, &request.to, &listed, &wanted, instant, BATCH_COST, &self.core.merged)
                     .await?;
-            // Keys past the end of the shorter list cannot be compared yet.
+            // Compare only up to the last key that both batches have reached. Later keys need the next batch.
             let end = from.next.iter().chain(&to.next).min().cloned();
             for config in paired(from.items, to.items) {
                 if end.as_ref().is_some_and(|end| config.key > *end) {

@@ -1,4 +1,4 @@
-//! The configs of an environment that differ from an earlier revision.
+//! The configs of an environment that differ from their state at an earlier revision.
 
 use super::Configs;
 use super::rollback::restored_binding;

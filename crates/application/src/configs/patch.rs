@@ -18,7 +18,7 @@ use exact_json::{JsonOperations, PatchError, PatchLimits, PatchedDocument, compo
 
 /// Maximum number of operations in one patch.
 pub const PATCH_OPERATIONS_MAX: usize = 128;
-/// The limits of a document, after each operation of a patch.
+/// The limits that the document must meet after each operation of a patch.
 const PATCH_LIMITS: PatchLimits = PatchLimits { bytes_max: DOCUMENT_BYTES_MAX, nesting_max: NESTING_MAX };
 
 /// A patch: compact JSON text, at most as long as a document.
@@ -94,7 +94,7 @@ impl From<PatchError> for Error {
 }
 
 fn unreadable() -> Error {
-    Error::Internal("a text that was accepted is not JSON".into())
+    Error::Internal("a previously validated text is not JSON".into())
 }
 
 impl Configs {
@@ -144,7 +144,7 @@ impl Configs {
             let content = request.patch.apply(&current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
-        // Check in the view that the patch was applied in, so that the commit detects any later change.
+        // Use the same view for the check as for the patch, so that the commit detects any later change.
         let prepared = self.prepare_in(ctx, &view, &put, &ChangeKind::Patch).await?;
         Ok((put, prepared))
     }
@@ -188,8 +188,8 @@ async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, 
 fn composed(layer: &Content, patch: &Content) -> Result<Content, Error> {
     let parts = parse(layer.as_str()).zip(parse(patch.as_str())).ok_or_else(unreadable)?;
     let after = compose(parts.0, parts.1).ok_or_else(|| {
-        let message = "has an object where the layer has another value, so the result is not a merge patch; \
-                       write the config with a `mode`";
+        let message = "has an object where the layer has a non-object value, so the two cannot be combined \
+                       into one merge patch; write the config with a `mode`";
         Error::Invalid { field: "patch", message: message.to_owned() }
     })?;
     Ok(compact("content", &after.text(), DOCUMENT_BYTES_MAX)?)

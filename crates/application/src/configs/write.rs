@@ -27,7 +27,7 @@ pub(super) struct PreparedPut {
     effects: LayerEffects,
 }
 
-/// The extra data for a response, beyond the request and the receipt of its commit.
+/// The data that a response needs in addition to the request and the commit receipt.
 struct WriteDetails {
     schema: Option<SchemaRef>,
     kind: ChangeKind,

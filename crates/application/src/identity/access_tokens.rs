@@ -84,7 +84,8 @@ impl AccessTokenIssuer {
         } else if let Some(user_rights) = self.cache.get(&claims.user, claims.user_rights.epoch, since) {
             user_rights
         } else {
-            // These rights keep the token's epoch. If the user loses rights later, the epoch check refuses them.
+            // The looked-up rights keep the token's epoch, so the epoch check refuses the token if the user loses
+            // rights later.
             let resolved = self.rights.resolve(&claims.user, claims.user_rights.epoch).await?;
             let user_rights = Arc::new(resolved.rights);
             self.cache.put(claims.user.clone(), user_rights.clone(), now, since);

@@ -93,7 +93,7 @@ impl Account {
     }
 
     /// Ends all sessions of the caller and returns their number. With `except_current`, the current session stays open.
-    /// All earlier access tokens become invalid, so that session must refresh its tokens.
+    /// All earlier access tokens become invalid, so the current session must then refresh its tokens.
     pub async fn end_all(&self, ctx: &RequestContext, except_current: bool) -> Result<u64, Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         let keep = ctx.session.as_ref().filter(|_| except_current);
@@ -118,7 +118,7 @@ impl Account {
             keep: ctx.session.as_ref(),
         };
         if !self.reauthentication.passwords.set(set).await? {
-            let message = "the password was changed meanwhile".to_owned();
+            let message = "the password was changed by another request".to_owned();
             return Err(Error::Invalid { field: "current_password", message });
         }
         self.changes.record(ctx, AuditedAction::done(AuditAction::UserPassword, &user.id)).await;

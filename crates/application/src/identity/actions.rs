@@ -8,7 +8,7 @@ macro_rules! audit_actions {
     ($($name:ident = $text:literal,)*) => {
         /// An action that is not a change to the replicated state. For those changes, see [`ChangeAction`].
         #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-        #[expect(missing_docs, reason = "the text of each action stands beside its name")]
+        #[expect(missing_docs, reason = "the string form of each action documents it")]
         pub enum AuditAction {
             $($name,)*
         }

@@ -1,4 +1,4 @@
-//! Writing audit records of actions on users.
+//! Writes audit records for actions that concern users.
 
 use super::AuditAction;
 use super::epochs::Epochs;

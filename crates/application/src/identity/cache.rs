@@ -15,7 +15,7 @@ type CachedRights = (Timestamp, Arc<UserRights>);
 pub(super) struct GrantCache(Mutex<HashMap<(UserId, Epoch), CachedRights>>);
 
 impl GrantCache {
-    /// The rights that were resolved for this epoch after `since`.
+    /// The user's cached rights, if they were resolved after `since` and belong to this token epoch.
     pub(super) fn get(&self, user: &UserId, epoch: Epoch, since: Timestamp) -> Option<Arc<UserRights>> {
         let cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let (found_at, user_rights) = cache.get(&(user.clone(), epoch))?;

@@ -33,8 +33,8 @@ impl Callers {
         self.core.env.clock.now()
     }
 
-    /// Authenticates the caller. Without a leader, this node may not know that an access token was revoked. It then
-    /// looks up the user's session and rights in the database.
+    /// Authenticates the caller. Without a leader, this node may not know that an access token was revoked. In that
+    /// case the node looks up the user's session and rights in the database.
     pub(super) async fn authenticate(&self, ctx: &RequestContext) -> Result<AuthorizedCaller, Error> {
         let (view, unconfirmed) = newest_view(&self.core).await?;
         let mut ctx = ctx.clone();
@@ -89,7 +89,7 @@ impl Callers {
         }
     }
 
-    /// The calling user. Also fails for dry runs, and if the user must first set up a second factor.
+    /// Like [`Self::require_user`], but also fails for dry runs and for users who must first set up a second factor.
     pub(super) async fn require_enrolled_user(&self, ctx: &RequestContext) -> Result<port::User, Error> {
         refuse_dry_run(ctx)?;
         let (id, _) = self.require_user(ctx).await?;

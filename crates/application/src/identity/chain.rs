@@ -45,7 +45,7 @@ impl AuditOutcome {
     }
 }
 
-/// The head after the record with this number.
+/// Computes the head of the record with this number from the previous head.
 pub fn next_head(before: Digest, number: u64, record: &NewAuditRecord) -> Digest {
     let canonical = Canonical {
         action: &record.action,

@@ -3,8 +3,8 @@
 //!
 //! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains a digest of
 //! the password hash, the time step of the last used code, and the number of unused recovery codes. A successful second
-//! step changes one of the last two values, so each challenge is single-use. Any password change invalidates the
-//! challenge.
+//! step changes either the time step or the number of recovery codes, so each challenge is single-use. Any password
+//! change invalidates the challenge.
 
 use super::debug_by_name;
 use super::durations::later;

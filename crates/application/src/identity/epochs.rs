@@ -1,7 +1,7 @@
 //! Invalidates a user's access tokens on all nodes after the user's rights changed, by raising the user's epoch.
 //!
 //! The epoch is a counter in the replicated state; tokens with an older epoch are refused. The outbox is a queue in the
-//! identity database of the users whose epochs must still be raised.
+//! identity database. It lists the users whose epochs must still be raised.
 
 use super::debug_by_name;
 use crate::ports::identity::{EpochOutbox, IdentityObserver, Observation};

@@ -150,8 +150,8 @@ impl ExternalSignIn {
         self.client.providers.names()
     }
 
-    /// Audits a sign-in that returned from a provider but cannot be completed, with the reason. `provider` is
-    /// `None` if it is not known where the sign-in began.
+    /// Audits why a sign-in could not be completed after the provider's redirect. `provider` is `None` if it is not
+    /// known where the sign-in began.
     pub async fn audit_refused_return(
         &self,
         caller: &AnonymousCaller,

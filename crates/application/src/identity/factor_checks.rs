@@ -6,7 +6,6 @@ use crate::{Env, Error};
 use secrecy::ExposeSecret;
 use std::sync::Arc;
 
-/// Checks second factors.
 #[derive(Clone)]
 pub(super) struct FactorChecks {
     pub(super) env: Env,

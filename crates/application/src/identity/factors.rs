@@ -98,7 +98,7 @@ impl Factors {
         let min = self.reauthentication.passwords.rules.password_chars_min;
         if password.expose_secret().chars().count() < min {
             let message =
-                format!("has fewer than {min} characters, too few without a second factor; change it first");
+                format!("needs at least {min} characters without a second factor; change the password first");
             return Err(Error::Invalid { field: "password", message });
         }
         self.remove_factor(ctx, &user.id).await
@@ -127,7 +127,7 @@ impl Factors {
     pub async fn remove_of(&self, ctx: &RequestContext, user: &UserId) -> Result<(), Error> {
         let caller = self.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;
         let other = self.callers.user(user).await?;
-        refuse_own_account(ctx, user, "remove its second factor with the password")?;
+        refuse_own_account(ctx, user, "to remove your second factor, enter your password")?;
         self.callers.check_holds_rights_of(&caller, &other).await?;
         self.remove_factor(ctx, user).await
     }
@@ -144,7 +144,7 @@ impl Factors {
             if present.any(|session| self.callers.now() < later(session.created_at, RECENT_SIGN_IN)) {
                 return Ok(());
             }
-            let message = "the sign-in is too long ago for this; sign in again";
+            let message = "setting up a second factor needs a recent sign-in; sign in again";
             return Err(Error::Unauthenticated(message.to_owned()));
         }
         let message = || "is required to set up a second factor".to_owned();

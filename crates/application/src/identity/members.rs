@@ -32,7 +32,7 @@ pub struct PutMember {
 }
 
 impl Members {
-    /// The subjects with a role in exactly this scope, in order.
+    /// The subjects (users and groups) with a role in exactly this scope, in order.
     pub async fn list(
         &self,
         ctx: &RequestContext,

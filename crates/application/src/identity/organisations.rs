@@ -52,7 +52,8 @@ impl Organisations {
     }
 
     /// Creates or changes an organisation. To change an organisation, the caller must have all permissions of the roles
-    /// granted in it. This is because the change decides whether the holders of these roles need a second factor.
+    /// granted in it. The reason is that the change can turn the second-factor requirement on or off for the holders of
+    /// these roles.
     pub async fn put(&self, ctx: &RequestContext, request: PutOrganisation) -> Result<Organisation, Error> {
         let caller = self
             .checks

@@ -1,8 +1,8 @@
 //! The projector: records each change to the replicated state in the audit log of the database, exactly once.
 //!
-//! The replicated state has its own audit chain. The projector copies the entries that the audit log lacks from this
-//! chain. Nothing is therefore lost while the database is unavailable, and an empty database is filled from the first
-//! revision.
+//! The replicated state has its own audit chain. The projector copies entries from that chain to the audit log until
+//! the log is complete. Nothing is therefore lost while the database is unavailable, and an empty database is filled
+//! from the first revision.
 
 use super::callers::AuthorizedCaller;
 use super::debug_by_name;
@@ -24,7 +24,7 @@ const PROJECTION_BATCH_MAX: usize = 500;
 /// Maximum number of batches that a change to role bindings waits for.
 const PROJECTION_BATCHES_MAX: usize = 50;
 
-/// The progress of the copy.
+/// Tracks how far the audit chain has been copied to the audit log.
 #[derive(Clone)]
 pub(super) struct AuditProgress {
     pub(super) log: Arc<dyn AuditLog>,
@@ -99,8 +99,8 @@ impl Projector {
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
             // A restore lost the changes made after the backup, but the audit log still has them. These changes may
-            // have created projects and environments. Remove the roles in them, so that the roles do not apply to
-            // current resources with the same names.
+            // have created projects and environments. Remove the roles in those projects and environments, so that the
+            // roles do not apply to current resources with the same names.
             let backup = Revision(gaps.member(gaps.rank(from.0)));
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }

@@ -26,7 +26,7 @@ const ANCHOR_EVERY_MS: i64 = 60 * 60 * 1000;
 
 /// The audit log differs from its anchor, so no records are pruned.
 #[derive(Debug, thiserror::Error)]
-#[error("the audit differs from the anchor of the cluster; run 'guardian audit verify'")]
+#[error("the audit log does not match its checkpoint in the cluster; run 'guardian audit verify'")]
 struct AnchorMismatch;
 
 /// Prunes expired records.
@@ -102,7 +102,7 @@ impl Pruner {
     async fn forget_records(&self) -> Result<u64, Error> {
         let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
         let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;
-        // An anchor older than the retention may refer to a database that was lost, so it is ignored.
+        // An anchor older than the audit retention period may refer to a database that was lost, so it is ignored.
         let mut anchor = anchor.filter(|anchor| anchor.at >= before);
         if anchor.is_some_and(|anchor| self.core.env.clock.now().0 < anchor.at.0 + ANCHOR_EVERY_MS) {
             return Ok(0);

@@ -6,8 +6,8 @@
 //! part of the kind, because clients can choose it freely.
 //!
 //! Audit records form one chain and are pruned in chain order, so records of anonymous requests cannot be pruned
-//! earlier than other records. Instead, their number is limited: at most 594 an hour on each node, whatever anonymous
-//! clients do.
+//! earlier than other records. Instead, the number of anonymous records is limited: at most 594 an hour on each node,
+//! whatever anonymous clients do.
 
 use crate::ports::identity::NewAuditRecord;
 use domain::Timestamp;
@@ -186,7 +186,7 @@ mod tests {
         );
         assert!(
             refusals.add(Some("k"), kind("get"), record(1)).is_some(),
-            "the next one is recorded at once again"
+            "a new window records its first refusal"
         );
         assert!(refusals.take(None).is_empty(), "a single refusal is recorded once");
     }

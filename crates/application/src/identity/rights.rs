@@ -1,5 +1,5 @@
 //! Resolving the rights of a user. Rights are tagged with the user's epoch, a counter that is raised to invalidate
-//! them.
+//! previously resolved rights.
 
 use super::debug_by_name;
 use super::projector::AuditProgress;
@@ -100,7 +100,7 @@ fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &G
         tracing::warn!(
             roles = grants.len(),
             max = GRANTS_MAX,
-            "role grants of a user exceed the limit: the rest is ignored"
+            "user has too many role grants: excess grants are ignored"
         );
         result.truncate(GRANTS_MAX);
     }

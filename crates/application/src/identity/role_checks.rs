@@ -68,12 +68,12 @@ impl RoleChecks {
             let message = format!("the role {role} cannot be granted in this scope");
             return Err(Error::Invalid { field: "role", message });
         }
-        // This role cannot be limited to environments or key prefixes. A limited administrator would still satisfy the
-        // rule that one administrator must remain.
+        // This role cannot be limited to environments or key prefixes. Otherwise a restricted administrator could count
+        // as the last remaining administrator, and no user would have full rights.
         if built_in == Some(BuiltInRole::PlatformAdmin) {
             let parts = [("environments", environments.is_some()), ("key_prefixes", key_prefixes.is_some())];
             if let Some((field, _)) = parts.into_iter().find(|(_, narrow)| *narrow) {
-                let message = format!("the role {role} always applies everywhere; leave this out");
+                let message = format!("the role {role} always applies everywhere; omit this field");
                 return Err(Error::Invalid { field, message });
             }
         }

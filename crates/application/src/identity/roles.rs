@@ -53,7 +53,7 @@ impl Roles {
             return invalid("role", "is the name of a built-in role".to_owned());
         }
         if request.permissions.is_empty() {
-            return invalid("permissions", "must name at least one".to_owned());
+            return invalid("permissions", "must not be empty".to_owned());
         }
         let fits = request.description.len() <= DESCRIPTION_BYTES_MAX;
         if !fits || request.description.chars().any(char::is_control) {

@@ -29,7 +29,7 @@ pub struct IdentityRules {
     pub session_idle: Duration,
     /// The time after which every session ends.
     pub session_max: Duration,
-    /// Maximum number of sessions of one user. The least recently used one ends to make room.
+    /// Maximum number of sessions of one user. At the limit, a new sign-in ends the least recently used session.
     pub sessions_max: u32,
     /// The grace period in which the same client may present the previous refresh token again.
     pub refresh_grace: Duration,

@@ -1,4 +1,4 @@
-//! Throttling of failed attempts, without locking out the users whose account or network is attacked.
+//! Throttles failed attempts, without locking out legitimate users while their account or network is under attack.
 //!
 //! - Passwords and codes can be guessed, so attempts are counted before they are checked.
 //! - A network is known if the user has recently signed in from it. In a known network, only attempts on this account
@@ -174,7 +174,7 @@ impl Throttling {
         self.attempt(key("prove", &[user.id.as_str(), session(ctx)]), ACCOUNT_FROM_NETWORK)
     }
 
-    /// Counts the beginning of a sign-in through a provider. Fails with the delay if there are too many.
+    /// Counts the start of a sign-in through a provider. Fails with the delay if there are too many.
     pub(super) async fn count_begin(&self, address: &str) -> Result<(), Error> {
         self.begin_attempt(&self.failure(key("external-begin", &[&network(address)]), BEGIN)).await
     }
@@ -203,10 +203,10 @@ impl Throttling {
         Ok(throttle.begin(&failures).await?.is_some() && throttle.begin(&alarm).await?.is_none())
     }
 
-    /// An attempt that is counted before it is checked. A success resets only the counter `key`, not the counters that
-    /// are added to the attempt later.
+    /// An attempt that is counted before it is checked. A success resets only the counter `key`. Counters that the
+    /// calling code adds to the attempt are not reset.
     fn attempt(&self, key: String, rule: ThrottleRule) -> ThrottledAttempt {
-        debug_assert!(WINDOWS_MS.contains(&rule.window_ms), "a window that is not in WINDOWS_MS");
+        debug_assert!(WINDOWS_MS.contains(&rule.window_ms), "the window is missing from WINDOWS_MS");
         let reset_on_success = Some(key.clone());
         let at = self.env.clock.now();
         ThrottledAttempt { keys: vec![(key, rule)], reset_on_success, at, pending: true }

@@ -182,7 +182,7 @@ impl Users {
     /// Issues a token with which the user sets a new password. The administrator never learns that password.
     pub async fn reset_password(&self, ctx: &RequestContext, user: &UserId) -> Result<PasswordReset, Error> {
         let (_, other) = self.other(ctx, user).await?;
-        refuse_own_account(ctx, user, "change its password with the current one")?;
+        refuse_own_account(ctx, user, "change your password instead of resetting it")?;
         if other.status == UserStatus::Deactivated {
             let message = "the user is deactivated".to_owned();
             return Err(Error::Invalid { field: "status", message });

@@ -12,8 +12,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Maximum size of the merged documents of one project, in bytes.
 const PROJECT_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Maximum size of all merged documents on this node, in bytes. Above this limit, the documents of the largest project
-/// are dropped.
+/// Maximum size of all merged documents on this node, in bytes. Above this limit, the project that uses the most cache
+/// space is evicted.
 const NODE_BYTES_MAX: usize = 128 * 1024 * 1024;
 /// Size of an entry without its document, in bytes.
 const ENTRY_BYTES: usize = 256;

@@ -12,8 +12,8 @@ use domain::{ChangeKind, ConfigId, ConfigRevision, EnvironmentId, Revision};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How many times a watcher yields while another watcher derives a change. The other watcher may be stalled because its
-/// client does not read.
+/// How many times a watcher yields while another watcher derives a change. After that, the waiting watcher derives the
+/// change itself, because the other watcher may be stalled by a client that does not read.
 const WAITS_MAX: usize = 64;
 
 /// The changed configs by revision, each with the newest changed layer.
@@ -86,8 +86,8 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
     Ok(Some((found, end)))
 }
 
-/// The change to a config at the revision at which `layer` changed. One watcher derives the change, and the other
-/// watchers of the environment reuse it.
+/// The change to the effective document that the new version `layer` causes. One watcher derives the change, and the
+/// other watchers of the environment reuse it.
 async fn change(
     view: &View,
     key: &ChangeKey,

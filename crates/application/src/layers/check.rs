@@ -24,7 +24,7 @@ pub(crate) struct LayerChecks {
 /// A change that may be proposed.
 #[derive(Debug)]
 pub(crate) struct CheckedChange {
-    /// The command, with the revision of the check if it concerns layered environments.
+    /// The command. If it concerns layered environments, it includes the revision at which it was checked.
     pub(crate) command: Command,
     /// The state after the change, if it concerns layered environments.
     pub(crate) after: Option<View>,
@@ -33,7 +33,7 @@ pub(crate) struct CheckedChange {
 }
 
 impl CheckedChange {
-    /// A change that changes no document of a layered environment.
+    /// A change that affects no document of a layered environment.
     fn without_effects(command: Command) -> Self {
         Self { command, after: None, effects: LayerEffects::default() }
     }

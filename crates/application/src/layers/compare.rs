@@ -34,7 +34,7 @@ const UNBOUND_LISTED_MAX: usize = 100;
 /// A schema version by name and number.
 type SchemaKey = (SchemaName, SchemaVersion);
 
-/// The sources of an effective document. Equal sources give equal documents with equal violations.
+/// The sources of an effective document. Documents with equal sources have the same content and the same violations.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
 struct DocumentSource {
     layers: Vec<(EnvironmentName, Version)>,
@@ -66,7 +66,7 @@ pub(super) struct Comparison<'a> {
     cache: Arc<MergeCache>,
     /// The archive of `after` with effective documents.
     effective: Arc<dyn Archive>,
-    /// The configs to check against each schema version. The configs of one entry have equal documents.
+    /// The configs to check against each schema version. The configs in one inner list have equal documents.
     pending: BTreeMap<SchemaKey, Vec<Vec<ConfigId>>>,
     count: usize,
     /// The configs whose documents change, for the effects of a dry run.
@@ -190,7 +190,8 @@ impl<'a> Comparison<'a> {
                 // The layers must merge even without a schema.
                 None if source.is_merged => {
                     self.merge(&ids)?;
-                    // A document can be a megabyte in size, and each environment may have its own.
+                    // Yield, because merging can be slow: each environment may have a different document of up to a
+                    // megabyte.
                     yield_now().await;
                 }
                 None => {}
@@ -199,7 +200,7 @@ impl<'a> Comparison<'a> {
         Ok(())
     }
 
-    /// The source of the config's document after the change; `None` if it is unchanged.
+    /// The source of the config's document after the change; `None` if the document is unchanged or no longer exists.
     fn changed(&mut self, id: &ConfigId) -> Result<Option<DocumentSource>, Error> {
         if self.since.is_some_and(|since| !self.changed_after(id, since)) {
             return Ok(None);
@@ -281,8 +282,8 @@ impl<'a> Comparison<'a> {
         chains.map(layer).any(|layer| self.before.state.layer_changed(&layer) > Some(since))
     }
 
-    /// Checks that the layers of configs with equal documents can be merged. The error names a config that the caller
-    /// may read.
+    /// Checks that the layers can be merged. All configs in `ids` have the same document. The error names a config that
+    /// the caller may read.
     fn merge(&self, ids: &[ConfigId]) -> Result<(), Error> {
         let Some(first) = ids.first() else { return Ok(()) };
         let Err(error) = present(&self.after, first, &self.cache) else { return Ok(()) };

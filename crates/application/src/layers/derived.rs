@@ -1,5 +1,5 @@
-//! A cache of derived changes to effective documents. All watchers of an environment receive the same changes, so only
-//! the first watcher derives them.
+//! A cache of changes to effective documents, which are derived from changes to layers. All watchers of an environment
+//! receive the same changes, so only the first watcher derives them.
 
 use domain::{ConfigId, ConfigRevision, Revision};
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ pub(super) struct ChangeKey {
     pub(super) id: ConfigId,
 }
 
-/// The config at the revision of a change to one of its layers; `None` if its document did not change.
+/// The config after one of its layers changed; `None` if its effective document stayed the same.
 pub(super) type DerivedChange = Option<Arc<ConfigRevision>>;
 
 /// The result of looking up a change in the cache.
@@ -43,7 +43,7 @@ struct Newest {
 }
 
 impl DerivedChanges {
-    /// Looks for a change, and marks it as pending if it is not there.
+    /// Looks for a change, and marks it as pending if it is not in the cache.
     pub(super) fn begin(&self, key: &ChangeKey) -> Derivation {
         let mut newest = self.lock();
         match newest.changes.get(key) {
@@ -67,7 +67,7 @@ impl DerivedChanges {
         newest.shrink();
     }
 
-    /// Forgets a change that is still pending.
+    /// Removes a change from the cache if it is still pending.
     fn cancel(&self, key: &ChangeKey) {
         let mut newest = self.lock();
         if matches!(newest.changes.get(key), Some(None)) {

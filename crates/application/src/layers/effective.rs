@@ -6,7 +6,7 @@ use domain::{ConfigId, ConfigRevision, Digest, Revision};
 /// The layers of a config at one moment, with their documents.
 #[derive(Debug, Default)]
 pub(super) struct LayerRevisions {
-    /// The layers that make the document, from the environment itself down through its bases.
+    /// The layers that form the document, from the environment itself down through its bases.
     pub(super) layers: Vec<ConfigRevision>,
     /// The layer whose binding applies, if it is not one of `layers`.
     pub(super) bound: Option<ConfigRevision>,

@@ -1,4 +1,5 @@
-//! The history of an effective document: the revisions that changed it, each with the changed layer or base.
+//! The history of an effective document: the revisions that changed the document, each with the layer or base that
+//! caused the change.
 //!
 //! Walks backwards through the changes that can affect the document, and skips those that left the document unchanged.
 
@@ -24,7 +25,6 @@ pub enum EffectiveChange {
 }
 
 impl EffectiveChange {
-    /// The revision of the change.
     pub fn revision(&self) -> Revision {
         match self {
             Self::Layer(layer) => layer.revision,
@@ -42,8 +42,8 @@ impl From<LayerCause> for EffectiveChange {
     }
 }
 
-/// The changes to a config's effective document before the revision `page.after`, the newest first. Stops when it
-/// reaches a pruned version.
+/// The changes to a config's effective document that are older than the revision `page.after`, the newest first. Stops
+/// when it reaches a pruned version.
 pub(crate) async fn effective_history(
     view: &View,
     id: &ConfigId,

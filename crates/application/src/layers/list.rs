@@ -10,11 +10,12 @@ use std::collections::BTreeSet;
 /// The keys that may be on a page, sorted.
 struct CandidateKeys {
     keys: BTreeSet<ConfigKey>,
-    /// Whether there may be more.
+    /// Whether there may be more keys.
     cut: bool,
 }
 
-/// A page of the effective configs of an environment at an instant, or of its own layers, sorted by key.
+/// A page of an environment's configs at an instant, sorted by key. Lists either the effective configs or the
+/// environment's own layers.
 pub(crate) async fn list_resolved(
     view: &View,
     environment: &EnvironmentId,
@@ -85,7 +86,7 @@ fn candidates(
     while let Some(below) = next {
         let found = history::candidates(view, &below, list, after, instant, max);
         if let Some((id, ..)) = found.last().filter(|_| found.len() == max) {
-            // This environment may have more keys, so the result is complete only up to its last key.
+            // This environment may have more keys, so the result is complete only up to the last key read from it.
             end = end.filter(|end| *end < id.key).or(Some(id.key.clone()));
         }
         keys.extend(found.into_iter().map(|(id, ..)| id.key));

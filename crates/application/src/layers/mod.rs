@@ -1,4 +1,6 @@
-//! Effective documents: the documents of an environment with a base, made from its own layers and the layers below.
+//! Effective documents. An environment can inherit configs from another environment, its base. Each environment stores
+//! its own part of a document, called a layer. The effective document is the environment's own layer merged with the
+//! layers of the bases below it.
 
 mod archive;
 mod cache;
@@ -37,7 +39,8 @@ use std::ops::Deref;
 pub struct ResolvedConfig {
     /// The version with its document. In an environment with a base, the digest is not computed.
     pub config: ConfigRevision,
-    /// The layers of the document, from the environment down; `None` in an environment without a base.
+    /// The layers of the document, from the environment itself down through its bases; `None` in an environment without
+    /// a base.
     pub layers: Option<Vec<LayerRef>>,
 }
 
@@ -51,7 +54,7 @@ pub struct LayerRef {
     pub mode: LayerMode,
 }
 
-/// The entity tag of a config: `7`, or `7.1042` with a base.
+/// The entity tag of a config: the version (`7`), or version and revision (`7.1042`) in an environment with a base.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct ConfigTag {
     pub version: Version,

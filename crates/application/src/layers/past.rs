@@ -101,7 +101,8 @@ pub(super) async fn layers_at(
             break;
         }
         let environment = at.environment_id();
-        // Include the last base change even if the environment has no base now: it may have had a base earlier.
+        // Include the last base change even if the environment had no base at the instant: that change may have removed
+        // a base.
         if let Some(link) = link_at(view, &environment, instant).filter(|_| !decided) {
             past.see(link.revision, || LayerCause::Base(environment.clone(), link.clone()));
         }

@@ -7,7 +7,7 @@ use crate::Error;
 use crate::ports::{ArchiveError, View};
 use domain::{Config, ConfigId, ConfigRevision, EnvironmentId};
 
-/// A stored layer was pruned while an older view was read.
+/// A layer was pruned after the view that refers to it was taken.
 #[derive(Debug, thiserror::Error)]
 #[error("a layer of {0} was pruned during the read")]
 struct PrunedLayer(ConfigId);

@@ -7,9 +7,8 @@ use std::fmt;
 
 /// A backup that is being made.
 pub struct Backup {
-    /// The revision of its state.
+    /// The revision of the state in the backup.
     pub revision: Revision,
-    /// The file.
     pub content: Box<dyn BackupContent>,
 }
 
@@ -19,7 +18,7 @@ impl fmt::Debug for Backup {
     }
 }
 
-/// The content of a backup file. It is produced while it is read. Dropping it ends the backup.
+/// The content of a backup file, produced on demand as the caller reads. Dropping this value ends the backup.
 #[async_trait]
 pub trait BackupContent: Send {
     /// The next bytes; `None` at the end. After an error the file is incomplete.

@@ -80,7 +80,7 @@ pub enum Changes {
     Gone,
 }
 
-/// Selects the requested changes from all changes, which are offered in order.
+/// Selects the changes that match a query. The caller passes every change to [`Self::offer`], in order.
 #[derive(Debug)]
 pub struct ChangeSelector<'a> {
     wanted: &'a ChangeQuery<'a>,
@@ -101,7 +101,7 @@ impl<'a> ChangeSelector<'a> {
 
     /// Offers the next change.
     ///
-    /// - `load` loads the created version; `None` means that it was pruned.
+    /// - `load` loads the version that the change created, or returns `None` if that version was pruned.
     /// - Returns `false` once the selection is full.
     pub fn offer<E>(
         &mut self,
@@ -114,7 +114,8 @@ impl<'a> ChangeSelector<'a> {
         }
         let full = self.picked.len() >= CHANGES_READ_MAX || self.bytes >= CHANGES_READ_BYTES_MAX;
         let enough = full || self.examined >= CHANGES_EXAMINED_MAX;
-        // Stop only between revisions, so that the last change of each revision is known.
+        // Stop here only at the start of a new revision. Within a revision, keep examining, to find out whether the
+        // last selected change is the last match in that revision.
         if enough && place.revision > self.at.revision {
             self.cut = true;
             return Ok(false);
@@ -140,7 +141,7 @@ impl<'a> ChangeSelector<'a> {
         Ok(true)
     }
 
-    /// The position of the last examined change; offers continue after it.
+    /// The position of the last examined change; the next offered change must come after this position.
     pub fn at(&self) -> ChangePosition {
         self.at
     }
@@ -162,8 +163,8 @@ pub trait ChangeSignal: Send + fmt::Debug {
     /// later change to the environment.
     fn newest(&self) -> Revision;
 
-    /// Waits until the environment or the rights to read it change. Returns immediately if they have changed since the
-    /// last call, or since the signal was created.
+    /// Waits for a change to the environment, or to the rights to read it. Returns immediately if there was such a
+    /// change since the last call, or since the signal was created.
     ///
     /// - Returns `false` if the node is stopping and no more notifications will come.
     /// - Cancel-safe: dropping the future loses no notification.

@@ -44,7 +44,6 @@ pub struct ClusterMember {
 #[derive(Clone, Debug)]
 pub struct ClusterStatus {
     pub cluster_id: ClusterId,
-    /// This node's id.
     pub node_id: MemberId,
     /// The member id of the leader; `None` if no leader is known.
     pub leader_id: Option<MemberId>,
@@ -64,7 +63,7 @@ pub trait ClusterView: Send + Sync {
 /// The kind of a refused membership change. Nothing was changed, unless a variant says otherwise.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum MemberFault {
-    /// Another member has the id, the name or an address.
+    /// Another member already has the same id, name or address.
     Exists,
     /// There is no such member.
     NotFound,
@@ -85,7 +84,7 @@ pub enum MemberFault {
     NoSuccessor,
     /// Another membership change is in progress.
     Busy,
-    /// The node runs a release that does not support the format version.
+    /// The node runs a release that does not support the cluster's format version.
     Outdated,
 }
 
@@ -94,7 +93,7 @@ pub enum MemberFault {
 #[error("{detail}")]
 pub struct MemberRefusal {
     pub fault: MemberFault,
-    /// The affected members and limits, as a message.
+    /// A message that names the affected members and limits.
     pub detail: String,
 }
 

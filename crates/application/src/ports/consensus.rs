@@ -36,7 +36,7 @@ pub enum ConsensusError {
 pub trait Consensus: Send + Sync {
     /// Proposes a command and waits until it is applied, on this node or on the leader.
     ///
-    /// - The outcome is durable on a majority of the members.
+    /// - On success, the outcome is durable on a majority of the members.
     /// - After an error, the command was not accepted and never will be. The exceptions are
     ///   [`ConsensusError::OutcomeUnknown`], and `Failed` after shutdown began.
     async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError>;

@@ -8,9 +8,9 @@ use std::fmt;
 pub struct MintedKey {
     /// The secret, returned to the client once.
     pub secret: String,
-    /// SHA-256 of the secret; only this is stored.
+    /// SHA-256 of the secret; only this hash is stored.
     pub hash: Digest,
-    /// Its first characters, for display.
+    /// The first characters of the secret, for display.
     pub prefix: String,
 }
 

@@ -19,7 +19,7 @@ pub struct Violation {
     pub message: String,
 }
 
-/// The reason why a document was not checked. It does not mean that the document is invalid.
+/// The reason why a document was not checked. Such an error does not mean that the document is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum CheckFault {
     /// The check exceeds the step limit for one document.
@@ -64,7 +64,7 @@ pub trait Validator: Send + Sync {
 
     /// Checks many documents, and returns the violations of each in the same order.
     ///
-    /// - Reads one document at a time, so other checks wait for at most one document.
+    /// - Reads and checks one document at a time, so it delays other checks by at most one document.
     /// - `None` for a document that the archive does not have.
     async fn survey(
         &self,
@@ -88,7 +88,6 @@ pub struct CompiledSchema {
     pub dialect: Dialect,
     /// The schema versions that its references resolved to.
     pub uses: Vec<SchemaUse>,
-    /// The compiled schema.
     pub validator: Arc<dyn Validator>,
 }
 

@@ -43,8 +43,8 @@ pub struct View {
     /// The content of documents and schemas: the versions that the state refers to, and older versions.
     pub archive: Arc<dyn Archive>,
     /// For a stale view: time since this node last heard from a leader, in milliseconds. `None` for a linearizable
-    /// view. If this node has not heard from a leader since it started, a `Stale` read gets `None`, and a
-    /// `LinearizableOrStale` read gets the time since the start.
+    /// view. If this node has not heard from a leader since it started, the value is `None` for a `Stale` read, and the
+    /// time since the node started for a `LinearizableOrStale` read.
     pub stale_for_ms: Option<u64>,
 }
 
@@ -57,7 +57,7 @@ impl fmt::Debug for View {
 /// Reads the replicated state.
 #[async_trait]
 pub trait StateReader: Send + Sync {
-    /// A view of the required freshness. Waits for it up to the read time-out of the node.
+    /// A view of the required freshness. Waits at most for the node's read time-out.
     ///
     /// - Fails with [`ConsensusError::NoLeader`] if a linearizable view cannot be confirmed and a stale one is not
     ///   acceptable.

@@ -105,7 +105,7 @@ impl Projects {
                 None => Ok(request.of(found)),
             }
         };
-        // Without a precondition, a concurrent change is not a conflict.
+        // Without a precondition, a concurrent change causes a retry instead of a conflict error.
         let is_outdated: fn(&Rejection) -> bool = match request.expected {
             None => |rejection| matches!(rejection, Rejection::EnvironmentVersionConflict { .. }),
             Some(_) => |_| false,
@@ -147,8 +147,8 @@ impl Projects {
         }
     }
 
-    /// Deletes an environment without configs. An environment that inherits configs is deleted only if `inherited` is
-    /// set.
+    /// Deletes an environment that has no configs of its own. An environment that inherits configs is deleted only if
+    /// `inherited` is set.
     pub async fn delete_environment(
         &self,
         ctx: &RequestContext,
@@ -207,7 +207,8 @@ impl Projects {
     }
 }
 
-/// Whether a base or a schema of the project changed after the revision, so that all documents must be checked again.
+/// Whether a base or a schema of the project changed after the revision `since`. If so, all documents must be checked
+/// again.
 fn is_reshaped(view: &View, project: &ProjectName, since: Revision) -> bool {
     view.state.environments(project).any(|environment| environment.linked() > since)
         || view.state.schemas(project).any(|schema| schema.revision > since)

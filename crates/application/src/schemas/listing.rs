@@ -28,8 +28,8 @@ impl Schemas {
         Ok(Page { items, next: page.next, revision: page.revision, stale_for_ms: page.stale_for_ms })
     }
 
-    /// The configs that are bound to any version of a schema and that the caller may read, sorted by environment and
-    /// key.
+    /// The configs that are bound to any version of a schema, sorted by environment and key. Lists only configs that
+    /// the caller may read.
     pub async fn bound(
         &self,
         ctx: &RequestContext,

@@ -60,7 +60,7 @@ impl MemoryArchive {
         tables.audit.insert(entry.revision, entry);
     }
 
-    /// Prunes the changes up to this revision; the versions stay.
+    /// Prunes the changes that watchers read, up to this revision. The config versions stay readable.
     pub fn forget_changes(&self, up_to: Revision) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).forgotten = up_to;
     }

@@ -1,7 +1,7 @@
 //! The contract of [`Consensus`], its [`StateReader`] and the archive, for fakes and real implementations.
 //!
-//! The checks write to their own projects (`contract-…`), so they can run on a cluster in use, but only once
-//! for each cluster. They panic with the expectation that failed.
+//! The checks write to their own projects (`contract-…`), so they can run on a cluster that is in use. They can run
+//! only once on each cluster. They panic with the expectation that failed.
 
 use crate::KeyFilter;
 use crate::ports::{
@@ -157,7 +157,7 @@ async fn check_min_revision(both: &Both<'_>) {
     let stale = Freshness { min_revision: Some(revision), ..Freshness::STALE };
     let view = both.reader.view(stale).await.expect("the revision arrives");
     assert!(view.state.config(&id).is_some(), "a stale read sees min_revision");
-    assert!(view.stale_for_ms.is_some(), "a stale view has its age");
+    assert!(view.stale_for_ms.is_some(), "a stale view reports its age");
     assert_eq!(both.view().await.stale_for_ms, None, "a linearizable view has no age");
     let wanted = Revision(view.state.revision().0 + 1_000_000);
     for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {

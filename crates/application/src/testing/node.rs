@@ -96,7 +96,7 @@ impl SingleNode {
         self.inner().injected.push_back(command);
     }
 
-    /// Freezes the state of stale views until `thaw`.
+    /// Makes stale views return the current state until `thaw` is called, even after later changes.
     pub fn freeze_stale_views(&self) {
         let mut inner = self.inner();
         inner.stale = Some(inner.state.clone());

@@ -13,7 +13,7 @@ use domain::{
     Precondition,
 };
 
-/// Maximum size of the documents that are bound at a time, in bytes. The same as for a transaction.
+/// Maximum total size of the documents that one request binds, in bytes. A transaction has the same limit.
 const BOUND_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// A change to the binding of many configs.
@@ -27,8 +27,8 @@ pub struct BindConfigs {
 }
 
 impl Transactions {
-    /// Binds all live configs of the filter in one transaction, and checks each document against the schema. Configs
-    /// that already have this binding are unchanged. Fails if the remaining configs exceed the limits of one
+    /// Binds all live configs that match the filter in one transaction, and checks each document against the schema.
+    /// Configs that already have this binding are unchanged. Fails if the remaining configs exceed the limits of one
     /// transaction.
     pub async fn bind(
         &self,

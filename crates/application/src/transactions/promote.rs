@@ -25,14 +25,14 @@ use exact_json::MergeSide;
 use layer::PromotedLayer;
 use std::collections::BTreeSet;
 
-/// The resolution of a conflict, where both environments changed a value.
+/// How to resolve a conflict, which arises if both environments changed the same value.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum PromotionStrategy {
     /// Take the value of the source.
     From,
     /// Keep the value of the target.
     To,
-    /// Replace the layers of the target by those of the source.
+    /// Replace the target's layers with the source's layers.
     Copy,
 }
 
@@ -66,7 +66,7 @@ impl Transactions {
         if request.from == request.to {
             return Err(Error::Invalid {
                 field: "to",
-                message: "must be another environment than from".to_owned(),
+                message: "must differ from the source environment".to_owned(),
             });
         }
         if let Some(earlier) = self.core.replayed(ctx).await? {
@@ -148,8 +148,8 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
 }
 
 /// Fails if the source config `from` changed after the plan, which was made at revision `expected`. `to` is set if the
-/// promotion would change the target config. In that case, also checks the target environment and all environments
-/// below and above it: their bases and their layers of this config must be unchanged.
+/// promotion would change the target config. In that case, the check also covers the target environment, its bases, and
+/// the environments that inherit from it. None of these may have changed its base or its layer of this config.
 fn unchanged_since(
     view: &View,
     from: &ConfigId,
@@ -179,7 +179,8 @@ fn guarded(view: &View, mut step: Step) -> Step {
     step
 }
 
-/// Rewrites the error to name configs instead of operations, because the caller does not know the operations.
+/// Rewrites the error to name configs instead of operations, because the caller never sees the operations of a
+/// promotion.
 fn named(error: Error, steps: &[Step]) -> Error {
     match error {
         Error::Step { error, .. } => *error,

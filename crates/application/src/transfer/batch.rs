@@ -10,8 +10,8 @@ use crate::{CreateSchema, Error, Step, Transact, UpdateSchema};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{BindingChange, ChangeKind, Precondition, Rejection, SchemaId, Version};
 
-/// Maximum size of the documents in one transaction of an import, in bytes. A larger document is written
-/// alone.
+/// Maximum total size of the documents in one transaction of an import, in bytes. A larger document gets its own
+/// transaction.
 const BATCH_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// A document to write.

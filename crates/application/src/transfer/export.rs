@@ -41,7 +41,7 @@ pub struct Export {
     trees: VecDeque<Vec<EnvironmentId>>,
     /// The last exported key of the current tree, which is the first entry of `trees`.
     after: Option<ConfigKey>,
-    /// The layers of this key that are not exported yet.
+    /// The layers of the key `after` that are not exported yet.
     layers: VecDeque<ConfigId>,
     totals: Totals,
     done: bool,
@@ -155,8 +155,9 @@ impl Export {
         Ok(Some(SchemaRecord { name, version, mode, schema: body.schema, newest }))
     }
 
-    /// Sorts the versions by the revisions that registered them. In this order, a version comes after the versions that
-    /// it refers to. On import, a reference without a version then resolves to the same version as in the source.
+    /// Sorts the schema versions by the revisions that registered them. In this order, a version comes after the
+    /// versions that it refers to. On import, a reference without a version then resolves to the same version as in the
+    /// source.
     async fn order(&mut self) -> Result<(), Error> {
         let mut by_revision = BTreeMap::new();
         for (name, version) in std::mem::take(&mut self.schemas) {
@@ -208,7 +209,7 @@ impl Export {
         }
     }
 
-    /// One layer.
+    /// The record of one layer.
     fn layer(&self, id: &ConfigId) -> Result<ConfigRecord, Error> {
         let config = self.view.state.config(id).ok_or(Error::Contended)?;
         let body = self.view.archive.config_revision(id, config.version)?.ok_or(Error::Contended)?;

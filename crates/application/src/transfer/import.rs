@@ -19,7 +19,7 @@ use domain::{
 };
 use std::collections::{BTreeSet, HashSet};
 
-/// Size of the records in one window, in bytes.
+/// Maximum total size of the records in one window, in bytes.
 pub const IMPORT_WINDOW_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Maximum size of planned but unregistered schemas, in bytes. In a dry run all new schemas stay planned.
 pub const IMPORT_PLANNED_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -54,8 +54,8 @@ pub struct ImportRequest {
     pub change_bases: bool,
     /// The change message; if empty, the message names the source.
     pub message: Message,
-    /// The source of the records. If it names an environment, the import is limited to the environment of
-    /// that name.
+    /// The source of the records. If the source is a single environment, the import changes only the target's
+    /// environment of the same name.
     pub source: ExportHeader,
 }
 
@@ -69,7 +69,7 @@ pub struct Import {
     pub(super) scope: Option<EnvironmentName>,
     pub(super) mode: ImportMode,
     pub(super) change_bases: bool,
-    /// Whether the configs of the file are layers with modes.
+    /// Whether the file's configs are layers, each with a mode that says how it combines with the base.
     pub(super) has_modes: bool,
     pub(super) message: Message,
     pub(super) known: ImportIndex,
@@ -94,7 +94,7 @@ pub struct Import {
 struct WindowRecord {
     line: u64,
     record: ExportRecord,
-    /// Whether it is the newest version of a schema.
+    /// Whether the record is the newest version of a schema.
     newest: bool,
 }
 
@@ -155,7 +155,7 @@ impl Transfer {
 }
 
 impl Import {
-    /// Adds the record of a line, counted from 1.
+    /// Adds the record of a line. Line numbers start at 1.
     pub async fn add(&mut self, line: u64, record: ExportRecord) {
         if self.window_bytes >= IMPORT_WINDOW_BYTES_MAX && !self.continues_key(&record) {
             self.finish_window().await;
@@ -208,11 +208,11 @@ impl Import {
             self.window.push(WindowRecord { line, record: ExportRecord::Schema(schema), newest });
         }
         if let Some((line, totals)) = end.filter(|(_, totals)| *totals != self.totals) {
-            let message = format!("says {totals}, but there were {}", self.totals);
+            let message = format!("states {totals}, but the file has {}", self.totals);
             self.report.fail(line, Error::Invalid { field: "end", message });
         }
         if end.is_none() && self.mode == ImportMode::Replace {
-            let message = "is missing: an incomplete file must not delete the rest".to_owned();
+            let message = "is missing: the file may be incomplete, so nothing is deleted".to_owned();
             self.report.fail(0, Error::Invalid { field: "end", message });
         }
         self.finish_window().await;
@@ -308,13 +308,13 @@ impl Import {
         planned
     }
 
-    /// Marks a config as part of the file, for `Replace`.
+    /// Marks a config as part of the file, so that the mode `Replace` does not delete it.
     fn keep(&mut self, id: &ConfigId) -> Result<(), Error> {
         if self.mode != ImportMode::Replace {
             return Ok(());
         }
         if self.configs_to_keep.len() >= IMPORT_KEPT_MAX {
-            let message = format!("replace takes at most {IMPORT_KEPT_MAX} configs; use merge");
+            let message = format!("mode replace allows at most {IMPORT_KEPT_MAX} configs; use mode merge");
             return Err(Error::Invalid { field: "config", message });
         }
         self.configs_to_keep.insert(id.clone());

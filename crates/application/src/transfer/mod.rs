@@ -66,7 +66,7 @@ pub struct Totals {
 
 #[derive(Clone, Debug)]
 pub enum ExportRecord {
-    /// An environment. A base comes before the environments above it.
+    /// An environment. A base comes before the environments that inherit from it.
     Environment(EnvironmentRecord),
     /// A schema version. The versions of a schema are in ascending order, and come after the versions that
     /// they refer to.

@@ -32,7 +32,7 @@ pub(super) enum ImportAction {
     Config { record: ConfigRecord, expected: Precondition },
 }
 
-/// The binding of a config of the file.
+/// The schema binding of a config in the file.
 #[derive(Debug)]
 enum PlannedBinding {
     /// The bound schema version is registered, or the config has no binding.
@@ -54,7 +54,7 @@ impl Import {
     fn within_scope(&self, name: &EnvironmentName) -> Result<(), Error> {
         match &self.scope {
             Some(scope) if scope != name => {
-                let message = format!("is {name}, but the file contains the environment {scope}");
+                let message = format!("is {name}, but the file is an export of the environment {scope}");
                 Err(Error::Invalid { field: "environment", message })
             }
             _ => Ok(()),
@@ -82,8 +82,8 @@ impl Import {
         };
         let is_moved = present.is_some_and(|present| self.scope.is_none() && !is_same(present));
         if is_moved && !self.change_bases {
-            let message = "differs from that of the existing environment; change one of them, or import with \
-                           bases=change";
+            let message = "differs from the base of the existing environment; make them equal, or \
+                           import with bases=change";
             return Err(Error::Invalid { field: "base", message: message.to_owned() });
         }
         self.known.add_environment(name.clone());
@@ -107,8 +107,8 @@ impl Import {
     }
 
     /// Plans a schema version. Does nothing if the version is already registered. The file's newest version is always
-    /// added. An older version is skipped unless it directly continues the target's history. If it were added, existing
-    /// documents would have to satisfy this outdated version until the next one is added.
+    /// added. An older version is skipped unless it directly continues the target's history. Adding such a version
+    /// would force existing documents to satisfy an outdated schema until the next version is added.
     pub(super) async fn plan_schema(
         &mut self,
         view: &View,
@@ -118,7 +118,7 @@ impl Import {
         let id = SchemaId { project: self.project.clone(), name: record.name.clone() };
         self.require(view, Permission::SchemaRead, Resource::Project(&self.project))?;
         if self.known.last_number(&record.name) >= Some(record.version) {
-            let message = "must be larger than that of the line before: the oldest version comes first";
+            let message = "must be higher than the schema's previous version: list the oldest version first";
             return Err(Error::Invalid { field: "version", message: message.to_owned() });
         }
         let previous = self.known.last(&record.name).cloned();

@@ -11,7 +11,8 @@ use std::cmp::Reverse;
 use std::ops::Bound;
 
 impl Import {
-    /// Deletes in-scope entities that are missing from the file. A single-environment file deletes only configs.
+    /// Deletes in-scope entities that are missing from the file. If the file is an export of one environment, only
+    /// configs are deleted.
     pub(super) async fn delete_the_rest(&mut self) -> Result<(), Error> {
         let view = self.fresh().await?;
         let project = self.project.clone();
@@ -22,7 +23,7 @@ impl Import {
         for tree in roots.map(|root| view.state.subtree(&root.id)).collect::<Vec<_>>() {
             self.delete_configs(&tree).await?;
         }
-        // Delete the environments above first, because an environment cannot be deleted while it is a base.
+        // Delete environments before their bases, because an environment cannot be deleted while it is a base.
         let mut found: Vec<&Environment> = view.state.environments(&project).collect();
         found.sort_by_key(|environment| Reverse(view.state.chain(&environment.id).len()));
         let names = found.into_iter().map(|environment| environment.id.name.clone());

@@ -18,14 +18,14 @@ pub struct Counts {
     /// Updated; for schemas, the number of added versions.
     pub updated: u64,
     pub unchanged: u64,
-    /// Deleted, because not in the file.
+    /// Deleted because the file does not contain them.
     pub deleted: u64,
 }
 
 /// A refused record.
 #[derive(Debug)]
 pub struct ImportFailure {
-    /// The line, from 1.
+    /// The line number, starting at 1.
     pub line: u64,
     pub error: Error,
 }
@@ -83,7 +83,7 @@ impl ImportReport {
         }
     }
 
-    /// Whether anything failed, so that nothing more may be changed.
+    /// Whether anything failed. After a failure, the import must not change anything else.
     pub(super) fn has_failures(&self) -> bool {
         self.failed > 0 || self.stopped.is_some()
     }

@@ -36,7 +36,7 @@ impl fmt::Debug for VersionSlot {
 #[derive(Debug, Default)]
 pub(super) struct Series {
     slots: BTreeMap<SchemaVersion, VersionSlot>,
-    /// The number, in the file, of the version that was read last.
+    /// The last version number that was read from the file.
     last: Option<SchemaVersion>,
 }
 
@@ -60,7 +60,7 @@ pub(super) enum ResolvedBinding {
     Registered(Binding),
     /// A version that is not registered yet.
     Planned(Arc<dyn Validator>),
-    /// The file has the schema, but not this version, or the version was refused.
+    /// The file has the schema, but this version is missing or was refused.
     Unknown,
 }
 
@@ -77,7 +77,7 @@ impl ImportIndex {
         series.slots.get(&series.last?)
     }
 
-    /// The number, in the file, of the version of this schema that was read last.
+    /// The last version number of this schema that was read from the file.
     pub(super) fn last_number(&self, name: &SchemaName) -> Option<SchemaVersion> {
         self.series.get(name)?.last
     }

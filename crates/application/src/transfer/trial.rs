@@ -97,7 +97,7 @@ impl StateReader for Trial {
     }
 }
 
-/// A schema engine without cached versions, because no version of a trial is registered.
+/// A schema engine that bypasses the cache, because the versions in a trial are not really registered.
 struct UncachedEngine(Arc<dyn SchemaEngine>);
 
 #[async_trait]

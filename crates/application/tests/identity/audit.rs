@@ -51,7 +51,7 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
     audit.record_refusal(&caller(), Some(&ctx.actor), refusal(1));
     assert_eq!(audit.flush().await.expect("written"), 2);
     world.test.clock.advance(60_000);
-    assert_eq!(audit.flush().await.expect("written"), 0, "anonymous callers are counted for an hour");
+    assert_eq!(audit.flush().await.expect("written"), 0, "anonymous refusals are folded for an hour");
     world.test.clock.advance(59 * 60_000);
     assert_eq!(audit.flush().await.expect("written"), 1);
     let records = world.audited("request.refused").await;
@@ -316,7 +316,7 @@ async fn verification_detects_records_removed_at_the_start() {
     let end = log.chain(1, 1).await.expect("the chain").end;
     assert_eq!((anchor.cut.number, anchor.end), (0, end));
     world.identity().pruner.prune().await.expect("prunes");
-    assert_eq!(audit.anchor().await.expect("known"), Some(anchor), "the anchor is not set by each pruning");
+    assert_eq!(audit.anchor().await.expect("known"), Some(anchor), "a second pruning keeps the anchor");
     // Removes the oldest records directly in the store, without moving the anchor.
     let third = world.id.store.audited()[2].clone();
     log.prune(ChainPosition { number: third.number, head: third.head }).await.expect("pruned");

@@ -109,8 +109,8 @@ async fn only_addresses_that_another_operation_returns_are_visible() {
     let check = async |permission, scope: RoleScope, project, expected: &[&str]| {
         let ctx = office.with(permission, scope.clone()).await;
         let (names, reads) = office.shown(&ctx, project).await;
-        assert_eq!(names, expected, "{permission:?} in {scope:?} beside {project:?}");
-        assert_eq!(reads, u64::from(!expected.is_empty()), "{permission:?} in {scope:?} beside {project:?}");
+        assert_eq!(names, expected, "{permission:?} in {scope:?} for {project:?}");
+        assert_eq!(reads, u64::from(!expected.is_empty()), "{permission:?} in {scope:?} for {project:?}");
     };
     check(Permission::UserRead, RoleScope::Platform, Some("a"), everybody).await;
     check(Permission::UserRead, RoleScope::Platform, None, everybody).await;

@@ -31,7 +31,7 @@ async fn failed_sign_ins_do_not_reveal_the_reason() {
         answers.push(format!("{:?}", answer.expect_err("refused")));
     }
     answers.dedup();
-    assert_eq!(answers, ["SignInFailed"], "one error for all");
+    assert_eq!(answers, ["SignInFailed"], "all get the same error");
     assert_eq!(world.id.passwords.checks() - before, 5, "each checks a password");
     assert_eq!(world.audited("auth.login").await.len(), 5);
 }
@@ -334,7 +334,7 @@ async fn pruning_keeps_failures_within_the_longest_window() {
     let sixth = world.identity().sign_in.login(&caller(), login("ann", PASSWORD)).await;
     assert_eq!(refused(sixth), "TooManyAttempts");
     assert_eq!(confirm().await, "Invalid");
-    assert_eq!(confirm().await, "TooManyAttempts", "the failures of ten minutes ago count for the factor");
+    assert_eq!(confirm().await, "TooManyAttempts", "second-factor failures still count after ten minutes");
     world.test.clock.advance(24 * 60 * MINUTE_MS);
     tidy().await;
     world.test.clock.advance(1);

@@ -66,7 +66,7 @@ async fn an_administrator_with_a_limited_scope_cannot_grant_roles() {
     world.identity().members.put(&world.test.admin, narrow.clone()).await.expect("permitted");
     let ctx = world.ctx("ann").await;
     let wide = world.give(&ctx, &ann.id, "admin", in_project("a")).await;
-    assert_eq!(refused(wide), "Forbidden", "members belong to the whole project");
+    assert_eq!(refused(wide), "Forbidden", "managing members needs rights in the whole project");
 }
 
 #[tokio::test]
@@ -217,7 +217,7 @@ async fn roles_in_an_organisation_apply_to_its_projects() {
         "Forbidden"
     );
 
-    // A caller that may change organisations does not become project administrator by moving the project.
+    // A caller that may change organisations cannot gain administrator rights in a project by moving that project.
     let helper = PutRole {
         name: role("helper"),
         description: String::new(),

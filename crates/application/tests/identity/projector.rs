@@ -1,4 +1,4 @@
-//! The projector audits each change to the replicated state exactly once.
+//! The projector copies each change to the replicated state into the audit log exactly once.
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;

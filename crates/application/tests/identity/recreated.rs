@@ -59,7 +59,7 @@ async fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     world.test.clock.advance(10 * 60 * 1000);
     let cached = world.with_token(&signed).await.expect("rights from the database");
     world.is_nobody_in_a(&cached, "cached rights").await;
-    // The database still has the grant until the deletion is projected.
+    // The database still has the grant until the projector has processed the deletion.
     let early = world.ctx("ann").await;
     world.is_nobody_in_a(&early, "a sign-in before the deletion was projected").await;
     while world.identity().projector.run().await.expect("runs") {}

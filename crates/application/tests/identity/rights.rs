@@ -18,7 +18,7 @@ async fn tokens_from_before_a_change_of_roles_are_refused() {
     assert_eq!(refused(projects.create_environment(&viewer, new.clone()).await), "Rejected");
     world.give(&world.test.admin, &ann.id, "admin", in_project("a")).await.expect("permitted");
     let get = projects.get(&viewer, &project("a"), Freshness::LINEARIZABLE).await;
-    assert_eq!(refused(get), "Unauthenticated", "the next request of the old token");
+    assert_eq!(refused(get), "Unauthenticated", "the next request with the old token");
     assert_eq!(refused(projects.create_environment(&viewer, new.clone()).await), "Rejected");
     let admin = world.ctx("ann").await;
     projects.create_environment(&admin, new).await.expect("an administrator of the project");

@@ -199,8 +199,8 @@ async fn secrets_authenticate_until_they_expire() {
     assert!(matches!(refused, Err(Error::Invalid { field: "expires_at", .. })));
 }
 
-/// A node that is behind accepts an API key that it has not applied yet. If there is no leader to ask, it fails with
-/// `NoLeader` instead of reporting an unknown key.
+/// A node that is behind accepts a new API key even before it has applied the key's creation. If there is no leader to
+/// ask, the request fails with `NoLeader` instead of reporting an unknown key.
 #[tokio::test]
 async fn a_new_key_works_on_a_node_that_is_behind() {
     let world = World::new().await;

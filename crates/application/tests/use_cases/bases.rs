@@ -1,4 +1,4 @@
-//! Changes to a base affect the environments above: checks, permissions and concurrent changes.
+//! Changes to a base affect the environments that inherit from it: checks, permissions and concurrent changes.
 
 use crate::layered::*;
 use crate::world::*;
@@ -85,7 +85,7 @@ async fn an_abstract_environment_may_be_incomplete() {
     world.create_schema("s", r#"{"required":["x"]}"#).await.expect("created");
     world.environment("common", None, true).await.expect("created");
     let put = world.layer_with("common", "a", None, r#"{"y":1}"#, follow("s"), Precondition::Absent).await;
-    put.expect("not checked by itself");
+    put.expect("an abstract environment is not checked");
     let above = world.environment("prod", Some("common"), false).await;
     assert!(matches!(above, Err(Error::ChangeBreaksDocuments(_))), "{above:?}");
     world.environment("prod", Some("common"), true).await.expect("abstract as well");
@@ -230,7 +230,7 @@ async fn a_change_of_a_base_completes_despite_constant_writes() {
     assert_eq!(held, None, "released");
 }
 
-/// A concurrent writer changes the layer below before every proposal, until the change takes a hold on the layers.
+/// Before every proposal, a concurrent writer changes the base's layer, until the change takes a hold on the layers.
 #[tokio::test]
 async fn a_change_of_a_layer_completes_despite_constant_writes_below() {
     let world = World::bound_above().await;
@@ -312,8 +312,8 @@ impl World {
         Application::new(&ports)
     }
 
-    /// Patches a config while another request adds a member to it. `later` is committed between that change and the
-    /// patch. Returns the document.
+    /// Patches a config while another request adds a member to it. `later` is committed after that request and before
+    /// the patch. Returns the document.
     async fn patch_overtaken(&self, name: &str, later: Option<Proposal<Command>>) -> Option<String> {
         self.layer(name, "a", LayerMode::Replace, r#"{"x":1}"#).await.expect("accepted");
         if let Some(command) = later {
@@ -342,7 +342,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     assert_eq!(world.patch_overtaken("eu", Some(removal)).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
 }
 
-/// The first request commits right after its retry has looked for a receipt and found none.
+/// A retry looks for the receipt of the first request and finds none. Right after that, the first request commits.
 #[tokio::test]
 async fn a_concurrent_retry_is_a_replay() {
     let world = World::layered().await;

@@ -130,7 +130,7 @@ async fn a_rollback_is_checked_against_the_current_schema() {
     world.create_schema("s", "{}").await.expect("created");
     world.put_with("a", "{\"v\":1}", follow("s"), Precondition::Absent).await.expect("valid");
     world.put_with("a", "{\"v\":2,\"a\":1}", BindingChange::Keep, at(1)).await.expect("valid");
-    world.update_schema("s", "{\"required\":[\"a\"]}").await.expect("the follower satisfies it");
+    world.update_schema("s", "{\"required\":[\"a\"]}").await.expect("the bound config satisfies it");
     let refused = world.rollback("a", 1, at(2)).await;
     assert!(matches!(refused, Err(Error::ValidationFailed { .. })), "{refused:?}");
     world.update_schema("s", "{}").await.expect("a weaker schema");

@@ -1,4 +1,4 @@
-//! Failures of ports: reported errors, and no false claims about the outcome.
+//! When a port fails, the use case reports an error and makes no false claim about the outcome.
 
 use crate::world::*;
 use application::ports::{Consistency, Freshness};

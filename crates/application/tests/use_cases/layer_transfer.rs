@@ -40,7 +40,7 @@ async fn a_project_with_layers_is_exported_and_imported() {
     world.create_schema("s", r#"{"required":["x"]}"#).await.expect("created");
     world.environment("common", None, true).await.expect("created");
     let incomplete = world.layer_with("common", "a", None, r#"{"y":1}"#, follow("s"), Precondition::Absent);
-    incomplete.await.expect("not checked by itself");
+    incomplete.await.expect("an abstract environment is not checked");
     world.environment("above", Some("common"), true).await.expect("created");
     world.layer("above", "a", LayerMode::Merge, r#"{"x":1}"#).await.expect("accepted");
     world.update_environment("above", BaseChange::Keep, Some(false)).await.expect("complete");
@@ -104,7 +104,7 @@ async fn an_import_deletes_all_layers_of_a_config_together() {
     let empty = transfer.export_project(admin, &project("p"), FRESH).await.expect("permitted");
     world.layer("above", "a", LayerMode::Replace, r#"{"x":1}"#).await.expect("accepted");
     let incomplete = world.layer_with("common", "a", None, r#"{"y":1}"#, follow("s"), Precondition::Absent);
-    incomplete.await.expect("not checked by itself");
+    incomplete.await.expect("an abstract environment is not checked");
     let refused = world.delete_layer("above", "a").await;
     assert!(matches!(refused, Err(Error::ChangeBreaksDocuments(_))), "{refused:?}");
     let report = import_into(&world, "p", false, empty).await;

@@ -48,7 +48,7 @@ async fn a_write_never_ends_inheritance_by_accident() {
         world.layer("prod", "a", LayerMode::Merge, "{}").await.expect("accepted");
     }
     world.layer("prod", "a", LayerMode::Replace, "{}").await.expect("accepted");
-    put("prod", at(2)).await.expect("a layer that replaces stays one");
+    put("prod", at(2)).await.expect("the layer keeps the mode replace");
     let created = world.layer_with("prod", "new", None, "1", BindingChange::Keep, Precondition::Absent).await;
     assert!(created.expect("nothing to inherit").created);
 }
@@ -206,7 +206,7 @@ async fn a_tag_guards_all_layers() {
     assert_eq!(
         read.expect("exists").item.tag().to_string(),
         shown,
-        "the response has the tag of later reads"
+        "later reads return the same tag as the response"
     );
 }
 

@@ -1,4 +1,4 @@
-//! Reads of earlier states: a config, an environment, and the differences from now.
+//! Reads of earlier states: a config, an environment, and their differences from the current state.
 
 use crate::world::*;
 use application::ports::Freshness;
@@ -90,7 +90,7 @@ async fn a_config_can_be_read_at_every_revision() {
         }
     }
     let newest = world.test.node.state().revision();
-    assert!(world.read("a", Moment::Revision(newest)).await.is_err(), "it was deleted last");
+    assert!(world.read("a", Moment::Revision(newest)).await.is_err(), "the last change deleted it");
     let future = world.read("a", Moment::Revision(newest.next())).await;
     assert!(
         matches!(future, Err(Error::FutureRevision { newest: reported, .. }) if reported == newest),

@@ -26,7 +26,7 @@ const MEMBERS: [&str; 3] = ["x", "y", "z"];
 /// Requests that run at the same time.
 const WORKERS: usize = 4;
 
-/// A request with random choices; each kind uses some of them.
+/// A request with random choices; each kind of request uses only some of the fields.
 #[derive(Clone, Debug)]
 struct Attempt {
     kind: u8,
@@ -311,7 +311,7 @@ async fn world() -> (World, Application, Arc<Recorder>) {
     let application = Application::new(&ports);
     world.create_schema("s", "{}").await.expect("created");
     for number in 1..ENVIRONMENTS.len() {
-        // `e1` has the base `default`, `e2` and `e3` have `e1`; `e4` begins without a base.
+        // `e1` has the base `default`. `e2` and `e3` have the base `e1`. `e4` begins without a base.
         let base = (number < 4).then(|| environment(number / 2).name);
         let (id, is_abstract, description) = (environment(number), false, Description::default());
         let new = CreateEnvironment { id, base, is_abstract, description };
@@ -345,7 +345,7 @@ async fn check(attempts: &[Attempt]) {
     }
 }
 
-/// Number of random histories of a tree; `scripts/prove` runs 10,000.
+/// Number of random change histories to test; `scripts/prove` runs 10,000.
 fn cases() -> u32 {
     let set = std::env::var("GUARDIAN_LAYER_HISTORIES").ok();
     set.map_or(200, |count| count.parse().expect("GUARDIAN_LAYER_HISTORIES is a number"))

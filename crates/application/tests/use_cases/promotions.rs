@@ -63,7 +63,7 @@ async fn a_promotion_applies_changes_and_preserves_other_values() {
     assert_eq!(world.show("prod", "db").await.as_deref(), Some(r#"{"pool":9,"url":"prod","trace":true}"#));
     let again = world.promoted(promote(&[])).await.expect("nothing is left");
     assert!(again.item.results.is_empty(), "{again:?}");
-    // Only later changes are promoted: the target may have changed the other values.
+    // Only changes since the last promotion are promoted, so the target keeps its own changes to other values.
     world.merge_layer("prod", r#"{"url":"prod","pool":50,"trace":true}"#).await;
     world.merge_layer("staging", r#"{"pool":9}"#).await;
     world.promoted(promote(&["db"])).await.expect("no conflict");
@@ -325,8 +325,8 @@ async fn environments_are_compared_page_by_page() {
         (items.collect::<Vec<_>>().join(" "), next, found.equal, found.page.revision)
     };
     let (items, next, equal, revision) = compared(false, None, None).await;
-    // Three configs are equal: `b`, `d` and `db`. The last two are counted because they come before the next
-    // difference.
+    // Three configs are equal: `b`, `d` and `db`. `d` and `db` are counted on this page because they come before the
+    // next differing config.
     assert_eq!((items.as_str(), next.as_deref(), equal), ("a<> c>", Some("db"), 3));
     world.layer("prod", "f", LayerMode::Replace, "1").await.expect("accepted");
     let (items, next, equal, _) = compared(false, Some("db"), Some(revision)).await;

@@ -140,7 +140,7 @@ async fn a_large_change_that_would_be_rejected_is_not_proposed() {
     assert_eq!(world.test.node.proposals(), before + 1);
 }
 
-/// The layer is gone, so the state would refuse another deletion.
+/// The layer is already deleted, so the retry would be refused if it were not replayed.
 #[tokio::test]
 async fn a_retried_deletion_of_a_layer_is_a_replay() {
     let world = World::layered().await;

@@ -14,8 +14,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl World {
-    /// Checks a backup that has the current state but contains `documents`. Returns the documents that break their
-    /// schemas.
+    /// Checks a backup of the current state in which the stored documents are `documents`. Returns the documents that
+    /// break their schemas.
     async fn broken(&self, documents: Vec<ConfigRevision>) -> Vec<DocumentFailure> {
         let (state, archive) = (self.test.node.state(), self.test.node.archive());
         let newest = archive.schema_revision(&schema("s"), SchemaVersion(1)).expect("read");

@@ -30,7 +30,7 @@ pub(super) fn text(folder: &Folder, pids: &Pids, leader: &str) -> anyhow::Result
     writeln!(text, "1. Create a schema, and a config that must satisfy it:\n")?;
     writeln!(text, "{guardian} schema set web '{SCHEMA}'")?;
     writeln!(text, "{guardian} set web '{{\"port\": 8080}}' --schema web\n")?;
-    writeln!(text, "2. Try an invalid document. It is refused, with the place that is wrong:\n")?;
+    writeln!(text, "2. Try an invalid document. It is refused, and the error shows where it is wrong:\n")?;
     writeln!(text, "{guardian} set web '{{\"port\": \"eighty\"}}'\n")?;
     if folder.nodes.len() > 2 {
         writeln!(text, "3. Kill the leader, {}, and change the config:\n", leading.name)?;

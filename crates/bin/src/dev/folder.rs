@@ -168,7 +168,7 @@ fn read_nodes(dir: &Path) -> anyhow::Result<Vec<DevNode>> {
     for file in files {
         let settings = load(&file, &[]).with_context(|| file.display().to_string())?;
         let own = settings.members.into_iter().find(|member| member.id == settings.node_id);
-        let own = own.context("the node is not among its members")?;
+        let own = own.context("the node is missing from its own cluster.members")?;
         nodes.push(DevNode {
             id: own.id,
             name: own.name,

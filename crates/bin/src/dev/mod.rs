@@ -22,7 +22,7 @@ use std::time::Duration;
 /// Timeout of the start of the cluster.
 const READY_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The file with the context of the cluster, in its folder.
+/// The file in the cluster's folder that holds the client context (servers, project, environment and credential).
 const CONTEXT_FILE: &str = "config.toml";
 
 /// Runs until a stop signal arrives. The runtime is single-threaded, so that the main thread starts the nodes. This
@@ -37,7 +37,7 @@ pub fn run(args: &DevArgs) -> anyhow::Result<()> {
 
 async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     if let Some(pid) = args.die_with_parent {
-        parent_process::terminate_with(pid).context("cannot follow the parent process")?;
+        parent_process::terminate_with(pid).context("cannot watch the parent process")?;
     }
     let mut signals = StopSignals::listen().context("cannot install signal handlers")?;
     let folder = Folder::open(args)?;
@@ -82,7 +82,7 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Stores the context `dev`, with which `guardian` finds the cluster.
+/// Stores the context `dev`, which client commands use to find the cluster.
 fn store_context(folder: &Folder) -> anyhow::Result<()> {
     let context = guardian_cli::Context {
         servers: folder.nodes.iter().map(|node| node.url.clone()).collect(),

@@ -56,7 +56,7 @@ impl Nodes {
         for node in &folder.nodes {
             let child =
                 spawn(folder, &node.name, &threads).with_context(|| format!("cannot start {}", node.name))?;
-            let pid = child.id().context("the process exited at once")?;
+            let pid = child.id().context("the process exited immediately")?;
             pids.0.push((node.id, pid));
             tasks.spawn(watch(child, pid, node.name.clone(), stop.clone()));
         }
@@ -97,7 +97,7 @@ fn spawn(folder: &Folder, name: &str, threads: &str) -> anyhow::Result<Child> {
         .args(["server", "--config"])
         .arg(folder.settings_file(name))
         .args(["--die-with-parent", &std::process::id().to_string()])
-        // There is no load balancer that must notice the stop.
+        // Stop without delay: there is no load balancer that needs time to notice the stop.
         .args(["--set", "shutdown.lame_duck_ms=0"])
         .env("TOKIO_WORKER_THREADS", threads)
         .stdin(Stdio::null())

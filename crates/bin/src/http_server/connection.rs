@@ -30,12 +30,13 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Minimum and maximum interval between two checks of a connection.
 const CHECK_INTERVAL_MIN: Duration = Duration::from_millis(25);
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(5);
-/// Maximum duration of a connection that only serves probes.
+/// Maximum lifetime of a connection that only serves health probes.
 const PROBES_ONLY_MAX: Duration = Duration::from_secs(5);
-/// A connection whose client reads nothing is dropped after this multiple of the write timeout. A stalled
+/// A connection whose client reads nothing is dropped after this multiple of the write timeout. A single stalled HTTP/2
 /// stream is reset after one write timeout.
 const STALLED_TIMES: u32 = 2;
-/// The maximum age has up to one eighth of jitter, so that connections opened together do not close together.
+/// The maximum age of a connection varies by up to one eighth, so that connections opened together do not close
+/// together.
 const AGE_SPREAD: u32 = 8;
 
 /// Shared state of connections.

@@ -1,5 +1,5 @@
 //! Tracks open connections and evicts idle ones. The limit per client address applies first, then the total limit.
-//! Probes have additional slots.
+//! Health probes have additional slots.
 
 use std::cmp::Reverse;
 use std::collections::{HashMap, VecDeque};
@@ -112,8 +112,8 @@ impl ConnectionState {
         (self.unsent.load(Ordering::Acquire) > 0).then(|| Duration::from_millis(ms))
     }
 
-    /// Eviction priority, highest first: connections without requests, then with few requests, then with a
-    /// long idle time. `None` while a request is pending.
+    /// The priority for eviction. Connections with no or few requests are evicted first; on a tie, the connection that
+    /// has been idle longest. `None` while a request is pending.
     fn eviction_priority(&self) -> Option<(u32, Duration)> {
         let used = usize::BITS - self.requests.load(Ordering::Acquire).leading_zeros();
         self.idle().map(|idle| (u32::MAX - used, idle))
@@ -167,7 +167,7 @@ impl ConnectionTable {
     /// - At the limit of the address, an idle connection of this address is evicted.
     /// - At the total limit, an idle connection of the address with the most connections is evicted.
     /// - If no connection is idle, the new connection only serves probes.
-    /// - `None` if the address exceeds [`EVICTIONS_PER_SECOND_MAX`]; the connection must be closed at once.
+    /// - `None` if the address exceeds [`EVICTIONS_PER_SECOND_MAX`]; the connection must be closed immediately.
     pub(super) fn enter(self: &Arc<Self>, client: SocketAddr) -> Option<ConnectionSlot> {
         let key = client_key(client.ip());
         let mut inner = self.lock();
@@ -221,7 +221,8 @@ impl Inner {
         true
     }
 
-    /// Counts that an address evicted one of its own connections. Returns whether it did so too often within a second.
+    /// Records that an address evicted one of its own connections. Returns whether the address exceeds
+    /// [`EVICTIONS_PER_SECOND_MAX`].
     fn exceeds_eviction_rate(&mut self, key: IpAddr) -> bool {
         let now = Instant::now();
         let (since, count) = self.evictions.entry(key).or_insert((now, 0));

@@ -11,7 +11,7 @@ const CONNECTIONS_MAX: usize = 10_000;
 const PROBES_MAX: usize = 32;
 /// File descriptors reserved for the log, the state, snapshots, peers and their handshakes, SQL.
 const DESCRIPTORS_RESERVED: usize = 384;
-/// One in this many file descriptors is reserved for the segments of the history, which are always open.
+/// One in this many file descriptors is reserved for the history's segment files, which are always open.
 const SEGMENTS_FRACTION: usize = 16;
 
 /// The limit of open files of this process; `None` for no limit.
@@ -29,7 +29,7 @@ pub(super) fn slots(rules: &ConnectionRules) -> ConnectionLimits {
             open_files = limit,
             connections = total,
             connections_wanted = wanted,
-            "connection limit reduced by the limit of open files: raise it (ulimit -n, LimitNOFILE)"
+            "connection limit reduced: raise the open-file limit (ulimit -n, LimitNOFILE)"
         );
     }
     // One address never gets more than three quarters of all connections.

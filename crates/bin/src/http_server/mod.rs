@@ -45,19 +45,20 @@ const HEAD_BYTES_MAX: u32 = 32 * 1024;
 const STREAMS_MAX: u32 = 100;
 /// Maximum HTTP/2 send buffer per stream, in bytes.
 const SEND_BUFFER_BYTES: usize = 64 * 1024;
-/// Limits against "rapid reset" attacks. The first limits pending streams that the client has reset. The second limits
-/// streams that the server reset after client errors. Above either limit, the connection is closed.
+/// Limits against "rapid reset" attacks. `RESETS_MAX` limits pending streams that the client has reset.
+/// `ERROR_RESETS_MAX` limits streams that the server reset after client errors. Above either limit, the connection is
+/// closed.
 const RESETS_MAX: usize = 20;
 const ERROR_RESETS_MAX: usize = 256;
 /// Interval and timeout of HTTP/2 keep-alive pings.
 const KEEP_ALIVE: Duration = Duration::from_secs(30);
-/// Pause after a failed `accept`, for example without free file descriptors.
+/// Pause after a failed `accept`, for example if no file descriptor is free.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 /// Pause while closed connections have not released their descriptors yet.
 const CLOSING_RETRY: Duration = Duration::from_millis(5);
 
-/// Maximum number of connections that the operating system holds until they are accepted. Further clients wait
-/// a second or longer before they retry, so one client must not fill the backlog.
+/// Maximum number of connections that the operating system holds until they are accepted. When this backlog is full,
+/// other clients retry only after a second or more. It is therefore large, so that one client cannot fill it easily.
 pub(crate) const BACKLOG: u32 = 4096;
 
 /// Binds the port for clients.
@@ -68,7 +69,7 @@ pub(crate) fn listen(addr: SocketAddr) -> io::Result<TcpListener> {
 /// Binds an address without listening, so connections are still refused.
 pub(crate) fn bind(addr: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if addr.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // Set `SO_REUSEADDR`, as `TcpListener::bind` does, so that a restarted node can bind at once.
+    // Set `SO_REUSEADDR`, as `TcpListener::bind` does, so that a restarted node can bind immediately.
     socket.set_reuseaddr(true)?;
     socket.bind(addr)?;
     Ok(socket)

@@ -19,7 +19,7 @@ fn redirect(request: &Request, port: u16) -> Response {
     // mistake.
     if request.headers().contains_key(AUTHORIZATION) || request.headers().contains_key(API_KEY) {
         let text =
-            "This port has no TLS and accepts no credentials. Use https, and replace the credential.\n";
+            "This port has no TLS and accepts no credentials. Use https, and rotate this credential.\n";
         return (StatusCode::FORBIDDEN, text).into_response();
     }
     let host = request.headers().get(HOST).and_then(|value| value.to_str().ok());

@@ -1,5 +1,5 @@
-//! Sends a response body in parts and tracks when each is sent. A stream whose client reads nothing is
-//! detected and reset, and the [`ResponseReservation`] of a response is released only with its last byte.
+//! Sends a response body in parts and tracks when each is sent. A stream whose client reads nothing is detected and
+//! reset. The [`ResponseReservation`] of a response is released only after the last byte is sent.
 
 use super::access::AccessLog;
 use super::connection_table::ConnectionState;
@@ -132,7 +132,7 @@ impl Drop for ResponseFlow {
     }
 }
 
-/// A part of a response, dropped by the connection when it is sent.
+/// A part of a response. The connection drops the part after sending it.
 struct Chunk {
     bytes: Bytes,
     flow: Arc<ResponseFlow>,
@@ -177,7 +177,7 @@ impl<B: Body<Data = Bytes> + Unpin> Body for ChunkedBody<B> {
         let this = &mut *self;
         while this.rest.is_empty() {
             if this.ended {
-                // Keeps the stream open, so that it can be reset, until the last part is sent.
+                // Keep the stream open until the last part is sent, so that a stalled stream can still be reset.
                 ready!(this.flow.poll_all_sent(cx));
                 return Poll::Ready(None);
             }

@@ -51,7 +51,7 @@ pub enum ClientTlsError {
     #[error(transparent)]
     Certificate(#[from] CertificateError),
     /// The private key is not PEM.
-    #[error("{0} contains no private key in PEM")]
+    #[error("{0} contains no PEM private key")]
     Key(PathBuf),
     /// The certificate and the key do not match, or use an unsupported algorithm.
     #[error("the certificate and the key cannot be used: {0}")]
@@ -118,7 +118,7 @@ impl ClientTls {
         Ok(Self { rules: rules.into(), loaded: Arc::new(RwLock::new(loaded)) })
     }
 
-    /// Accepts a client. Returns the API key that its certificate stands for, if any.
+    /// Accepts a client. Returns the API key that the client's certificate is mapped to, if any.
     pub(super) async fn accept(&self, tcp: TcpStream) -> io::Result<(TlsStream<TcpStream>, Option<KeyRef>)> {
         let stream = TlsAcceptor::from(self.loaded().config).accept(tcp).await?;
         let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
@@ -154,7 +154,7 @@ impl ClientTls {
             tokio::time::sleep(CHECK_INTERVAL).await;
             let error = self.reload().await.err().map(|error| error.to_string());
             if let Some(error) = error.as_ref().filter(|_| error != last) {
-                tracing::error!(error, "new certificate for clients not usable; the current one stays");
+                tracing::error!(error, "new certificate for clients not usable: keeping the old one");
             }
             last = error;
         }

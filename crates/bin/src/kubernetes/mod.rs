@@ -1,8 +1,8 @@
-//! Commands that run in a pod, as Jobs of the chart.
+//! Commands that run in a pod, as Jobs of the Helm chart.
 //!
 //! `guardian pki kubernetes` creates the missing Secrets of a cluster and renews certificates. It renews in steps, and
-//! leaves every pod enough time to load the files of each step. It overwrites nothing but certificates and their keys,
-//! so it is safe to run at any time.
+//! leaves every pod enough time to load the files of each step. It overwrites only certificates and their keys, so it
+//! is safe to run at any time.
 
 pub(crate) mod account;
 mod api;
@@ -89,7 +89,7 @@ impl ClusterSecrets<'_> {
             self.create("admin", OPAQUE, &[("api-key", &key)]).await?;
             key
         };
-        let digest = ApiKeyMint.digest(&key).context("the administrator key is no API key")?.to_string();
+        let digest = ApiKeyMint.digest(&key).context("the administrator key is malformed")?.to_string();
         let secrets = new_secrets()?;
         let mut entries: Vec<(&str, &str)> =
             secrets.iter().map(|(name, text)| (*name, text.as_str())).collect();
@@ -97,8 +97,8 @@ impl ClusterSecrets<'_> {
         self.create("secrets", OPAQUE, &entries).await
     }
 
-    /// Creates the authority in `NAME-ca` and a certificate for all members in `NAME-peer-tls`. If they exist, does the
-    /// next step of a renewal that is due.
+    /// Creates the certificate authority in `NAME-ca` and a certificate for all members in `NAME-peer-tls`. If they
+    /// exist, does the next step of a renewal that is due.
     async fn renew_certificates(&self) -> anyhow::Result<()> {
         let (ca, peers) = (self.api.get(&self.of("ca")).await?, self.api.get(&self.of("peer-tls")).await?);
         let Some(peers) = peers else {
@@ -115,7 +115,7 @@ impl ClusterSecrets<'_> {
             return self.create("peer-tls", TLS, &entries).await;
         };
         let Some(ca) = ca else {
-            terminal::print(format_args!("{} has certificates of another authority", self.of("peer-tls")));
+            terminal::print(format_args!("{} has certificates from another CA", self.of("peer-tls")));
             return Ok(());
         };
         let mut authority = self.load(&ca)?;

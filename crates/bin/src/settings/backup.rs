@@ -1,4 +1,4 @@
-//! The settings in `[backup]`, and the backup schedule that they define. They are declared like those in
+//! The settings in `[backup]`, and the backup schedule that they define. The settings are declared like those in
 //! [`super::sections`].
 
 use super::fault::Faults;
@@ -24,8 +24,8 @@ pub struct BackupSection {
     /// environment variables, such as `AWS_ACCESS_KEY_ID`.
     #[schemars(extend("format" = PLACE))]
     pub dir: String,
-    /// When to write backups, in UTC. If the cluster was down at such a time, the leader writes the backup later. It
-    /// writes the first backup immediately.
+    /// When to write backups, in UTC. If the cluster was down at a scheduled time, the leader writes the missed backup
+    /// later. The very first backup is written immediately.
     #[default = "@daily"]
     #[schemars(length(min = 1), extend("format" = CRON))]
     pub schedule: String,
@@ -77,7 +77,7 @@ impl BackupSection {
         Some(files)
     }
 
-    /// The schedule for these files; `None` if `schedule` is invalid, which the check of the formats reports.
+    /// The schedule for these files; `None` if `schedule` is invalid. The format check reports that error.
     pub(super) fn schedule(
         &self,
         files: BackupFiles,

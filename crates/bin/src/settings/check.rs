@@ -1,4 +1,4 @@
-//! Checks values against their declaration.
+//! Checks the values of settings against their declaration.
 
 use super::{Fault, Settings, formats};
 use config::{Value, ValueKind};
@@ -57,7 +57,8 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
             for (at, table) in tables.iter_mut().enumerate() {
                 keep(table, items, &format!("{path}[{at}]"), faults);
             }
-            // Remove the whole list if an element is invalid. The incomplete element would cause a second error.
+            // Remove the whole list if an element is invalid. The invalid value was removed from that element, and
+            // would otherwise be reported a second time, as missing.
             faults.len() == before
         }
         _ => {
@@ -96,7 +97,7 @@ fn validator(schema: &Json) -> Option<Validator> {
     options.build(schema).ok()
 }
 
-/// The refused value for an error message. Values that may be secret are left out.
+/// Formats the refused value for an error message. Values that may be secret are left out.
 fn rejected_value(value: &Json, schema: &Json) -> String {
     match value {
         Json::String(text) if text.is_empty() => ", and is required".to_owned(),

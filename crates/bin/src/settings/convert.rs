@@ -30,7 +30,7 @@ impl Settings {
     /// The rules for connections.
     pub(crate) fn connection_rules(&self) -> ConnectionRules {
         let http = &self.http;
-        // Behind proxies all connections come from the proxies.
+        // No limit per address behind proxies, because all connections then come from the proxies' addresses.
         let has_limit = http.connections_per_address > 0 && http.trusted_proxies == 0;
         ConnectionRules {
             watchers_max: http.watchers_max,
@@ -43,7 +43,8 @@ impl Settings {
     }
 }
 
-/// The configured limit on in-flight requests. If it is 0, the number that this machine can serve with short queues.
+/// The configured limit on in-flight requests. If the setting is 0, returns the number that this machine can serve with
+/// short queues.
 fn requests_max(limits: &LimitsSection) -> usize {
     match limits.requests_max {
         0 => REQUESTS_PER_CORE_MAX * std::thread::available_parallelism().map_or(1, usize::from),

@@ -23,7 +23,6 @@ impl fmt::Display for Fault {
 pub(super) struct Faults(pub(super) Vec<Fault>);
 
 impl Faults {
-    /// Adds an error.
     pub(super) fn add(&mut self, key: impl Into<String>, message: impl Into<String>) {
         self.0.push(Fault { key: key.into(), message: message.into() });
     }

@@ -59,7 +59,7 @@ pub(super) const FORMATS: &[Format] = &[
     format(
         NAME,
         |text| ClusterId::parse(text).is_ok(),
-        "1 to 63 characters a-z, 0-9 and -, first and last not -",
+        "1 to 63 characters a-z, 0-9 and -, not starting or ending with -",
     ),
     format(ORIGIN, is_origin, "an http or https origin as browsers send it, such as https://console.example"),
     format(PATH, |_| true, "a path"),
@@ -67,7 +67,7 @@ pub(super) const FORMATS: &[Format] = &[
     format(SHA256, is_sha256, "64 hexadecimal digits: the SHA-256 of the secret, never the secret itself"),
 ];
 
-/// The format of this name.
+/// Looks up a format by its name.
 pub(super) fn find(name: &str) -> Option<&'static Format> {
     FORMATS.iter().find(|format| format.name == name)
 }

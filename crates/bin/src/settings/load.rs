@@ -17,7 +17,7 @@ pub fn load(file: &Path, overrides: &[(String, String)]) -> Result<ServerSetting
     load_with(file, None, overrides)
 }
 
-/// As [`load`], with another environment; `None` is the environment of the process.
+/// Like [`load`], but with the given environment variables. `None` uses those of the process.
 pub fn load_with(
     file: &Path,
     environment: Option<BTreeMap<String, String>>,

@@ -35,7 +35,7 @@ pub(super) fn members(faults: &mut Faults, settings: &Settings, data_dir: &Path)
         return None;
     }
     if declared.iter().any(|member| member.id.is_empty() != settings.node.id.is_empty()) {
-        faults.add("node.id", "must be set if cluster.members has the ids of the members, and only then");
+        faults.add("node.id", "must be set if and only if the entries of cluster.members have ids");
         return None;
     }
     if settings.node.id.is_empty() { by_name(faults, settings, data_dir) } else { by_id(faults, settings) }
@@ -64,7 +64,7 @@ fn by_id(faults: &mut Faults, settings: &Settings) -> Option<Members> {
     match declared.iter().find(|member| member.id == node.id) {
         None => faults.add("node.id", "must be the id of one of cluster.members"),
         Some(own) if own.name != node.name => {
-            faults.add("node.name", "must be the name that cluster.members has for node.id");
+            faults.add("node.name", "must match the name of the entry in cluster.members with this node.id");
         }
         Some(_) => (),
     }

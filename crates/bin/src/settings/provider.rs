@@ -23,9 +23,9 @@ pub struct ProviderEntry {
     /// The URL to which the provider redirects users. Each provider needs its own.
     #[schemars(length(min = 1), extend("format" = HTTPS_URL))]
     pub redirect_uri: String,
-    /// The claim with the groups of a user. Not set: groups are ignored.
+    /// The claim with the groups of a user. If it is not set, groups are ignored.
     pub groups_claim: String,
-    /// The Guardian group for each group of the provider.
+    /// Maps groups of the provider to groups of Guardian.
     #[schemars(extend("items" = { "type": "string", "format": GROUP_MAPPING }))]
     pub groups: Vec<String>,
 }

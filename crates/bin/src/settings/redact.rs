@@ -1,4 +1,4 @@
-//! The settings for the diagnostics of a node.
+//! Redacts secrets from the settings, for the diagnostics of a node.
 
 use super::Settings;
 use super::check::schema;

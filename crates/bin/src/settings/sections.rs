@@ -40,8 +40,8 @@ pub struct Settings {
 #[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NodeSection {
-    /// The node id. If it is not set, the node generates a random id and stores it in the data folder. A node that lost
-    /// its disk then never returns with its old id.
+    /// The node id. If it is not set, the node generates a random id and stores it in the data folder. This ensures
+    /// that a node that lost its disk never rejoins with its old id.
     #[schemars(extend("format" = MEMBER_ID))]
     pub id: String,
     /// The name of this member, as in its certificate.
@@ -75,22 +75,23 @@ pub struct HttpSection {
     #[default = 10_000]
     #[schemars(range(min = 1, max = 100_000))]
     pub watchers_max: usize,
-    /// Time without an event after which a watcher is sent a bookmark. Keep it below the idle timeout of proxies.
+    /// Idle time after which a watcher is sent a bookmark event as a heartbeat. Keep it below the idle timeout of
+    /// proxies.
     #[default = 15_000]
     #[schemars(range(min = 100, max = 60_000))]
     pub watch_heartbeat_ms: u64,
-    /// The number of proxies that every request passes through. That many entries of `X-Forwarded-For`, counted from
-    /// the right, are trusted, as is `X-Forwarded-Proto`. With 0, the address of the connection is used, so all clients
-    /// behind a proxy count as one address.
+    /// The number of proxies that every request passes through. The node trusts that many entries of `X-Forwarded-For`,
+    /// counted from the right, and also `X-Forwarded-Proto`. With 0, the address of the connection is used, so all
+    /// clients behind a proxy count as one address.
     #[default = 0]
     #[schemars(range(max = 8))]
     pub trusted_proxies: usize,
     /// The origins whose pages may read responses (CORS).
     #[schemars(length(max = 32), extend("items" = { "type": "string", "format": ORIGIN }))]
     pub cors_origins: Vec<String>,
-    /// Maximum number of connections per client address (per /64 network with IPv6), and never more than three
-    /// quarters of all connections. 0 sets no separate limit. Idle connections are closed to make room. Ignored
-    /// behind trusted proxies.
+    /// Maximum number of connections per client address (per /64 network with IPv6). One address never gets more than
+    /// three quarters of all connections. 0 disables the limit per address. Idle connections are closed to make room.
+    /// Ignored behind trusted proxies.
     #[default = 2_000]
     #[schemars(range(max = 100_000))]
     pub connections_per_address: usize,
@@ -129,8 +130,8 @@ pub struct TlsSection {
     /// certificate need an API key or a session.
     #[schemars(extend("format" = PATH))]
     pub client_ca_file: String,
-    /// Maps client certificates to API keys. Each entry is a name in the certificate (DNS name, URI, email address or
-    /// common name), `=`, the project, `/` and the id of the API key.
+    /// Maps client certificates to API keys. Each entry has the form `NAME=PROJECT/KEY_ID`. `NAME` is a DNS name, URI,
+    /// email address or common name in the certificate.
     #[schemars(length(max = 1000), extend("items" = { "type": "string", "format": CLIENT_KEY }))]
     pub client_keys: Vec<String>,
     /// The lowest accepted version of TLS.
@@ -191,8 +192,8 @@ pub struct RaftSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSection {
-    /// Maximum memory for the cache of the state file. A larger cache makes writes cheaper above about 20,000
-    /// configs.
+    /// Maximum memory for the cache of the state file. With more than about 20,000 configs, a larger cache makes writes
+    /// cheaper.
     #[default = 33_554_432]
     #[schemars(range(min = 1_048_576, max = 1_099_511_627_776_u64))]
     pub cache_bytes: u64,
@@ -214,18 +215,18 @@ pub struct LogSection {
     /// for every missed heartbeat. SIGHUP reloads this setting.
     #[default = "info,openraft=error,chunked_wal=warn,raft_log=warn"]
     pub filter: String,
-    /// Access log sampling: one line per this many requests. 0 disables the access log. Otherwise responses with
-    /// a status of 500 or higher are always logged. The module in `log.filter` is `access`.
+    /// Access log sampling: one line per this many requests. 0 disables the access log. With any other value, responses
+    /// with a status of 500 or higher are always logged. In `log.filter`, the access log is the module `access`.
     #[default = 1]
     #[schemars(range(max = 1_000_000))]
     pub access_every: u64,
 }
 
-/// The clean stop.
+/// Graceful shutdown.
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct ShutdownSection {
-    /// Maximum time that a clean stop waits for requests in progress.
+    /// Maximum time that a graceful shutdown waits for requests in progress.
     #[default = 10_000]
     #[schemars(range(max = 300_000))]
     pub drain_ms: u64,
@@ -250,8 +251,8 @@ pub struct ClusterSection {
     /// data folder is in use: the cluster then stores its members itself.
     #[schemars(length(min = 1, max = MEMBERS_MAX))]
     pub members: Vec<MemberEntry>,
-    /// Time after which an unresponsive member is replaced automatically. The replacement is a waiting node with the
-    /// same name and an empty data folder. With 0, only `guardian cluster replace` replaces members.
+    /// Time after which an unresponsive member is replaced automatically. The replacement must be a node that waits to
+    /// join, with the same name and an empty data folder. With 0, only `guardian cluster replace` replaces members.
     #[schemars(range(max = 525_600))]
     pub auto_replace_after_minutes: u64,
 }
@@ -260,7 +261,7 @@ pub struct ClusterSection {
 #[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct MemberEntry {
-    /// The node id of the member; only if `node.id` is set.
+    /// The node id of the member. Set it only if `node.id` is set.
     #[schemars(extend("format" = MEMBER_ID))]
     pub id: String,
     /// The name of the member.
@@ -274,7 +275,7 @@ pub struct MemberEntry {
     pub api_url: String,
 }
 
-/// Limits of this node. Beyond a rate limit requests are refused with 429 `rate_limited`.
+/// Limits of this node. Requests that exceed a rate limit are refused with 429 `rate_limited`.
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct LimitsSection {
@@ -295,7 +296,7 @@ pub struct LimitsSection {
     #[default = 300]
     #[schemars(range(max = 1_000_000))]
     pub sign_in_per_minute: u32,
-    /// Requests per client address without a credential or with an invalid one. 0 disables the limit.
+    /// Requests with a missing or invalid credential, per client address. 0 disables the limit.
     #[default = 200]
     #[schemars(range(max = 1_000_000))]
     pub anonymous_per_second: u32,
@@ -305,12 +306,12 @@ pub struct LimitsSection {
     #[default = 4]
     #[schemars(range(max = 65_536))]
     pub large_mib_per_second: u64,
-    /// MiB of responses that one principal has requested and not read yet. Above the limit, a request waits briefly and
-    /// is then refused with 503 `overloaded`.
+    /// Maximum MiB of responses that one principal has requested but not yet read. Above the limit, a request waits
+    /// briefly and is then refused with 503 `overloaded`.
     #[default = 64]
     #[schemars(range(min = 16, max = 65_536))]
     pub answer_mib_per_principal: usize,
-    /// MiB of responses that all clients of this node have requested and not read yet.
+    /// Maximum MiB of responses that all clients of this node together have requested but not yet read.
     #[default = 512]
     #[schemars(range(min = 16, max = 1_048_576))]
     pub answer_mib: usize,
@@ -341,12 +342,12 @@ pub struct IdentitySection {
     #[default = "secrets"]
     #[schemars(extend("format" = PATH))]
     pub secrets_dir: String,
-    /// Secrets, such as `signing-1`, to use for new tokens and hashes instead of the newest of their kind. Set this
-    /// while newer secrets are being distributed to all members.
+    /// The secrets to use for new tokens and hashes, such as `signing-1`. By default, the newest secret of each kind is
+    /// used. Set this while newer secrets are being distributed to all members.
     pub secrets_in_use: Vec<String>,
     /// The issuer of access tokens (`iss`). If not set, `guardian:<cluster id>`.
     pub issuer: String,
-    /// Who may register: nobody, invited users, or anybody.
+    /// Who may register: nobody (`closed`), invited users (`invitation`), or anybody (`open`).
     #[default = "closed"]
     #[schemars(extend("enum" = ["closed", "invitation", "open"]))]
     pub registration: String,
@@ -361,7 +362,7 @@ pub struct IdentitySection {
     #[default = 30]
     #[schemars(range(min = 5, max = 1_440))]
     pub session_idle_minutes: u64,
-    /// Time after which every session ends.
+    /// Maximum lifetime of a session, even if it is refreshed.
     #[default = 24]
     #[schemars(range(min = 1, max = 720))]
     pub session_max_hours: u64,

@@ -109,7 +109,7 @@ fn all_members_can_have_one_file_without_ids() {
     let text = std::fs::read_to_string(&case.file).expect("text");
     let ids: Vec<&str> =
         text.lines().filter(|line| line.starts_with("id = ") && *line != "id = \"test\"").collect();
-    assert_eq!(ids.len(), 2, "that of the node, and that of its member: {text}");
+    assert_eq!(ids.len(), 2, "node.id and the id in cluster.members: {text}");
     std::fs::write(&case.file, text.replacen(ids[0], "", 1)).expect("written");
     assert_eq!(fault_keys(load("a", &[])), ["node.id"], "only the member has an id");
     std::fs::write(&case.file, text.replace(ids[0], "")).expect("written");
@@ -205,7 +205,7 @@ fn secrets_can_come_from_the_environment() {
     }
     let weak = [pairs[0], ("GUARDIAN_PEPPER", "swordfish"), pairs[2]];
     let refused = load_with(&case.file, Some(environment(&weak)), &database);
-    assert_eq!(fault_keys(refused), ["identity.secrets_dir"], "a weak one");
+    assert_eq!(fault_keys(refused), ["identity.secrets_dir"], "a weak secret");
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::time::Duration;
 /// Seconds in a minute.
 const MINUTE_S: u64 = 60;
 
-/// The end of an upgrade.
+/// The last step of an upgrade: the activation of the new format version.
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpgradeSection {

@@ -1,5 +1,5 @@
-//! Validates rules across settings, and the referenced files, certificates and secrets. Individual values have already
-//! been checked against their declaration. Reports all errors at once.
+//! Checks the rules that involve several settings, and the files, certificates and secrets that the settings name.
+//! Individual values have already been checked against their declaration. Reports all errors at once.
 
 use super::fault::Faults;
 use super::formats::client_key;

@@ -19,7 +19,7 @@ impl ServerSettings {
             );
             warn("http.listen", message);
             let message = "is 0: behind a proxy all clients count as one address, so failed sign-ins of one client \
-                           throttle all";
+                           throttle all clients";
             warn("http.trusted_proxies", message.to_owned());
         }
         if self.values.http.trusted_proxies == 0 && forwarded_for::was_ignored(&self.data_dir) {

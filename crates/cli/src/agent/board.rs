@@ -1,4 +1,5 @@
-//! The state of each target, for the status, the metrics and waiting tasks.
+//! The board: the shared state of each target (a file or folder that the agent writes). The status endpoint, the
+//! metrics and waiting tasks read it.
 
 use crate::follow::ConfigsByKey;
 use crate::output::note;
@@ -114,7 +115,7 @@ impl Board {
         });
     }
 
-    /// Stores the result of a reload that concerns these targets.
+    /// Stores the result of a reload of the application that uses these targets.
     pub fn reloaded(&self, targets: &[usize], failure: Option<&String>) {
         for target in targets {
             self.change(*target, |entry| {

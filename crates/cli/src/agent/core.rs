@@ -28,7 +28,7 @@ pub struct Plan {
     pub environment: String,
     /// The files and folders to update.
     pub targets: Vec<Arc<Target>>,
-    /// Further configs of the environment that the local API serves.
+    /// Additional configs that the local API serves, from the default environment.
     pub served: Vec<Pattern>,
     /// Whether the last config of a served pattern is removed when the server deletes it.
     pub allow_empty: bool,
@@ -146,7 +146,7 @@ impl Core {
     pub async fn ended(&mut self) -> String {
         match self.tasks.join_next().await {
             Some(Err(error)) => error.to_string(),
-            _ => "a part of the agent has ended".to_owned(),
+            _ => "a task of the agent ended unexpectedly".to_owned(),
         }
     }
 

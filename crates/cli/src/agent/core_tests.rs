@@ -38,7 +38,7 @@ enum Fault {
 }
 
 impl Fault {
-    /// No fault, and then every fault.
+    /// All cases: first no fault, then each fault.
     const ALL: [Option<Self>; 6] = [
         None,
         Some(Self::Unreachable),

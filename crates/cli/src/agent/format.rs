@@ -75,7 +75,7 @@ fn to_toml(document: &Document) -> Result<String, String> {
         return Err("only an object can be written as TOML".to_owned());
     }
     if let Some(null) = leaves(document, true).into_iter().find(Leaf::is_null) {
-        return Err(format!("{} is null, which TOML does not have", null.pointer()));
+        return Err(format!("{} is null, which TOML cannot express", null.pointer()));
     }
     let table: toml::Table = document.parse().map_err(|error| error.to_string())?;
     toml::to_string(&table).map_err(|error| error.to_string())
@@ -96,7 +96,7 @@ fn exact(document: &Document, text: String, syntax: Syntax) -> Result<String, St
     }
 }
 
-/// The leaves, sorted by position, because formats may order members differently.
+/// The leaf values of a document, sorted by path, because formats may order object members differently.
 fn sorted(document: &Document) -> Vec<Leaf> {
     let mut leaves = leaves(document, true);
     leaves.sort_by_cached_key(Leaf::pointer);
@@ -218,7 +218,7 @@ mod tests {
         check(Format::Toml, "[1]", Err("only an object"));
         check(Format::Properties, "1", Err("only an object"));
         check(Format::Env, r#"{"1":1}"#, Err("valid name"));
-        check(Format::Env, r#"{"a b":1,"a_b":1}"#, Err("both make the variable A_B"));
+        check(Format::Env, r#"{"a b":1,"a_b":1}"#, Err("both map to the variable A_B"));
         check(Format::Raw, "{}", Err("only a string"));
     }
 }

@@ -12,7 +12,8 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// Minimum delay before rejected content is retried. A full disk or a broken template may have been fixed.
+/// Minimum delay before rejected content is retried. A retry can succeed, because a full disk or a broken template may
+/// have been fixed meanwhile.
 const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_mins(5);
 
@@ -24,7 +25,7 @@ pub struct Keeper {
     pub replica: watch::Receiver<Replica>,
     /// The board that tracks the target's state.
     pub board: Arc<Board>,
-    /// Runs the check of new content.
+    /// Runs the command that checks new content.
     pub processes: Arc<dyn Processes>,
     /// Reloads the application.
     pub reloader: Option<Arc<Reloader>>,
@@ -87,7 +88,7 @@ impl Keeper {
             // If the agent was killed, its last known good copy may be older than the target file. So do not overwrite
             // the file until a server has confirmed the configs.
             if !replica.is_confirmed() && self.target.path.exists() && !self.is_written(&configs).await {
-                let reason = "it differs from the last copy, and stays until a node can be reached";
+                let reason = "it differs from the saved copy, and is kept until a node can be reached";
                 return outcome(TargetState::Pending, Some(reason.to_owned()));
             }
             if let Err(reason) = self.write(&configs, true).await {

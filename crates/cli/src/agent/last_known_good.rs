@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 
 /// Delay that batches changes before a copy is written, because each write stores all configs.
 const COLLECT_TIME: Duration = Duration::from_secs(1);
-/// Interval at which the age of the copy is stored.
+/// Interval at which the stored age of the copy is updated.
 const CONFIRM: Duration = Duration::from_secs(30);
 
 /// The copy of an environment.

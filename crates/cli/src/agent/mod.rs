@@ -42,7 +42,7 @@ const ONCE_PAUSE: Duration = Duration::from_millis(20);
 /// `guardian agent`.
 #[derive(Args, Debug)]
 pub struct AgentArgs {
-    /// Settings file of an agent. May be repeated for several agents in one process
+    /// Settings file of an agent. Repeat the option to run several agents in one process
     #[arg(long = "config", value_name = "FILE", required = true)]
     configs: Vec<PathBuf>,
     /// Write all targets, then exit
@@ -59,7 +59,7 @@ struct Agent {
     _servers: JoinSet<()>,
 }
 
-/// Runs the agents until a signal or, with `--once`, until all targets are written.
+/// Runs the agents until a stop signal arrives or, with `--once`, until all targets are written.
 pub async fn run(options: &Options, args: AgentArgs) -> Result {
     let mut agents = Vec::new();
     for path in &args.configs {
@@ -74,7 +74,7 @@ pub async fn run(options: &Options, args: AgentArgs) -> Result {
     Ok(())
 }
 
-/// Serves until a signal.
+/// Serves until a stop signal arrives.
 async fn serve(mut agents: Vec<Agent>) -> Result {
     let failed = |error| Failure::io("cannot receive signals", &error);
     let mut end = signal(SignalKind::terminate()).map_err(failed)?;
@@ -162,7 +162,7 @@ fn plan(origin: &Origin, settings: &AgentSettings, home: &Path) -> Result<Plan> 
     if let Some(pair) = paths.windows(2).find(|pair| pair[1].starts_with(pair[0])) {
         let (outer, inner) = (pair[0].display(), pair[1].display());
         return Err(Failure::usage(format!(
-            "the target {inner} is the same as the target {outer}, or in it"
+            "the target {inner} is the same as the target {outer}, or inside it"
         )));
     }
     let served: Vec<Pattern> =
@@ -206,7 +206,7 @@ mod tests {
         check("[[file]]\npath = 'a.json'\nprefix = 'a'", "a file needs `key`");
         check("[[tree]]\npath = 'a'\nkey = 'a'", "a tree needs `prefix`");
         check("[[template]]\npath = 'a'\nconfigs = ['a']", "a template needs `template`");
-        check("[[file]]\npath = 'a/..'\nkey = 'a'", "`path` must have a name at its end");
+        check("[[file]]\npath = 'a/..'\nkey = 'a'", "`path` must end with a file name");
         check("[[file]]\npath = 'a.json'\nkey = 'a'\nmode = '0999'", "`0999` is not a mode");
         check("[[file]]\npath = 'a.json'\nkey = 'a'\nowner = 'nobody-of-this-name'", "there is no user");
         let reload = "[[file]]\npath = 'a.json'\nkey = 'a'\nreload = { signal = 'HUP' }";

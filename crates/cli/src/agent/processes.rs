@@ -26,7 +26,7 @@ pub struct CommandLine {
     pub limit: Duration,
 }
 
-/// The effects of the agent on other processes.
+/// Runs commands and sends signals. Tests replace it with a fake.
 pub trait Processes: Send + Sync {
     /// Runs a command. After the time limit, kills it with its children and fails.
     fn run(&self, command: CommandLine) -> BoxFuture<'static, Result<(), String>>;
@@ -45,7 +45,7 @@ struct Group(Option<Pid>);
 impl Drop for Group {
     fn drop(&mut self) {
         if let Some(group) = self.0 {
-            // All processes may have exited.
+            // The error is ignored: all processes of the group may have exited already.
             let _ = kill_process_group(group, Signal::KILL);
         }
     }
@@ -86,7 +86,7 @@ async fn execute(command: CommandLine) -> Result<(), String> {
                 status = child.wait() => status,
                 _ = &mut output => return child.wait().await,
             };
-            // Children that are still running may hold the output open.
+            // Wait only briefly: children that are still running may hold the output pipe open.
             let _ = timeout(OUTPUT_PAUSE, &mut output).await;
             status
         };

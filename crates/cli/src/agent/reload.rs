@@ -16,13 +16,14 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 const TIMEOUT_MS: u64 = 30_000;
 const DEBOUNCE_MS: u64 = 200;
-/// Maximum wait for the other targets of a revision. A target's check may hang.
+/// Maximum time that a reload waits until all targets of the application have processed a revision. The wait is limited
+/// because a target's check command may hang.
 const TOGETHER_MAX: Duration = Duration::from_secs(5);
 /// Shortest pause after a failed reload.
 const RETRY_MIN: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_mins(1);
 
-/// The way to reload an application. Targets with the same `Reload` are reloaded together.
+/// How to reload an application. Targets with the same `Reload` are reloaded together.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Reload {
     action: Action,
@@ -60,13 +61,13 @@ impl Reload {
             Action::Signal(signal, file) => (*signal, file),
         };
         let text = match fs::read_to_string(file) {
-            // An application that is not running reads the new files when it starts.
+            // Without a PID file, the application is not running. It reads the new files when it starts.
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             text => text.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
         };
         // A negative number would stand for a process group, or for all processes.
         let process = text.trim().parse::<u32>().ok().and_then(|id| Pid::from_raw(i32::try_from(id).ok()?));
-        let process = process.ok_or_else(|| format!("{} has no id of a process", file.display()))?;
+        let process = process.ok_or_else(|| format!("{} contains no process id", file.display()))?;
         match processes.signal(process, signal) {
             Err(error) if error.raw_os_error() == Some(nix::libc::ESRCH) => Ok(()),
             sent => {
@@ -96,7 +97,7 @@ struct Progress {
     announced: u64,
     /// Number of finished changes, successful or not.
     made: u64,
-    /// Number of finished changes before the last successful reload.
+    /// Number of finished changes that the last successful reload covered.
     reloaded: u64,
     /// Whether the last reload failed.
     has_failed: bool,
@@ -120,7 +121,7 @@ impl Reloader {
         self.reload == *reload
     }
 
-    /// Must be called before a file is replaced.
+    /// Marks a reload as pending. Must be called before a file is replaced.
     pub fn announce(&self) -> io::Result<()> {
         let mut progress = self.progress();
         progress.announced += 1;
@@ -128,14 +129,14 @@ impl Reloader {
         self.folder.mark(&self.mark)
     }
 
-    /// Must be called after a file was replaced, even if that failed.
+    /// Requests the reload. Must be called after each attempt to replace a file, even a failed one.
     pub fn request(&self) {
         self.progress().made += 1;
         self.changed.notify_one();
     }
 
     /// Reloads the application after changes: immediately, but not more often than the settings allow. Never returns.
-    /// `targets` are the indices of its targets on the board, with their configs.
+    /// `targets` has the board index and the replica of each target of the application.
     pub async fn run(
         &self,
         processes: &dyn Processes,
@@ -172,7 +173,7 @@ impl Reloader {
         progress.reloaded < progress.made
     }
 
-    /// Whether no reload is pending, or the last one failed.
+    /// Whether there is nothing to wait for: either no reload is pending, or the last reload failed.
     pub fn is_settled(&self) -> bool {
         self.progress().has_failed || !self.folder.is_marked(&self.mark)
     }
@@ -261,7 +262,7 @@ mod tests {
         check(Some("4711\n"), Ok(&[4711])).await;
         check(None, Ok(&[])).await;
         for text in ["-1", "-4711", "0", "", "x", "99999999999"] {
-            check(Some(text), Err("has no id of a process")).await;
+            check(Some(text), Err("contains no process id")).await;
         }
     }
 }

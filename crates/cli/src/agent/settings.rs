@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AgentSettings {
-    /// The servers, the project, the environment and the credential. Default: those of the command line.
+    /// The servers, the project, the environment and the credential. Default: the values from the command line.
     pub context: Option<Context>,
     /// The folder with the last known good state. Default: the name of the settings file with the extension `.state`.
     pub state_dir: Option<PathBuf>,
@@ -58,7 +58,7 @@ pub struct ApiSettings {
     pub allow_empty: bool,
 }
 
-/// A file or a folder to write. The required members depend on its kind.
+/// A file or a folder to write. The required fields depend on its kind.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TargetSettings {

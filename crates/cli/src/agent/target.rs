@@ -16,7 +16,7 @@ use std::time::Duration;
 const MODE: u32 = 0o640;
 const CHECK_TIMEOUT_MS: u64 = 10_000;
 
-/// The kind of a target, which is its table in the settings.
+/// The kind of a target. Each kind has its own table in the settings file.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
     /// `[[file]]`.
@@ -58,7 +58,7 @@ impl Target {
     pub fn new(kind: Kind, settings: TargetSettings, folder: &Path) -> Result<Self> {
         let name = format!("the target {}", settings.path.display());
         if settings.path.file_name().is_none() {
-            return Err(Failure::usage(format!("{name}: `path` must have a name at its end")));
+            return Err(Failure::usage(format!("{name}: `path` must end with a file name")));
         }
         Self::read(kind, settings, folder).map_err(|reason| Failure::usage(format!("{name}: {reason}")))
     }

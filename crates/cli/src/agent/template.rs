@@ -1,4 +1,4 @@
-//! Jinja templates of files. All values are from one revision. A missing value is an error.
+//! Renders files from Jinja templates. All values are from one revision. A missing value is an error.
 
 use crate::follow::ConfigsByKey;
 use exact_json::{JsonNode, NESTING_MAX};
@@ -10,23 +10,22 @@ use std::error::Error as _;
 use std::fs;
 use std::path::PathBuf;
 
-/// Maximum number of instructions in one rendering; 64 bytes of text count as one instruction. Aborts templates that do
-/// not terminate.
+/// Maximum number of instructions in one rendering; 64 bytes of text count as one instruction. The limit aborts
+/// templates that do not terminate.
 const FUEL: u64 = 1_000_000;
 
-/// A template in a file. The file is read for each change, so it can be edited.
+/// A template in a file. The file is read again for each rendering, so it can be edited while the agent runs.
 #[derive(Debug)]
 pub struct Template {
     path: PathBuf,
 }
 
 impl Template {
-    /// The template in a file.
     pub fn new(path: PathBuf) -> Self {
         Self { path }
     }
 
-    /// The text for these configs. `configs["web"].port` is a value of the config `web`.
+    /// Renders the template with these configs. In the template, `configs["web"].port` is a value of the config `web`.
     pub fn render(&self, configs: &ConfigsByKey) -> Result<Vec<u8>, String> {
         let path = self.path.display();
         let source =
@@ -65,7 +64,7 @@ fn render(source: &str, configs: &ConfigsByKey) -> Result<String, String> {
     })
 }
 
-/// The value for a template. A number that no type can represent exactly becomes a string.
+/// Converts JSON to a template value. A number that no type can represent exactly becomes a string.
 fn value(node: &JsonNode<'_>) -> Value {
     match node {
         JsonNode::Scalar("null") => Value::from(()),

@@ -1,4 +1,4 @@
-//! The names of the files of a tree.
+//! The file names in a tree: a target folder with one file per config.
 
 use super::format::Format;
 use crate::follow::ConfigsByKey;
@@ -34,7 +34,7 @@ pub fn files(
 }
 
 fn clashing(file: &Path, inside: &Path) -> String {
-    format!("{} cannot be a file and the folder of {}", file.display(), inside.display())
+    format!("{} cannot be both a file and the folder of {}", file.display(), inside.display())
 }
 
 #[cfg(test)]
@@ -70,7 +70,7 @@ mod tests {
     #[test]
     fn a_file_that_is_also_a_folder_is_refused() {
         check(&["a", "a/b"], "", Format::Json, Ok(&["a/b.json", "a.json"]));
-        check(&["a", "a/b"], "", Format::Raw, Err("a cannot be a file and the folder of a/b"));
+        check(&["a", "a/b"], "", Format::Raw, Err("a cannot be both a file and the folder of a/b"));
         check(&["a/../../b"], "", Format::Raw, Err("is not a file name"));
     }
 }

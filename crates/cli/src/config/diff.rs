@@ -22,7 +22,7 @@ pub struct DiffArgs {
     /// Compare the configs of this environment with those of --to
     #[arg(long, value_name = "ENVIRONMENT", requires = "to", add = complete::environments())]
     from: Option<String>,
-    /// The other environment
+    /// The environment to compare with --from
     #[arg(long, value_name = "ENVIRONMENT", requires = "from", add = complete::environments())]
     to: Option<String>,
     /// With --from: compare only the environments' own layers, without inherited configs

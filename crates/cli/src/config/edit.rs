@@ -34,9 +34,9 @@ pub struct EditArgs {
 /// A document in the editor.
 struct Draft {
     syntax: Syntax,
-    /// The text of the user, without remarks.
+    /// The user's text, without the remarks.
     text: String,
-    /// Remarks above the text.
+    /// Comment lines above the text, such as the reasons for a refusal.
     remarks: Vec<String>,
     /// Whether the text is the result of a merge. Such a text is saved even if the user does not edit it.
     is_merged: bool,
@@ -176,7 +176,7 @@ impl Draft {
         self.remarks =
             vec![format!("Version {version} was written by {} meanwhile.", newest.meta.updated_by)];
         self.remarks.push(if merged.has_conflicts {
-            "Your changes and theirs are on the same lines: choose between the marks below.".to_owned()
+            "Your changes and theirs are on the same lines: resolve the conflicts marked below.".to_owned()
         } else {
             "Your changes were merged with it. Save to write the result.".to_owned()
         });
@@ -184,7 +184,7 @@ impl Draft {
         Ok(newest)
     }
 
-    /// The failure if the user stops after a refusal.
+    /// The failure to return if the user gives up after a refusal.
     fn abandon(&self) -> Failure {
         self.keep();
         let failure = Failure::new(exit::INVALID, "nothing was changed");

@@ -60,5 +60,5 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
 }
 
 fn text(document: &Document) -> Result<String> {
-    document.parse().map_err(|_| Failure::usage("the value is not a text").advise("leave out --string"))
+    document.parse().map_err(|_| Failure::usage("the value is not a string").advise("leave out --string"))
 }

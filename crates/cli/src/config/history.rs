@@ -17,9 +17,9 @@ pub struct HistoryArgs {
     /// Key of the config, which may be deleted
     #[arg(add = complete::keys())]
     key: String,
-    /// One version, with its document
+    /// Show only this version, with its document
     version: Option<u64>,
-    /// All changes to the effective document, including those in the bases
+    /// List all changes to the effective document, including those in base environments
     #[arg(long, conflicts_with = "version")]
     effective: bool,
     /// Maximum number of versions to list, newest first

@@ -53,12 +53,12 @@ fn written(config: &ConfigBody) -> Confirmation {
     Confirmation::new(key, text)
 }
 
-/// The state that an existing config must have.
+/// The precondition for a change to an existing config.
 fn existing(if_version: Option<u64>) -> CallPrecondition {
     if_version.map_or(CallPrecondition::Exists, CallPrecondition::Version)
 }
 
-/// A binding on the command line: `NAME`, or `NAME@VERSION` for a pinned version.
+/// Parses a schema binding from the command line: `NAME`, or `NAME@VERSION` for a pinned version.
 pub fn binding(text: &str) -> std::result::Result<BindingField, String> {
     let (name, version) = match text.split_once('@') {
         Some((name, version)) => {

@@ -1,4 +1,4 @@
-//! The revision of an environment at a time.
+//! Finds the revision that an environment had at a given time.
 
 use crate::failure::{Failure, Result};
 use crate::output::parse_time;

@@ -28,7 +28,7 @@ pub struct PromoteArgs {
     /// JSON Pointer to a value to leave unchanged, such as /db/url
     #[arg(long, value_name = "POINTER")]
     exclude: Vec<String>,
-    /// Resolution of conflicts: values that both environments changed
+    /// How to resolve conflicts, which are values that changed in both environments
     #[arg(long, value_enum, value_name = "SIDE")]
     strategy: Option<Strategy>,
     /// Also delete configs that the source deleted

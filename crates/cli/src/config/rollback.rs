@@ -1,4 +1,4 @@
-//! `guardian rollback`: returns to earlier documents, of one config or of a whole environment.
+//! `guardian rollback`: rolls back one config, or a whole environment, to an earlier state.
 
 use super::moment::revision;
 use super::{existing, suggest, written};

@@ -1,4 +1,4 @@
-//! `guardian search`: finds a text in keys and documents.
+//! `guardian search`: finds text in keys and documents.
 
 use crate::document::leaves;
 use crate::failure::Result;

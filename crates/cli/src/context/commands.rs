@@ -87,7 +87,7 @@ pub fn run(args: ContextArgs, options: &super::Options, out: &Output) -> Result 
             file.content.contexts.remove(&name);
             file.content.current.take_if(|current| *current == name);
             file.write()?;
-            // The context may have no session.
+            // The error is ignored: the context may have no session file.
             let _ = fs::remove_file(file.session(&name));
             out.text(&format!("Deleted the context {name}."))
         }
@@ -121,7 +121,7 @@ fn set(mut file: ContextFile, args: SetArgs, options: &super::Options, out: &Out
         || name.starts_with('.')
     {
         return Err(Failure::usage(format!(
-            "`{name}` is not a valid name of a context: use letters, digits, `-`, `_` and `.`"
+            "`{name}` is not a valid context name: use letters, digits, `-`, `_` and `.`"
         )));
     }
     let context = file.content.contexts.entry(name.clone()).or_default();

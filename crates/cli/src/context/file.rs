@@ -1,5 +1,5 @@
-//! The file with the contexts: `config.toml` in `$XDG_CONFIG_HOME/guardian`, or the one at `GUARDIAN_CONFIG`. It has no
-//! secrets: API keys and sessions are in files of their own.
+//! The file with the contexts: `config.toml` in `$XDG_CONFIG_HOME/guardian`, or the file that `GUARDIAN_CONFIG` names.
+//! It contains no secrets: API keys and sessions are in files of their own.
 
 use crate::failure::{Failure, Result};
 use crate::replacement::replace;
@@ -20,7 +20,6 @@ const FILE: &str = "config.toml";
 const LOCK_ATTEMPTS: u32 = 250;
 const LOCK_PAUSE: Duration = Duration::from_millis(20);
 
-/// The named contexts.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Contexts {
@@ -59,7 +58,7 @@ pub struct Context {
 pub struct ContextFile {
     path: PathBuf,
     pub content: Contexts,
-    /// Held until the last clone is dropped. Only set if the file was read for a change.
+    /// The file lock, held until the last clone is dropped. Only set if the file was read for a change.
     _lock: Option<Arc<File>>,
 }
 
@@ -105,7 +104,6 @@ impl ContextFile {
         Self { path, content: Contexts::default(), _lock: None }
     }
 
-    /// Writes the file.
     pub fn write(&self) -> Result {
         let failed =
             |error: io::Error| Failure::io(format_args!("cannot write {}", self.path.display()), &error);
@@ -114,7 +112,7 @@ impl ContextFile {
         replace(&self.path, &text).map_err(failed)
     }
 
-    /// Creates the folder of the file, for the owner only.
+    /// Creates the folder of the file, with access for its owner only.
     pub fn create_folder(&self) -> Result {
         use std::os::unix::fs::DirBuilderExt as _;
         let folder = self.folder();

@@ -1,5 +1,5 @@
-//! The target of commands: servers, defaults and credential, from named contexts in a file, environment
-//! variables, and options.
+//! The target of a command: its servers, defaults and credential. They come from options, environment variables, and
+//! named contexts in a file.
 
 mod commands;
 mod file;

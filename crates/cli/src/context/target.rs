@@ -91,8 +91,8 @@ impl Target {
         self.client_of(&[url.to_owned()], self.credential_at(url)?, Some(seconds))
     }
 
-    /// The credential for one node. If the command's servers all use HTTPS but `url` does not, as behind a TLS proxy,
-    /// returns no credential, because it would be sent in plain text.
+    /// The credential for the node at `url`. Returns no credential if the command's servers all use HTTPS but `url`
+    /// does not, because the credential would be sent in plain text. This happens with nodes behind a TLS proxy.
     fn credential_at(&self, url: &str) -> Result<Credential> {
         let has_tls = |url: &str| url.starts_with("https:");
         let exposes = self.servers()?.iter().all(|server| has_tls(server)) && !has_tls(url);

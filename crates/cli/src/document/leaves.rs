@@ -22,7 +22,7 @@ pub struct Leaf {
 }
 
 impl Leaf {
-    /// The place as a JSON Pointer.
+    /// The path as a JSON Pointer.
     pub fn pointer(&self) -> String {
         let step = |step: &PathStep| match step {
             PathStep::Member(name) => format!("/{}", name.replace('~', "~0").replace('/', "~1")),

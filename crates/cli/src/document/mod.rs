@@ -34,7 +34,7 @@ impl Syntax {
     }
 }
 
-/// The document of an argument: `@FILE`, `-` for standard input, or the text itself.
+/// Reads the document that an argument gives: `@FILE`, `-` for standard input, or the text itself.
 pub fn argument(value: &str) -> Result<Document> {
     if value == "-" {
         return parse(&standard_input()?, Syntax::Json, "standard input");
@@ -42,7 +42,7 @@ pub fn argument(value: &str) -> Result<Document> {
     match value.strip_prefix('@') {
         Some(path) => file(Path::new(path)),
         None => parse(value, Syntax::Json, "the value").map_err(|failure| {
-            failure.advise("put quotes around a text, as in '\"blue\"', or use --string; a file is @FILE")
+            failure.advise("put quotes around a string, as in '\"blue\"', or use --string; a file is @FILE")
         }),
     }
 }

@@ -26,7 +26,7 @@ fn object<S: Serializer>(members: &Table, serializer: S) -> std::result::Result<
     serializer.collect_map(members.iter().map(|(name, value)| (name, AsJson(value))))
 }
 
-/// The document of a TOML text.
+/// Converts TOML text to a JSON document.
 pub fn parse(text: &str) -> Result<Document> {
     let table: Table = text.parse().map_err(|error: toml::de::Error| {
         let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();

@@ -84,7 +84,7 @@ fn member_name(name: &Value) -> Option<String> {
     }
 }
 
-/// The document of a YAML text.
+/// Converts YAML text to a JSON document.
 pub fn parse(text: &str) -> Result<Document> {
     let value: Value = yaml_serde::from_str(text).map_err(|error| {
         let message = error.to_string();
@@ -99,7 +99,7 @@ pub fn parse(text: &str) -> Result<Document> {
     Document::from_value(&AsJson(&value)).map_err(|error| Failure::usage(error.to_string()))
 }
 
-/// The YAML text of a JSON text. Numbers that YAML libraries cannot represent are rounded; see [`is_exact`].
+/// Converts JSON text to YAML. Numbers that YAML libraries cannot represent are rounded; see [`is_exact`].
 pub fn from_json(json: &str) -> Result<String> {
     let failed = |error: String| Failure::new(exit::FAILED, format!("cannot be written as YAML: {error}"));
     let value: Value = serde_json::from_str(json).map_err(|error| failed(error.to_string()))?;

@@ -74,8 +74,8 @@ async fn change(project: &ProjectClient, configs: &[PlannedChange], message: Opt
     for batch in batches(configs) {
         transact(project, batch, message, false).await.map_err(|failure| {
             let advice = match failure.status {
-                exit::CONFLICT => "it was changed at the same time; see the differences: guardian plan",
-                _ => "repeat the command after the correction; it continues where it stopped",
+                exit::CONFLICT => "a config was changed concurrently; see the differences: guardian plan",
+                _ => "fix the error and repeat the command; it continues where it stopped",
             };
             failure.detail(format!("{done} of {} configs were changed", configs.len())).advise(advice)
         })?;

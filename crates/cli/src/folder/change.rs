@@ -75,7 +75,7 @@ impl PlannedChange {
         self
     }
 
-    /// The operation of a transaction. It fails if the config has changed since the plan was made.
+    /// This change as a transaction operation. The operation fails if the config has changed since the plan was made.
     pub fn operation(&self) -> TransactionOperationBody {
         let version = self.before.as_ref().map_or(0, |before| before.version);
         TransactionOperationBody {

@@ -85,7 +85,7 @@ impl EnvironmentDifference {
         made.map(drop).map_err(|error| Failure::from(error).during(format_args!("environment {}", self.name)))
     }
 
-    /// The new settings as text, such as `base common`; `None` if it has none.
+    /// The new settings as text, such as `base common`; `None` if there are none.
     pub fn settings(&self) -> Option<String> {
         let base = match &self.base {
             BaseField::Missing => None,

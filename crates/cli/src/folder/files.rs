@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Folders deeper than this are refused; a key has at most 255 bytes.
+/// Maximum folder depth. A deeper path could not be a config key, which has at most 255 bytes.
 const DEPTH_MAX: usize = 128;
 
 /// A document in a file.
@@ -20,7 +20,7 @@ pub struct DocumentFile {
     pub mode: LayerModeBody,
 }
 
-/// The folder for the documents of a mode, in the folder of the environment.
+/// The folder, within the environment's folder, that holds the documents with this layer mode.
 pub fn mode_folder(environment: &Path, mode: LayerModeBody) -> PathBuf {
     match mode {
         LayerModeBody::Replace => environment.to_owned(),

@@ -33,7 +33,7 @@ pub struct Manifest {
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct EnvironmentSettings {
-    /// The base; `null` removes the base. If this is missing, the base does not change.
+    /// The base; `null` removes the base. If the field is omitted, the base does not change.
     #[serde(default, skip_serializing_if = "BaseField::is_missing")]
     pub base: BaseField,
     /// Whether the environment is abstract: only a base, whose documents may be incomplete.
@@ -71,15 +71,12 @@ impl Manifest {
             .map_err(|error| Failure::usage(format!("{} is not valid: {error}", path.display())))?;
         let folders = manifest.environments.keys().chain([&manifest.schemas]);
         if let Some(name) = folders.into_iter().find(|name| !is_folder(name)) {
-            return Err(Failure::usage(format!(
-                "{}: `{name}` is not a valid name of a folder",
-                path.display()
-            )));
+            return Err(Failure::usage(format!("{}: `{name}` is not a valid folder name", path.display())));
         }
         if manifest.environments.contains_key(&manifest.schemas) {
             let (name, path) = (&manifest.schemas, path.display());
             return Err(Failure::usage(format!(
-                "{path}: `{name}` is the folder of the schemas and of an environment"
+                "{path}: `{name}` is both the schema folder and an environment's folder"
             ))
             .advise("name another folder for the schemas, as in `schemas: json-schemas`"));
         }
@@ -99,7 +96,6 @@ impl Manifest {
         })
     }
 
-    /// Writes the manifest.
     pub fn write(&self, folder: &Path) -> Result {
         let path = folder.join(FILE);
         let text = yaml_serde::to_string(self).map_err(|error| Failure::usage(error.to_string()))?;

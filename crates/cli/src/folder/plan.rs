@@ -73,7 +73,8 @@ impl Plan {
             plan.add(project, folder, manifest, environment, prune).await?;
         }
         if plan.configs.iter().any(PlannedChange::is_layered) {
-            // A key's layers change together: changing only one could invalidate a document in an environment above.
+            // Sort by key, so that a config changes in all environments together. Changing it only in a base could
+            // invalidate the document in an environment that inherits from that base.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
         Ok(plan)

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 /// `guardian pull`.
 #[derive(Args, Debug)]
 pub struct PullArgs {
-    /// Folder to write. Without guardian.yaml in it, every environment of the project is written
+    /// Folder to write. If it has no guardian.yaml, every environment of the project is written
     #[arg(short, long, value_name = "DIR", default_value = ".")]
     folder: PathBuf,
     /// Format of new files. Existing files keep their format
@@ -193,9 +193,7 @@ fn write(path: &Path, document: &Document) -> Result {
         Some(Syntax::Json) => pretty(document.as_str(), false) + "\n",
         Some(Syntax::Yaml) => yaml::from_json(document.as_str())?,
         _ => {
-            return Err(
-                Failure::usage("a TOML file is not rewritten").advise("change it by hand, or remove it")
-            );
+            return Err(Failure::usage("TOML files cannot be rewritten").advise("edit or remove the file"));
         }
     };
     let folder = path.parent().unwrap_or(Path::new("."));

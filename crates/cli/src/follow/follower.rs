@@ -23,7 +23,7 @@ const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The events of a watch.
 pub type Events = BoxStream<'static, Result<WatchUpdate, Error>>;
 
-/// The source of events: Guardian, or a test.
+/// The source of events: a Guardian cluster, or a fake in tests.
 pub trait Upstream: Send + Sync {
     /// Opens a watch. It begins with the whole state.
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>>;
@@ -81,7 +81,7 @@ impl Replica {
 pub struct Follower<U> {
     /// The source of events.
     pub upstream: U,
-    /// The patterns that never lose their last config; see [`ReplicaState::next`].
+    /// The patterns whose last config is retained even if the server deletes it; see [`ReplicaState::next`].
     pub protected: Vec<Pattern>,
     /// The replica. Receivers are notified when the configs or the failure change.
     pub replica: watch::Sender<Replica>,

@@ -43,7 +43,7 @@ impl fmt::Display for Pattern {
     }
 }
 
-/// The selection of a watch that receives all these configs.
+/// Builds a watch selection that covers all these patterns.
 pub fn selection<'a>(patterns: impl IntoIterator<Item = &'a Pattern>) -> Result<Selection> {
     let patterns: Vec<&Pattern> = patterns.into_iter().collect();
     let covered = |pattern: &Pattern| {

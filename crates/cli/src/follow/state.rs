@@ -1,7 +1,8 @@
 //! The configs of an environment at one revision, and the rules for removing configs.
 //!
-//! A config that the server no longer has is removed only if its deletion is certain and no target would lose its last
-//! config. Otherwise it is retained, with the reason.
+//! When the server no longer has a config, the local copy is normally removed. It is retained, with a reason, in two
+//! cases: the config may have been lost rather than deleted, or it is the last config of a target (a file or folder
+//! that the agent writes).
 
 use super::Pattern;
 use guardian_client::api::WatchPut;
@@ -10,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A cluster that was recovered and lost changes advances its revision by at least this number.
+/// When a recovery loses changes, the cluster's revision jumps ahead by at least this number.
 const SKIPPED_AFTER_LOSS: u64 = 1 << 24;
 
 pub type ConfigsByKey = BTreeMap<String, Arc<WatchPut>>;
@@ -40,8 +41,8 @@ impl RetentionReason {
     /// The reason as a text, for the config with this key.
     pub fn explain(&self, key: &str) -> String {
         let Self { reason, doubt } = self;
-        let why = doubt.as_deref().unwrap_or("nothing would remain (allow_empty)");
-        format!("{key} is {reason}, and stays because {why}")
+        let why = doubt.as_deref().unwrap_or("it is the last config (see allow_empty)");
+        format!("{key} is {reason}, but is retained because {why}")
     }
 }
 
@@ -53,7 +54,7 @@ pub struct EventBatch {
     pub whole: bool,
     pub changes: Vec<WatchUpdate>,
     pub revision: u64,
-    /// The cluster.
+    /// The cluster that sent the events.
     pub origin: Arc<ConfigOrigin>,
 }
 
@@ -106,7 +107,7 @@ impl ReplicaState {
             return Some(format!("another cluster answers: {}", origin.cluster_id));
         }
         if origin.environment_revision != self.origin.environment_revision {
-            return Some("the environment was created again".to_owned());
+            return Some("the environment was recreated".to_owned());
         }
         if revision < self.revision {
             return Some(format!("the cluster went back to revision {revision}"));

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 use time::OffsetDateTime;
 
-/// The start of a copy. The checksum of the other lines follows.
+/// The start of a copy's first line. The line ends with the checksum of the remaining lines.
 const HEADER: &str = "guardian copy 1 crc32 ";
 const LOCK: &str = "lock";
 
@@ -19,7 +19,7 @@ const LOCK: &str = "lock";
 #[derive(Debug)]
 pub struct StateFolder {
     path: PathBuf,
-    /// Locked until this is dropped.
+    /// The lock on the folder, held until the `StateFolder` is dropped.
     _lock: File,
 }
 
@@ -37,7 +37,7 @@ impl StateFolder {
         }
         if folder.mode() & 0o022 != 0 {
             let mode = folder.mode() & 0o777;
-            return Err(io::Error::other(format!("others can write to it (mode {mode:o}): chmod 700")));
+            return Err(io::Error::other(format!("others can write to it (mode {mode:o}): run chmod 700")));
         }
         let lock = private(&path.join(LOCK))?;
         match lock.try_lock() {

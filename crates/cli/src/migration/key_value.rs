@@ -53,7 +53,7 @@ pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
     let failed = |error: reqwest::Error| {
         let cause = std::error::Error::source(&error).map(|cause| format!(": {cause}")).unwrap_or_default();
         let failure = Failure::new(exit::UNAVAILABLE, format!("{url}: {error}{cause}"));
-        failure.advise("with TLS or users, read a file: etcdctl get --prefix '' -w json")
+        failure.advise("if etcd needs TLS or a login, import the output of: etcdctl get --prefix '' -w json")
     };
     let mut client = reqwest::Client::builder().connect_timeout(CONNECT_TIMEOUT).timeout(PAGE_TIMEOUT);
     if url.starts_with("http://") {
@@ -122,7 +122,7 @@ pub fn consul(source: &Path) -> Result<Vec<ForeignConfig>> {
 fn read<T: for<'de> Deserialize<'de>>(source: &Path) -> Result<T> {
     let text = document::read(source)?;
     serde_json::from_str(&text).map_err(|error| {
-        Failure::usage(format!("{} is not an export of this system: {error}", source.display()))
+        Failure::usage(format!("{} is not in the expected export format: {error}", source.display()))
     })
 }
 

@@ -1,6 +1,6 @@
-//! `guardian import --from`: moves the configs of another system into a project. The plan lists every name that had to
-//! be changed to become a valid config key. An interrupted import can be repeated, and makes only the remaining
-//! changes.
+//! `guardian import --from`: copies the configs of another system into a project. The plan lists every name that had to
+//! be changed to become a valid config key. An interrupted import can be repeated; the second run makes only the
+//! remaining changes.
 
 mod key_value;
 mod names;

@@ -45,8 +45,8 @@ impl Layers {
     }
 }
 
-/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment exists and `base`
-/// is not its base, because changing its base would also affect configs that are not imported.
+/// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment already exists and
+/// does not inherit from `base`. Changing its base would also affect configs that are not imported.
 async fn add_environment(
     plan: &mut Plan,
     project: &ProjectClient,

@@ -52,7 +52,7 @@ fn unescaped(text: &str) -> Result<String, String> {
                 let digits: String = chars.by_ref().take(4).collect();
                 let is_number = digits.len() == 4 && digits.chars().all(|c| c.is_ascii_hexdigit());
                 let unit = u16::from_str_radix(&digits, 16).ok().filter(|_| is_number);
-                units.push(unit.ok_or_else(|| format!("`\\u{digits}` is no character"))?);
+                units.push(unit.ok_or_else(|| format!("`\\u{digits}` is not a valid escape"))?);
                 continue;
             }
             Some('t') => '\t',
@@ -63,7 +63,7 @@ fn unescaped(text: &str) -> Result<String, String> {
         };
         units.extend(plain.encode_utf16(&mut [0; 2]).iter());
     }
-    String::from_utf16(&units).map_err(|_| format!("`{text}` has half a character"))
+    String::from_utf16(&units).map_err(|_| format!("`{text}` has an unpaired surrogate"))
 }
 
 #[cfg(test)]
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn an_invalid_escape_is_reported() {
-        assert_eq!(parse(b"a=\\u12").expect_err("two digits"), "`\\u12` is no character");
-        assert!(parse(b"a=\\ud83d").expect_err("half a pair").contains("half a character"));
+        assert_eq!(parse(b"a=\\u12").expect_err("two digits"), "`\\u12` is not a valid escape");
+        assert!(parse(b"a=\\ud83d").expect_err("half a pair").contains("unpaired surrogate"));
     }
 }

@@ -60,7 +60,7 @@ pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
     let anonymous = || invocation.target.client_as(Credential::None);
     match command {
         AccountCommand::Register(NewAccountArgs { email, name }) => {
-            let invitation = prompt::secret("Token of the invitation")?;
+            let invitation = prompt::secret("Invitation token")?;
             let password = new_password()?;
             let body = RegisterBody { email, name, password, invitation: Some(invitation) };
             created(

@@ -19,7 +19,7 @@ pub enum ApiKeyCommand {
     /// Show an API key, without its secret
     #[command(after_help = "Example: guardian api-key get 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f")]
     Get(IdArg),
-    /// Create an API key. Its secret is printed once; `-o raw` prints nothing else
+    /// Create an API key. Its secret is printed once; `-o raw` prints only the secret
     #[command(after_help = "Example: guardian api-key create 'checkout in prod' --only-env prod")]
     Create(CreateArgs),
     /// Replace the secret of an API key. The old secret stays valid for a while
@@ -44,13 +44,13 @@ pub struct IdArg {
 pub struct CreateArgs {
     /// Display name
     name: String,
-    /// Permission. May be repeated
+    /// Permission to grant. May be repeated
     #[arg(long = "permission", value_name = "PERMISSION", default_value = "config:document:read", add = complete::permissions())]
     permissions: Vec<String>,
-    /// Only this environment. May be repeated
+    /// Limit the API key to this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     environments: Vec<String>,
-    /// Only configs with this key prefix. May be repeated
+    /// Limit the API key to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
     /// Expiry time (RFC 3339). Default: never

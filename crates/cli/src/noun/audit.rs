@@ -20,7 +20,7 @@ pub enum AuditCommand {
     ///
     /// By default, the cluster does the check. With --config, no running node is needed: the command reads the identity
     /// database and compares it with the audit anchor, a checkpoint in the node's data folder. Exits with 1 if a record
-    /// is bad.
+    /// fails the check.
     #[command(after_help = "Example: guardian audit verify")]
     Verify(VerifyArgs),
 }

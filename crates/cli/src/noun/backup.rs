@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 /// The label of the progress bar.
 const WHAT: &str = "Backing up";
-/// Typical size of a version in a backup without its document: metadata and audit entry.
+/// Typical size of a config version's metadata and audit entry in a backup. The document is not included.
 const VERSION_BYTES: u64 = 850;
 
 /// `guardian cluster backup`.
@@ -28,7 +28,7 @@ pub struct BackupArgs {
     /// Encrypt the backup with the keys in this file
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
-    /// Back up the state of one node, even without a leader
+    /// Back up one node's local state, which may be stale. Works without a leader
     #[arg(long)]
     stale: bool,
 }

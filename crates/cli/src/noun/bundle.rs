@@ -1,4 +1,4 @@
-//! `guardian cluster bundle`: writes one file for support.
+//! `guardian cluster bundle`: writes a support bundle, one file with the diagnostics of all nodes.
 
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
@@ -20,7 +20,7 @@ pub async fn write(invocation: &Invocation, path: &Path) -> Result {
     }
     let count = nodes.len();
     let bundle = json!({ "cluster": cluster, "nodes": nodes });
-    let failed = |error| Failure::io(format!("{} is not written", path.display()), &error);
+    let failed = |error| Failure::io(format!("cannot write {}", path.display()), &error);
     let mut file = File::options().write(true).create_new(true).mode(0o600).open(path).map_err(failed)?;
     let written = file.write_all(bundle.to_string().as_bytes());
     written.inspect_err(|_| drop(fs::remove_file(path))).map_err(failed)?;

@@ -24,7 +24,7 @@ pub enum ClusterCommand {
     /// List the members
     #[command(after_help = "Example: guardian cluster members -o name")]
     Members,
-    /// Add a member. It must run with `cluster.join`
+    /// Add a member. The new node must be running with `cluster.join` set
     #[command(after_help = "Example: guardian cluster add @node4.json")]
     Add {
         /// The body that `guardian add-member` prints: JSON, @FILE, or -
@@ -33,7 +33,7 @@ pub enum ClusterCommand {
         #[arg(long)]
         learner: bool,
     },
-    /// Promote a member that was added with --learner to a voter
+    /// Make a learner (added with --learner) a voter
     #[command(after_help = "Example: guardian cluster promote node4")]
     Promote(MemberArg),
     /// Change the addresses of a member
@@ -42,7 +42,7 @@ pub enum ClusterCommand {
     /// Remove a member permanently
     #[command(after_help = "Example: guardian cluster remove node3")]
     Remove(MemberArg),
-    /// Replace a dead member by a new one, which must run with `cluster.join`
+    /// Replace a dead member. The new node must be running with `cluster.join` set
     #[command(after_help = "Example: guardian cluster replace node3 @node4.json")]
     Replace {
         /// Name or id of the dead member
@@ -79,7 +79,7 @@ pub enum ClusterCommand {
         /// Whether changes are refused
         switch: Switch,
     },
-    /// Use the newest formats. Afterwards, no member can return to an older release
+    /// Activate the newest format version after an upgrade. Afterwards, no member can return to an older release
     #[command(after_help = "Example: guardian cluster activate")]
     Activate,
     /// Write a file for support, with the status, settings, metrics and newest log lines of every node
@@ -149,7 +149,8 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.value(&changed, &changed.name, || format!("{} has new addresses.", changed.name))
         }
         ClusterCommand::Remove(MemberArg { member }) => {
-            // A node that is admitted but has not joined is not listed as a member, so accept an unknown id too.
+            // Also accept an id that is not in the member list: a node that was added but has not joined yet is not
+            // listed.
             let is_id =
                 |failure: &Failure| failure.status == exit::NOT_FOUND && member.parse::<u64>().is_ok();
             let id = id(invocation, &member)
@@ -223,7 +224,7 @@ fn require_one_node(invocation: &Invocation) -> Result {
 fn new_member(text: &str) -> Result<NewMemberBody> {
     document::argument(text)?.parse().map_err(|error| {
         Failure::usage(format!("this does not describe a member: {error}"))
-            .advise("`guardian add-member` prints it")
+            .advise("use the output of `guardian add-member`")
     })
 }
 
@@ -249,7 +250,7 @@ fn dead_id(members: &[MemberBody], name: &str, new: &NewMemberBody) -> Result<Op
     match find_in(members, name) {
         Err(_) if members.iter().any(|member| member.id == new.id) => Ok(None),
         Err(failure) => Err(failure
-            .detail("if a replacement has removed it, `guardian cluster add` waits for the new member")),
+            .detail("if an earlier `replace` removed it, add the new member with `guardian cluster add`")),
         // The new member may have the name of the old one.
         Ok(old) if old.id == new.id => Ok(None),
         Ok(old) if old.reachable => {

@@ -1,4 +1,4 @@
-//! Responses that become files.
+//! Downloads response bodies to files.
 
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;

@@ -24,7 +24,7 @@ pub enum EnvironmentCommand {
     /// Change the base of an environment
     #[command(after_help = "Example: guardian env update staging --base common")]
     Update(UpdateArgs),
-    /// Delete an environment without configs
+    /// Delete an environment that has no configs
     #[command(after_help = "Example: guardian env delete prod")]
     Delete(DeleteArgs),
 }

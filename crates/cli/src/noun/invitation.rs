@@ -31,13 +31,13 @@ pub enum InvitationCommand {
 pub struct CreateArgs {
     /// E-mail address
     email: String,
-    /// Role that the user gets: on the platform, unless a project or organisation is named
+    /// Role that the user gets. It applies to the whole platform, unless --in-project or --in-org is given
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
-    /// Project of the role
+    /// Project in which the role applies
     #[arg(long, value_name = "PROJECT", requires = "role", conflicts_with = "in_org")]
     in_project: Option<String>,
-    /// Organisation of the role
+    /// Organisation in which the role applies
     #[arg(long, value_name = "ORGANISATION", requires = "role")]
     in_org: Option<String>,
 }

@@ -53,10 +53,10 @@ pub struct GrantArgs {
     subject: SubjectArgs,
     /// Role: viewer, editor, admin, platform-admin, or one of your own
     role: String,
-    /// Only this environment. May be repeated
+    /// Limit the role to this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME")]
     environments: Vec<String>,
-    /// Only configs with this key prefix. May be repeated
+    /// Limit the role to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
 }

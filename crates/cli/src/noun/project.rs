@@ -27,7 +27,7 @@ pub enum ProjectCommand {
     /// Change the display name, the quotas or the retention of the history
     #[command(after_help = "Example: guardian project update shop --keep-versions 100 --keep-days 90")]
     Update(UpdateArgs),
-    /// Delete a project without configs
+    /// Delete a project that has no configs
     #[command(after_help = "Example: guardian project delete shop")]
     Delete(DeleteArgs),
 }
@@ -61,7 +61,7 @@ pub struct UpdateArgs {
     /// Display name
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
-    /// Number of versions to keep of each config, or `default`
+    /// Number of versions to keep per config, or `default`
     #[arg(long, value_name = "N", value_parser = limit)]
     keep_versions: Option<Limit>,
     /// Keep versions that were current within this number of days, or `default`

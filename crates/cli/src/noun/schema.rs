@@ -26,8 +26,8 @@ pub enum SchemaCommand {
     Get(SchemaNameArg),
     /// Create a schema, or a new version of it
     ///
-    /// The documents that follow the schema are checked. The version is refused if one of them fails, unless the mode is
-    /// ratchet.
+    /// Documents that are bound to the schema without a pinned version are checked against the new version. If one of
+    /// them fails, the version is refused, unless --mode is ratchet.
     #[command(after_help = "Example: guardian schema set limits @limits.schema.json")]
     Set(SetArgs),
     /// List the versions of a schema
@@ -53,7 +53,7 @@ pub enum SchemaCommand {
 /// The name of a schema.
 #[derive(Args, Debug)]
 pub struct SchemaNameArg {
-    /// Schema; @N names a version
+    /// Name of the schema, or NAME@N for version N
     #[arg(value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
     schema: BindingField,
 }

@@ -18,7 +18,7 @@ use std::time::Duration;
 /// Size of the chunks in which a file is read.
 const CHUNK_BYTES: usize = 64 * 1024;
 const MEDIA_TYPE: &str = "application/x-ndjson";
-/// Typical size of a line of an export without its document.
+/// Typical size of one line in an export, excluding its document.
 const LINE_BYTES: u64 = 100;
 /// Timeout for estimating the size of an export or a backup.
 pub(super) const ESTIMATE_TIMEOUT: Duration = Duration::from_secs(2);

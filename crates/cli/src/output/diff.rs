@@ -6,8 +6,7 @@ use exact_json::{DiffSide, parse};
 use guardian_client::api::Document;
 use std::fmt::Write as _;
 
-/// The unified diff of two documents with one value per line, without the two title lines. Empty if they are
-/// equal.
+/// The unified diff of two pretty-printed documents, without the two header lines. Empty if the documents are equal.
 pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
     let text = |document: Option<&Document>| document.map(|document| compact(document.as_str()));
     let (before, after) = (text(before), text(after));

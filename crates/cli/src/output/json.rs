@@ -5,7 +5,7 @@ use exact_json::{JsonNode, NESTING_MAX, parse};
 
 const INDENT: &str = "  ";
 
-/// The text without white space between its parts. A text that is not JSON stays unchanged.
+/// Removes the white space between JSON tokens. Text that is not JSON stays unchanged.
 pub fn compact(text: &str) -> String {
     exact_json::compact(text, NESTING_MAX).unwrap_or_else(|_| text.to_owned())
 }

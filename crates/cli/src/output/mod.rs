@@ -36,11 +36,11 @@ pub enum Format {
     Table,
     /// JSON, as the API returns it.
     Json,
-    /// YAML, with the members of the JSON.
+    /// YAML, with the same fields as the JSON output.
     Yaml,
     /// Names only, one per line.
     Name,
-    /// Only the value: the exact bytes of a document, a secret; lists as one JSON object per line.
+    /// Only the value, such as the exact bytes of a document or a secret. Lists have one JSON object per line.
     Raw,
 }
 
@@ -67,7 +67,7 @@ impl Output {
         self.terminal.is_term()
     }
 
-    /// The width for text; none if the output is not a terminal. `COLUMNS` overrides it.
+    /// The output width: `COLUMNS` if it is set, otherwise the width of the terminal. `None` if neither is available.
     pub fn width(&self) -> Option<usize> {
         let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
         columns.or_else(|| self.terminal.size_checked().map(|(_, columns)| usize::from(columns)))
@@ -136,8 +136,8 @@ impl Output {
         self.bytes(text.as_bytes())
     }
 
-    /// Prints a document. By default, pretty-prints it to a terminal, and writes its exact bytes and a line break to a
-    /// pipe. `-o raw` prints only the bytes.
+    /// Prints a document. By default, a terminal gets it pretty-printed, and a pipe gets its exact bytes and a line
+    /// break. `-o raw` prints only the bytes.
     pub fn document(&self, document: &Document) -> Result {
         match self.format {
             Some(Format::Raw) => self.bytes(document.as_str().as_bytes()),

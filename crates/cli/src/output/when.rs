@@ -9,12 +9,12 @@ const DAY: i64 = 24 * HOUR;
 /// A time that is at least this many seconds from now is shown as a date.
 const RELATIVE_MAX: i64 = 60 * DAY;
 
-/// The time of an RFC 3339 text.
+/// Parses an RFC 3339 timestamp.
 pub fn parse_time(text: &str) -> Option<OffsetDateTime> {
     OffsetDateTime::parse(text, &Rfc3339).ok()
 }
 
-/// A time of the API relative to now, such as `5m ago`. A text that is not a time stays unchanged.
+/// Formats a timestamp from the API relative to now, such as `5m ago`. Text that is not a timestamp stays unchanged.
 pub fn ago(text: &str) -> String {
     parse_time(text).map_or_else(|| text.to_owned(), |time| since(time, OffsetDateTime::now_utc()))
 }

@@ -17,7 +17,7 @@ use tokio::time::timeout;
 #[derive(Debug)]
 pub struct Child {
     process: tokio::process::Child,
-    /// Receives a signal when a process exits, including orphans.
+    /// Receives a signal when any child process exits, including an adopted orphan.
     ended: tokio::signal::unix::Signal,
 }
 

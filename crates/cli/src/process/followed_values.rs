@@ -48,7 +48,7 @@ impl FollowedValues {
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
         if let (false, Some(trouble)) = (replica.is_confirmed(), &replica.trouble) {
             let Some(age) = replica.age() else { return Err(trouble.as_ref().clone()) };
-            note(&format!("{}; using the values of {} s ago", trouble.message(), age.as_secs()));
+            note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
         if let Some(folder) = folder {
             let mut copy = ValuesCopy { folder, names, written: None };

@@ -1,5 +1,5 @@
 //! Reaps orphans: processes that outlive the command that started them. Guardian becomes their subreaper, like PID 1 of
-//! a container. Otherwise they would remain as zombies.
+//! a container. Without reaping, orphans that exit would remain as zombies.
 
 use rustix::process::{Pid, WaitOptions, getpid, set_child_subreaper, waitpid};
 use std::fs;

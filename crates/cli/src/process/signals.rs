@@ -5,7 +5,7 @@ use rustix::process::Signal;
 use std::io::{self, IsTerminal as _};
 use tokio::signal::unix::{SignalKind, signal};
 
-/// The forwarded signals. A terminal sends the first two directly to the command.
+/// The forwarded signals. A terminal also sends `INT` and `QUIT` directly to the command.
 const FORWARDED: [(Signal, fn() -> SignalKind); 6] = [
     (Signal::INT, SignalKind::interrupt),
     (Signal::QUIT, SignalKind::quit),
@@ -20,7 +20,7 @@ const FORWARDED: [(Signal, fn() -> SignalKind); 6] = [
 pub struct Signals(Vec<(Signal, tokio::signal::unix::Signal)>);
 
 impl Signals {
-    /// Receives the signals from now on; they no longer end the process.
+    /// Installs the signal handlers. From then on, these signals no longer terminate this process.
     pub fn listen() -> Result<Self> {
         let failed = |error| Failure::io("cannot receive signals", &error);
         let listen =

@@ -28,7 +28,7 @@ impl Variables {
             let value = leaf.plain();
             check(&name, &value, place.trim_end())?;
             if let Some((other, _)) = self.values.get(&name) {
-                let clash = format!("{other} and {} both make the variable {name}", place.trim_end());
+                let clash = format!("{other} and {} both map to the variable {name}", place.trim_end());
                 return Err(Failure::usage(clash).advise("select fewer configs, or rename one"));
             }
             self.values.insert(name, (place.trim_end().to_owned(), value));
@@ -54,7 +54,7 @@ fn check(name: &str, value: &str, place: &str) -> Result {
         )));
     }
     if value.contains('\0') {
-        return Err(Failure::usage(format!("{place} has a zero byte, which no variable can have")));
+        return Err(Failure::usage(format!("{place} contains a NUL byte, which variables cannot hold")));
     }
     if name.len() + value.len() + 2 > BYTES_MAX {
         let size = value.len() / 1024;
@@ -107,10 +107,10 @@ mod tests {
         check(
             &[("a.b", json!(1)), ("a", json!({"b": 2}))],
             true,
-            Err("a.b and a /b both make the variable A_B"),
+            Err("a.b and a /b both map to the variable A_B"),
         );
         check(&[("a", json!("x".repeat(BYTES_MAX)))], true, Err("128 KiB"));
         check(&[("a", json!({"8080": 1}))], false, Err("valid name"));
-        check(&[("a", json!("x\0y"))], true, Err("zero byte"));
+        check(&[("a", json!("x\0y"))], true, Err("NUL byte"));
     }
 }

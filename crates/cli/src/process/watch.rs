@@ -32,13 +32,13 @@ pub struct WatchArgs {
     /// Key prefix. Default: every config
     #[arg(add = complete::keys())]
     prefix: Option<String>,
-    /// A config. May be repeated
+    /// Key of a config to watch. May be repeated
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
     keys: Vec<String>,
     /// Only new changes, without the current state
     #[arg(long, conflicts_with = "once")]
     changes: bool,
-    /// Exit after the current state
+    /// Exit after the current state has been processed
     #[arg(long)]
     once: bool,
     /// If the command fails, exit with its status
@@ -48,12 +48,12 @@ pub struct WatchArgs {
     /// meanwhile
     #[arg(long, value_name = "MS", default_value_t = 0, requires = "command")]
     debounce: u64,
-    /// Folder that records the handled versions. After a restart, the command runs only for new changes, and the watch
-    /// waits until a node can be reached
+    /// Folder that records the handled versions. After a restart, the command runs only for new changes. With this
+    /// option, the watch also waits at startup until a node can be reached
     #[arg(long, value_name = "DIR", requires = "command")]
     state_dir: Option<PathBuf>,
-    /// Command to run for each event, with its arguments. It gets the document on standard input, and `GUARDIAN_EVENT`,
-    /// `GUARDIAN_KEY`, `GUARDIAN_VERSION` and `GUARDIAN_REVISION`
+    /// Command to run for each event, with its arguments. It gets the document on standard input, and the environment
+    /// variables `GUARDIAN_EVENT`, `GUARDIAN_KEY`, `GUARDIAN_VERSION` and `GUARDIAN_REVISION`
     #[arg(last = true, value_name = "COMMAND")]
     command: Vec<String>,
 }
@@ -72,7 +72,7 @@ struct WatchedChange {
     at: Option<String>,
 }
 
-/// Runs the command until a signal, an error or, with `--once`, the end of the current state.
+/// Runs the watch until a signal arrives or an error occurs. With `--once`, stops after the current state.
 pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     let selection =
         Selection { keys: args.keys.clone(), prefixes: args.prefix.clone().into_iter().collect() };

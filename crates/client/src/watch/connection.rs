@@ -45,8 +45,8 @@ impl Connection {
     pub(super) async fn connect(&mut self) -> Result<(), Error> {
         let mut answer = self.open().await;
         if matches!(&answer, Err(error) if error.code() == Some(Code::Behind)) {
-            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. This
-            // cannot return an outdated state, because a new watch needs a leader.
+            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. Its
+            // state cannot be outdated, because opening a new watch needs a leader.
             self.delivered.forget_revisions();
             answer = self.open().await;
         }
@@ -88,7 +88,7 @@ impl Connection {
             if let Ok(Some(Ok(event))) = timeout(self.silence.limit(), stream.next()).await {
                 self.receive(&event)?;
             } else {
-                // The end of the stream, a broken connection, or silence.
+                // The stream ended, the connection broke, or the idle timeout passed.
                 self.stream = None;
                 self.delivered.interrupt();
             }

@@ -36,8 +36,8 @@ impl DeliveredConfigs {
         }
     }
 
-    /// Discards the revisions, because they are from another history. The next snapshot then delivers every config
-    /// again, and reports missing configs as deleted.
+    /// Discards the revisions, because they are from another cluster or from before a restore. The next snapshot then
+    /// delivers every config again, and reports missing configs as deleted.
     pub(super) fn forget_revisions(&mut self) {
         self.synced = None;
         self.revisions.values_mut().for_each(|revision| *revision = 0);
@@ -119,8 +119,8 @@ impl DeliveredConfigs {
 mod tests {
     use super::*;
 
-    /// An event of the server: `+key@revision`, `-key@revision`, `reset`, `synced@revision` or `bookmark@revision`. A
-    /// `!` at the end means that it has an id.
+    /// Parses a server event in test notation: `+key@revision`, `-key@revision`, `reset`, `synced@revision` or
+    /// `bookmark@revision`. A `!` at the end means that it has an id.
     fn parse(text: &str) -> (Option<WatchEvent>, Option<u64>) {
         let (text, last) = text.strip_suffix('!').map_or((text, false), |text| (text, true));
         let (name, revision) = text.split_once('@').unwrap_or((text, "0"));

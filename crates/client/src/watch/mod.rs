@@ -18,7 +18,7 @@ use std::task::{Context, Poll};
 
 pub use origin::ConfigOrigin;
 
-/// The configs of an environment that a watch follows: all that match one of the keys or prefixes, at most 100 in
+/// Selects the configs that a watch follows, by key or by key prefix. At most 100 keys and prefixes are allowed in
 /// total. The default is every config.
 #[derive(Clone, Debug, Default)]
 pub struct Selection {
@@ -58,7 +58,7 @@ pub enum WatchUpdate {
     /// All changes up to this revision were delivered. The first such event ends the initial state.
     Synced {
         revision: u64,
-        /// The cluster. It changes if another cluster responds at the same address.
+        /// The cluster that sent the events. It changes if another cluster responds at the same address.
         origin: Arc<ConfigOrigin>,
     },
 }
@@ -78,9 +78,9 @@ pub struct ConfigDeletion {
 /// The changes in an environment as a stream.
 ///
 /// - It begins with the current state: one [`WatchUpdate::Put`] for each config, then [`WatchUpdate::Synced`].
-/// - Each later change is delivered once, in the order of the revisions. If the connection fails, the watch
-///   continues at the next node. If the server no longer has all changes since then, the watch compares the
-///   states: changed configs are delivered as [`WatchUpdate::Put`] with their newest document, and missing ones as
+/// - Each later change is delivered once, in the order of the revisions. If the connection fails, the watch continues
+///   at the next node. If the server no longer has all the missed changes, the watch compares the old state with the
+///   new one: changed configs are delivered as [`WatchUpdate::Put`] with their newest document, and missing ones as
 ///   [`WatchUpdate::Deleted`].
 /// - An error ends the stream, for example when the API key was revoked or the project deleted.
 pub struct Watch(BoxStream<'static, Result<WatchUpdate, Error>>);

@@ -4,8 +4,8 @@ use std::mem;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The timeout until the server's bookmark interval is known: the maximum of `http.watch_heartbeat_ms`, plus a margin
-/// for delays.
+/// The timeout that applies while the server's heartbeat (bookmark) interval is still unknown: the maximum of
+/// `http.watch_heartbeat_ms`, plus a margin for delays.
 const SILENCE_MAX: Duration = Duration::from_secs(75);
 /// The minimum timeout. A suspended process receives its events in a burst, so the measured interval can be too short.
 const SILENCE_MIN: Duration = Duration::from_secs(30);
@@ -14,8 +14,9 @@ const DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Tracks how long a server has been silent.
 ///
-/// Without changes, a server sends a bookmark at a fixed interval. The first bookmark reveals the interval, and the
-/// timeout is shortened to match. A node that has vanished without closing its connections is then detected sooner.
+/// While nothing changes, a server sends a bookmark event at a fixed interval. The first bookmark reveals the interval,
+/// and the timeout is shortened to match. A node that has vanished without closing its connections is then detected
+/// sooner.
 #[derive(Debug)]
 pub(super) struct Silence {
     began: Instant,

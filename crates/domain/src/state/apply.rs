@@ -1,4 +1,5 @@
-//! Applying a command: decide, assign the revision, evolve, extend the audit chain.
+//! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
+//! chain.
 
 use super::{RowKey, State, decide, evolve, rows};
 use crate::access::identify;
@@ -79,15 +80,16 @@ impl State {
         }
     }
 
-    /// Fails with the rejection that the command would get if it were applied now, with its own timestamp.
+    /// Checks whether the current state would accept the command, and returns the rejection if not. Uses the command's
+    /// own timestamp.
     pub fn would_accept(&self, proposal: &Proposal<Command>) -> Result<(), Rejection> {
         let replayed = proposal.idempotency.is_some_and(|own| self.answer(&own.key, proposal.at).is_some());
         if replayed { Ok(()) } else { decide(self, proposal).map(drop) }
     }
 
-    /// The time to record for a command with the time `at`. It is never earlier than the previous command's time, even if a
-    /// new leader's clock is behind, because reads by time rely on this order. Expiry uses the leader's clock instead
-    /// of the recorded time, so one wrong clock cannot expire anything permanently.
+    /// The time to record for a command with the time `at`. Reads by time need ordered timestamps, so the result is
+    /// never earlier than the previous command's time, even if a new leader's clock is behind. Expiry uses the leader's
+    /// clock instead of the recorded time, so one wrong clock cannot expire anything permanently.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
         at.max(self.header.time)
     }

@@ -268,7 +268,7 @@ impl State {
         }
     }
 
-    /// Records that documents that follow these schemas may have changed.
+    /// Marks each of these schemas: a document that follows it may have changed in this revision.
     fn note_near(&mut self, committed: &Commit, project: &ProjectName, near: &BTreeSet<SchemaName>) {
         for name in near {
             if let Some(schema) =

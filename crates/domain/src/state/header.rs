@@ -19,10 +19,10 @@ pub struct Header {
     pub time: Timestamp,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit_anchor: Option<AuditAnchor>,
-    /// Whether only upkeep is accepted.
+    /// Whether the cluster is read-only. It then accepts only upkeep, such as pruning and revocations.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub read_only: bool,
-    /// The revisions that restores from backups skipped.
+    /// The revision numbers that were skipped because of a restore.
     #[serde(default, skip_serializing_if = "NumberGaps::is_empty")]
     pub gaps: NumberGaps,
     /// The newest changes to the members.
@@ -31,8 +31,8 @@ pub struct Header {
 }
 
 impl Header {
-    /// The member changes, for updating. `None` in format version 1: the previous release does not record them, and the
-    /// state must be identical on both releases.
+    /// Mutable access to the member changes. `None` in format version 1: the previous release does not record them, and
+    /// the state must be identical on both releases.
     pub(super) fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
         (self.active_version >= 2).then_some(&mut self.member_changes)
     }

@@ -1,4 +1,5 @@
-//! Environments with a base: their chains and trees, and the layers of each config.
+//! Environments with a base, and the layers of each config. An environment is *above* its base. Its *chain* is the
+//! environment, its base, and so on down to the root.
 
 use super::State;
 use crate::limits::{ENVIRONMENTS_PER_CHAIN_MAX, ENVIRONMENTS_PER_TREE_MAX};
@@ -13,8 +14,9 @@ use std::ops::Bound;
 pub struct LayerStack<'a> {
     /// The layers that make the document, from the environment down; empty if the config does not exist.
     pub layers: Vec<&'a Config>,
-    /// The newest revision that wrote or deleted a layer or changed a base, in the environments from the config's own
-    /// down to the lowest one in `layers`. The value increases with every change to the document.
+    /// The newest revision that wrote a layer, deleted a layer or changed a base. Covers the environments from the
+    /// config's own environment down to the lowest environment in `layers`. The value increases with every change to
+    /// the document.
     pub revision: Revision,
     /// The layer whose binding applies. This layer may be below all of `layers`.
     pub bound: Option<&'a Config>,
@@ -40,14 +42,14 @@ impl State {
             || self.environment(id).is_some_and(|environment| environment.base().is_some())
     }
 
-    /// Whether environments of the project have bases.
+    /// Whether any environment of the project has a base.
     pub fn has_bases(&self, project: &ProjectName) -> bool {
         let first = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
         !self.above.is_empty()
             && self.above.range(first..).next().is_some_and(|(id, _)| id.project == *project)
     }
 
-    /// Whether environments of the project have bases or are abstract.
+    /// Whether any environment of the project has a base or is abstract.
     pub fn has_layers(&self, project: &ProjectName) -> bool {
         let first = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
         self.has_bases(project)
@@ -55,7 +57,7 @@ impl State {
                 && self.abstracts.range(first..).next().is_some_and(|id| id.project == *project))
     }
 
-    /// Whether an environment of the project changed its base, or became abstract or concrete, after the revision.
+    /// Whether an environment of the project changed its base, or became abstract or non-abstract, after the revision.
     pub fn is_relinked(&self, project: &ProjectName, since: Revision) -> bool {
         self.environments(project).any(|found| !found.links.is_empty() && found.linked() > since)
     }

@@ -1,7 +1,7 @@
 //! The replicated state: the metadata of all entities, without document bodies.
 //!
-//! All tables are persistent ordered maps, so a clone is a cheap consistent snapshot. Tables marked *derived*
-//! are rebuilt from the others and are neither stored nor hashed.
+//! All tables are persistent (copy-on-write) ordered maps, so a clone is a cheap consistent snapshot. Tables marked
+//! *derived* are rebuilt from the others and are neither stored nor hashed.
 
 mod apply;
 mod decide;
@@ -56,11 +56,11 @@ pub struct State {
     epochs: OrdMap<UserId, Epoch>,
     /// Derived: API keys by the digest of their secrets.
     keys_by_hash: OrdMap<Digest, KeyRef>,
-    /// Derived: the environments directly above each base.
+    /// Derived: for each base, the environments that inherit from it directly.
     above: OrdMap<EnvironmentId, OrdSet<EnvironmentName>>,
     /// Derived: the abstract environments.
     abstracts: OrdSet<EnvironmentId>,
-    /// Derived: the totals of the layers of each environment that has or had any.
+    /// Derived: the layer totals of each environment that has or had layers.
     layer_totals: OrdMap<EnvironmentId, LayerTotals>,
     /// Derived: the layers that merge or hide.
     needing_base: OrdSet<ConfigId>,
@@ -68,8 +68,8 @@ pub struct State {
     bound: OrdMap<SchemaId, OrdSet<ConfigId>>,
     /// Derived: the usage of each project; projects without usage have no entry.
     usage: OrdMap<ProjectName, Usage>,
-    /// Derived: the configs that follow each schema, by the revision of their last change. One set per revision would
-    /// waste memory, because even a small set takes as much as a set of sixteen entries.
+    /// Derived: the configs that follow each schema, by the revision of their last change. All revisions share one set.
+    /// A set per revision would waste memory, because even a small set takes as much as a set of sixteen entries.
     followers_by_age: OrdMap<SchemaId, OrdSet<(Revision, ConfigId)>>,
     /// Derived: the stored receipts by their revision, the oldest first.
     answers_by_age: OrdMap<Revision, Digest>,
@@ -287,7 +287,7 @@ impl State {
             .filter_map(|(_, id)| self.config(id))
     }
 
-    /// The number of configs with a binding to a schema. Environments above that inherit the binding do not count.
+    /// The number of configs with a binding to a schema. Configs that only inherit the binding do not count.
     pub fn bound_count(&self, schema: &SchemaId) -> u64 {
         self.bound.get(schema).map_or(0, |set| set.len() as u64)
     }

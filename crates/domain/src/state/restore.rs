@@ -30,10 +30,10 @@ pub struct Restore {
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum RestoreError {
     /// The new cluster has the id of the old cluster, so old members could join the new cluster.
-    #[error("the backup is of cluster {0}: the new cluster needs another id")]
+    #[error("the backup is from cluster {0}: the new cluster needs a different id")]
     SameCluster(ClusterId),
     /// The state is from a cluster that was never initialised.
-    #[error("the backup is of a cluster that was not initialised")]
+    #[error("the backup is from a cluster that was never initialised")]
     NoCluster,
 }
 
@@ -68,9 +68,9 @@ impl State {
     }
 
     /// The next revision after changes were lost. Clients may have seen the lost revisions and versions, so these
-    /// numbers must never be reused. Revisions therefore continue at the time `at`, expressed in microseconds. No
-    /// cluster makes a million revisions per second, so a second restore of the same backup does not reuse numbers
-    /// either.
+    /// numbers must never be reused. The new revision is therefore derived from the time `at`, in microseconds. No
+    /// cluster makes a million revisions per second, so this number is above all earlier revisions, even those of an
+    /// earlier restore of the same backup.
     pub(super) fn revision_after_loss(&self, at: Timestamp) -> Revision {
         let by_time = u64::try_from(at.0).unwrap_or(0).saturating_mul(MICROSECONDS);
         Revision(by_time.max(self.revision().0).saturating_add(RESTORED_REVISIONS_SKIPPED))
@@ -88,8 +88,8 @@ impl State {
     }
 
     /// The layers to remove so that no environment shows these configs. The map value is true if the layer must be
-    /// replaced by a layer that hides the config. Layers above that merge with a removed layer are removed too, because
-    /// on their own they would produce a different document.
+    /// replaced by a layer that hides the config. Merge layers on top of a removed layer are removed too, because on
+    /// their own they would produce a different document.
     fn to_remove(&self, invalid: &[ConfigId]) -> BTreeMap<ConfigId, bool> {
         let mut found = BTreeMap::new();
         for id in invalid {

@@ -1,4 +1,4 @@
-//! The numbers of new versions. They are consecutive, except that a restore continues above all earlier numbers.
+//! The numbers of new versions. They are consecutive, except that after a restore they jump above all earlier numbers.
 
 use super::State;
 use crate::{ConfigId, NumberGaps, Version};

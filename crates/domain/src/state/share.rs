@@ -2,8 +2,8 @@
 
 use crate::Config;
 
-/// Shares the allocations of equal names with the preceding config. Neighbouring configs mostly differ only at
-/// the end of their keys, and a million decoded copies of each name would take much memory.
+/// Makes the config reuse the name allocations of the preceding config, where the names are equal. Neighbouring configs
+/// mostly differ only at the end of their keys, and a million decoded copies of each name would take much memory.
 pub(super) fn share_names(config: &mut Config, near: &Config) {
     share(&mut config.id.project, &near.id.project);
     share(&mut config.id.environment, &near.id.environment);

@@ -9,14 +9,14 @@ impl State {
         self.layer_totals.get(environment).copied().unwrap_or_default()
     }
 
-    /// The first layer of an environment that cannot exist without a base: one that merges or hides.
+    /// The environment's first layer that needs a base, because it merges or hides.
     pub(super) fn needs_base(&self, environment: &EnvironmentId) -> Option<&ConfigId> {
         let first = environment.config(&ConfigKey::min());
         let next = self.needing_base.range(first..).next();
         next.filter(|id| id.project == environment.project && id.environment == environment.name)
     }
 
-    /// Counts a layer that was written, or removed if `now` is `None`. `before` is the previous layer.
+    /// Updates the totals after the layer `before` was replaced by `now`. `now` is `None` if the layer was removed.
     pub(super) fn count_layer(&mut self, now: Option<&Config>, before: Option<&Config>) {
         let Some(newest) = now.or(before) else { return };
         let totals = self.layer_totals.entry(newest.id.environment_id()).or_default();

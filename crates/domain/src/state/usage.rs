@@ -13,7 +13,7 @@ pub(super) struct ConfigUsage {
 }
 
 impl ConfigUsage {
-    /// The usage of a live config. `inherited` is the number of environments above that inherit the config.
+    /// The usage of a live config. `inherited` is the number of environments that inherit the config.
     pub(super) fn by(config: &Config, inherited: u64) -> Self {
         Self { documents: 1, bytes: config.bytes.into(), history: config.history(), inherited }
     }

@@ -91,7 +91,7 @@ capabilities:
 {{/* The folder or the bucket for backups; empty without backups. */}}
 {{- define "guardian.backupDir" -}}
 {{- if and .Values.backup.volume .Values.backup.bucket -}}
-{{- fail "backup.volume and backup.bucket exclude each other" -}}
+{{- fail "set either backup.volume or backup.bucket, not both" -}}
 {{- end -}}
 {{- if .Values.backup.volume }}/var/backups/guardian{{ else }}{{ trimSuffix "/" .Values.backup.bucket }}{{ end -}}
 {{- end }}

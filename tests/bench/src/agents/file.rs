@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 use anyhow::{Context, Result, ensure};
 use tokio::time::{Instant, sleep};
 
-/// Time limit until all files have a change.
+/// Time limit for a change to reach all files.
 const DEADLINE: Duration = Duration::from_mins(2);
 /// Pause between two checks of the files.
 const PAUSE: Duration = Duration::from_millis(20);

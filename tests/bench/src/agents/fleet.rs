@@ -1,4 +1,5 @@
-//! Many agents in few processes. Each has its own settings, files and copy on disk, as on a separate machine.
+//! Many agents in few processes. Each agent has its own settings, files and on-disk copy of the state, as on a separate
+//! machine.
 
 use std::ffi::OsString;
 use std::fmt::Write as _;

@@ -37,7 +37,10 @@ const RESIDENT_MAX_KB: u64 = 20_000;
 pub async fn run(settings: &Settings) -> Result<()> {
     let Settings { agents, processes, receivers, changes, idle, .. } = settings;
     ensure!((1..=*agents).contains(processes), "--processes: from 1 to the number of agents");
-    ensure!(receivers.iter().all(|one| (1..=*agents).contains(one)), "--receivers: from 1 to that number");
+    ensure!(
+        receivers.iter().all(|one| (1..=*agents).contains(one)),
+        "--receivers: from 1 to the number of agents"
+    );
     ensure!(*changes > 0 && *idle > 0.0, "--changes and --idle: more than 0");
     print_header(settings)?;
     let guardian = Guardian::open(&settings.guardian)?;
@@ -52,7 +55,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
     for &receivers in receivers {
         wait(&fleet.files(receivers), 0, 0).await.context("the agents do not start")?;
     }
-    // The agents write their first copies.
+    // Give the agents time to save their first copy of the state on disk.
     sleep(PACE).await;
     let with_agents = idle_share(&guardian, *idle).await?;
     let each = Duration::from_secs_f64((with_agents - without_agents).max(0.0)) / u32::try_from(*agents)?;
@@ -91,8 +94,10 @@ fn print_header(settings: &Settings) -> Result<()> {
     println!("version    guardian {}", settings.guardian_version);
     println!("agents     {} in {} processes, files on {files}", settings.agents, settings.processes);
     println!("load       {} changes of 256 bytes for each line, one after the other", settings.changes);
-    println!("units      milliseconds from before a change is sent until a file has it, exact to a tick of");
-    println!("           the kernel; microseconds of the nodes for each change and receiver");
+    println!(
+        "units      milliseconds from before a change is sent until a file has it, accurate to one kernel"
+    );
+    println!("           clock tick; microseconds of the nodes' CPU time for each change and receiver");
     println!();
     Ok(())
 }

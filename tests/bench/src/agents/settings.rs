@@ -7,16 +7,16 @@ use clap::Args;
 /// Measures many agents on one cluster, and the memory of a single agent.
 #[derive(Debug, Clone, Args)]
 pub struct Settings {
-    /// Number of agents. Each has its own connection, files and copy on disk.
+    /// Number of agents. Each has its own connection, files and on-disk copy of the state.
     #[arg(long, default_value_t = 1000)]
     pub agents: usize,
     /// Number of processes that run the agents.
     #[arg(long, default_value_t = 10)]
     pub processes: usize,
-    /// Numbers of agents that follow the changed config, one line for each.
+    /// Numbers of agents that subscribe to the changed config. The report has one line for each number.
     #[arg(long, value_delimiter = ',', default_value = "1,100,1000")]
     pub receivers: Vec<usize>,
-    /// Changes for each line.
+    /// Number of changes for each line of the report.
     #[arg(long, default_value_t = 20)]
     pub changes: u64,
     /// Seconds for which the CPU time of idle nodes is measured, once without and once with agents.

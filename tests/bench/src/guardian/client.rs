@@ -1,4 +1,5 @@
-//! One connection to one Guardian node: puts a bound document, reads it back, and checks each response.
+//! One connection to one Guardian node: puts a document that is bound to a schema, reads it back, and checks each
+//! response.
 
 use std::sync::Arc;
 

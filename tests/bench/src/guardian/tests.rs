@@ -101,7 +101,7 @@ async fn respond(fake: Arc<Mutex<Fake>>, request: Request<Incoming>) -> Result<R
     Ok(answer.body(Full::from(body))?)
 }
 
-/// A cluster of three addresses of one fake server.
+/// A cluster whose three nodes are all the same fake server.
 async fn cluster(fault: Fault) -> Result<(Guardian, Arc<Mutex<Fake>>)> {
     let fake = Fake { fault, schema: None, documents: HashMap::new(), revision: 0 };
     let fake = Arc::new(Mutex::new(fake));
@@ -123,7 +123,7 @@ async fn cluster(fault: Fault) -> Result<(Guardian, Arc<Mutex<Fake>>)> {
     Ok((Guardian::new(dev)?, fake))
 }
 
-/// A prepared cluster and the outcome of one operation on key 7.
+/// Prepares a cluster, and returns the outcome of one operation on key 7.
 async fn one(fault: Fault, operation: Operation) -> Result<()> {
     let (guardian, _fake) = cluster(fault).await?;
     create_keys(guardian.connect_clients(Endpoints::All, 4).await?).await?;

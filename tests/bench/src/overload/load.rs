@@ -32,7 +32,7 @@ const COSTLY_RULES: usize = 1000;
 const LONGEST_US: u64 = 60_000_000;
 /// A request is skipped if its connection is still busy this long after the request was due.
 const LATE_MAX: Duration = Duration::from_secs(1);
-/// Time limit of a request. The nodes answer earlier.
+/// Time limit of a request. The nodes should answer before it expires.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 /// Pause before a lost connection is opened again.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
@@ -45,7 +45,7 @@ static NEXT_VALUE: AtomicU64 = AtomicU64::new(0);
 pub struct Tenant {
     configs: String,
     authorization: String,
-    /// The text of all array elements but the first in a document. Empty unless writes are costly.
+    /// The text of a document's array elements after the first one. Empty unless writes are costly.
     padding: String,
 }
 
@@ -95,7 +95,7 @@ impl Tenant {
     }
 }
 
-/// The number as a floating-point number; at most 2^32.
+/// Converts to `f64`, saturating at `u32::MAX`.
 pub fn float(number: u64) -> f64 {
     f64::from(u32::try_from(number).unwrap_or(u32::MAX))
 }
@@ -168,7 +168,7 @@ impl Sample {
     }
 }
 
-/// Sends the requests of a tenant: writes and linearizable reads in turns.
+/// Sends the requests of a tenant: writes and linearizable reads, alternately.
 pub async fn send(guardian: &Guardian, tenant: &Tenant, pace: Pace) -> Result<Sample> {
     send_to(nodes(guardian)?, tenant.clone(), pace).await
 }
@@ -200,7 +200,7 @@ async fn send_to(nodes: Vec<String>, tenant: Tenant, pace: Pace) -> Result<Sampl
     for number in 0..pace.connections {
         let node = nodes[number % nodes.len()].clone();
         let client = TenantClient { node, tenant: tenant.clone(), sender: None };
-        // The connections take turns, so that the requests are due at equal intervals.
+        // The connections start at staggered times, so that the requests are due at equal intervals.
         let turn = plan.interval.mul_f64(float(number as u64) / connections);
         workers.spawn(work(client, number as u64, turn, plan, sample.clone()));
     }

@@ -81,7 +81,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
 
 /// The sums of all turns.
 struct Results {
-    /// The other tenant without any load.
+    /// The other tenant while the busy tenant is idle.
     alone: Sample,
     /// The busy tenant in a closed loop, while the other tenant also sends requests.
     peak: Sample,
@@ -97,7 +97,7 @@ struct Flood {
 }
 
 impl Results {
-    /// Applies the loads in turns, because the speed of a shared machine changes.
+    /// Alternates between the loads, so that changes in the speed of a shared machine affect all of them.
     async fn measure(
         guardian: &Guardian,
         busy: &Tenant,
@@ -114,7 +114,7 @@ impl Results {
         for _ in 0..settings.turns {
             results.alone.add(send_apart(guardian, other, few).await?)?;
             let (peak, _) = tokio::try_join!(send(guardian, busy, closed), send_apart(guardian, other, few))?;
-            ensure!(peak.good > 0 && peak.failed == 0, "the highest throughput: {:?}", peak.failure);
+            ensure!(peak.good > 0 && peak.failed == 0, "the peak load failed: {:?}", peak.failure);
             let rate = float(peak.good) / settings.seconds * settings.factor;
             results.peak.add(peak)?;
             let needed = Duration::from_secs_f64(rate * COSTLY_INTERVAL_SECONDS).as_secs();
@@ -164,10 +164,10 @@ fn print_header(settings: &Settings) -> Result<()> {
     println!("machine    {} cores ({}), Linux {}", machine.cores, machine.cpu, machine.kernel);
     println!("version    guardian {}", settings.guardian_version);
     println!(
-        "load       a write, then a linearizable read; the open loop offers {} times as much as",
+        "load       a write, then a linearizable read; the open loop offers {} times the highest",
         settings.factor
     );
-    println!("           possible; {} turns of {} s", settings.turns, settings.seconds);
+    println!("           throughput; {} turns of {} s", settings.turns, settings.seconds);
     println!("units      milliseconds from when a request was due; peak resident MB of the largest node");
     Ok(())
 }

@@ -13,7 +13,7 @@ pub struct Settings {
     /// Connections of the busy tenant for cheap writes, over all nodes. Each has at most one request in flight.
     #[arg(long, default_value_t = 3000)]
     pub connections: usize,
-    /// Connections that measure the highest throughput, one request after the other.
+    /// Connections for measuring the highest throughput. Each sends one request after the other.
     #[arg(long, default_value_t = 128)]
     pub clients: usize,
     /// How often each load is applied.

@@ -9,12 +9,12 @@ pub const BYTES: usize = 1024;
 /// Name of the schema in Guardian.
 pub const SCHEMA: &str = "scale";
 
-/// Key number `key` as the last part of its name.
+/// The last part of the name of key number `key`.
 pub fn key_name(key: usize) -> String {
     format!("config-{key:08}")
 }
 
-/// Appends the document of `key`, number `sequence`, to `text`.
+/// Appends to `text` the document for `key` with the sequence number `sequence`.
 pub fn write(text: &mut String, key: usize, sequence: u64) {
     let start = text.len();
     // Writing to a `String` cannot fail.

@@ -13,7 +13,7 @@ use crate::cluster::{Client, Cluster as _, Operation, System};
 use crate::etcd::{EtcdClient, Header, PUT, PutRequest, PutResponse, RANGE, RangeRequest, RangeResponse};
 
 const TRANSACT: &str = "/etcdserverpb.KV/Txn";
-/// Enough for every size. The default of 2 GB is hardly enough for a million configs.
+/// etcd's storage quota, enough for every size. The default of 2 GB is barely enough for a million configs.
 const QUOTA_BYTES: u64 = 16 * 1024 * 1024 * 1024;
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -36,7 +36,7 @@ struct TransactionAnswer {
     succeeded: bool,
 }
 
-/// A node that was started here.
+/// A node started by the benchmark.
 #[derive(Debug)]
 pub struct EtcdNode {
     server: Server,

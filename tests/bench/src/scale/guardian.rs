@@ -17,7 +17,7 @@ use super::system::{Creator, Node, until};
 use crate::cluster::{Client, Cluster as _, Operation, System};
 use crate::guardian::{Guardian, GuardianClient, text};
 
-/// Time limit of `guardian dev`.
+/// Time limit for `guardian dev` to form the cluster.
 const FORMED_WITHIN: Duration = Duration::from_mins(1);
 /// Maximum number of configs on a page.
 const PAGE: usize = 1000;

@@ -75,7 +75,7 @@ impl Growth {
         )
     }
 
-    /// `before` are the results of the same system at the previous size.
+    /// The row of the memory table. `before` has the results of the same system at the previous size.
     fn memory(&self, before: Option<&Self>) -> String {
         let (Some(running), Some(restarted), Some(killed)) = (self.running, self.restarted, self.killed)
         else {
@@ -132,7 +132,7 @@ pub struct Listing {
     pub read: Read,
     pub seconds: f64,
     pub before: Memory,
-    /// Memory after the read, with the peak during it.
+    /// Memory after the read, and the peak during the read.
     pub after: Memory,
 }
 
@@ -152,17 +152,16 @@ impl Report {
         Self { settings, machine, versions: Vec::new(), growths: Vec::new(), listings: Vec::new() }
     }
 
-    /// Adds the results of one system and prints them, because the next size may take long.
+    /// Adds the results of one system and prints them immediately, because the next size may take long.
     pub fn add(&mut self, growth: Growth) {
         println!("measured   {}", growth.name());
         self.growths.push(growth);
     }
 
-    /// Prints everything.
     pub fn print(&self) {
         self.print_header();
         println!();
-        println!("Puts: `base` is the node that keeps the first size, measured in turns with the other");
+        println!("Puts: `base` is the node that stays at the first size; puts alternate between both nodes");
         println!(
             "{:<9} {:>9} | {:>7} | {:>7} {:>7} {:>6} | {:>7} {:>7} {:>6} | {:>7} {:>7} {:>6} | {:>6} {:>6} {:>6}",
             "system",
@@ -186,12 +185,12 @@ impl Report {
         }
         println!();
         println!(
-            "Memory and disk in MB, restarts in ms: from the start of the process until it is ready, and"
+            "Memory and disk in MB. Restarts in ms, from the start of the process until it is ready, and"
         );
         println!(
-            "until it has answered a linearizable read; B each: bytes of `anon` after a restart for each config"
+            "until it has answered a linearizable read. B each: growth of `anon` after a restart, in bytes"
         );
-        println!("more than at the previous size");
+        println!("per config added since the previous size");
         println!(
             "{:<9} {:>9} | {:>8} {:>8} | {:>8} {:>8} {:>7} | {:>7} | {:>8} {:>8} | {:>8} {:>8}",
             "system",
@@ -255,7 +254,7 @@ impl Report {
             settings.fillers, settings.batch
         );
         println!(
-            "puts       {} clients, random configs, {} s x {} rounds (warm-up {} s); cost: base/s to puts/s;",
+            "puts       {} clients, random configs, {} s x {} rounds (warm-up {} s); cost: base/s over puts/s;",
             settings.clients, settings.seconds, settings.rounds, settings.warm_up
         );
         println!("           CPU: of the server, for each put");

@@ -51,7 +51,7 @@ impl Server {
         Ok(Self { program: program.to_owned(), arguments, log, child, pid })
     }
 
-    /// The process that runs now.
+    /// The id of the current process, which changes at a restart.
     pub fn pid(&self) -> u32 {
         self.pid
     }
@@ -91,7 +91,7 @@ impl Server {
     }
 
     pub fn reset_peak(&self) -> Result<()> {
-        fs::write(format!("/proc/{}/clear_refs", self.pid), RESET_PEAK).context("reset the memory's peak")
+        fs::write(format!("/proc/{}/clear_refs", self.pid), RESET_PEAK).context("reset the peak memory")
     }
 
     /// Waits until the server has used almost no CPU time for a second.

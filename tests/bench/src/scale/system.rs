@@ -65,7 +65,7 @@ pub struct Restart {
     pub read: Duration,
 }
 
-/// Retries until it succeeds.
+/// Repeats `attempt` until it succeeds.
 pub async fn until<F: Future<Output = Result<()>>>(mut attempt: impl FnMut() -> F) -> Result<()> {
     let deadline = Instant::now() + ANSWERS_WITHIN;
     loop {

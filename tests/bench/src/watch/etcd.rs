@@ -82,8 +82,8 @@ pub struct Events {
     _open: oneshot::Sender<()>,
 }
 
-/// The request stream of a watch. It yields one request and stays open until the watch is dropped. It must end then, or
-/// the connection would never close.
+/// The request stream of a watch. It yields one request and stays open until the watch is dropped. The stream must then
+/// end, or the connection would never close.
 struct Requests {
     create: Option<WatchRequest>,
     ended: oneshot::Receiver<()>,

@@ -32,7 +32,7 @@ const PADDING_BYTES: usize = 232;
 const WRITES: u64 = 100;
 /// Minimum interval between two writes.
 const PACE: Duration = Duration::from_millis(100);
-/// Watchers that are opened at a time.
+/// Number of watches that are opened concurrently.
 const OPENING: usize = 64;
 /// Time limit for opening all watchers, and for one write to reach them.
 const DEADLINE: Duration = Duration::from_mins(2);
@@ -57,7 +57,7 @@ trait Watch: Send + 'static {
     fn next(&mut self) -> impl Future<Output = Result<u64>> + Send;
 }
 
-/// The number in a value.
+/// Extracts the number of the write from a value.
 fn number(value: &[u8]) -> Result<u64> {
     let text = std::str::from_utf8(value)?;
     let (_, rest) = text.split_once("\"seq\":").with_context(|| format!("no number in {text}"))?;

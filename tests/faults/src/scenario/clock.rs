@@ -12,10 +12,10 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
-/// Certificates are valid from one hour before their creation; a node whose clock is further behind would
-/// rightly refuse them.
+/// Clock offsets in seconds. Certificates are valid from one hour before their creation, so a node whose clock is more
+/// than an hour behind would refuse them.
 const OFFSETS: std::ops::RangeInclusive<i64> = -3300..=3600;
-/// Interval of the jumps of a running node's clock, in milliseconds.
+/// Time between two clock jumps on a running node, in milliseconds.
 const STROBE_MS: std::ops::Range<u64> = 200..900;
 const STROBE_SECONDS: i64 = 288;
 
@@ -91,7 +91,7 @@ async fn proves(stage: &mut Stage, at: usize, offset: i64) -> anyhow::Result<()>
     Ok(())
 }
 
-/// The timestamp of a change through this node, set by its leader.
+/// Makes a change through this node. Returns its timestamp, which the leader sets.
 async fn stamp(stage: &Stage, at: usize, round: usize) -> anyhow::Result<String> {
     let path = format!("/api/v1/projects/beside/environments/default/configs/clock.{round}");
     let (body, header) = (json!({ "content": { "round": round } }), Some(("If-None-Match", "*")));

@@ -1,4 +1,4 @@
-//! F4 to F8: network partitions, one-way, flapping and lossy links, silent connections.
+//! F4 to F8: network partitions; one-way, flapping and lossy links; silent connections.
 
 use crate::network::{self, Direction, NODES, others};
 use crate::stage::Stage;
@@ -17,14 +17,14 @@ const CUT: Duration = Duration::from_secs(3);
 const REFUSED_WITHIN: Duration = Duration::from_secs(7);
 /// Maximum number of new Raft terms per fault.
 const TERMS_MAX: u64 = 3;
-/// Duration of each on and off phase.
+/// How long a flapping link stays up, and how long it stays down.
 const FLAP: Duration = Duration::from_millis(200);
 /// The fraction of packets that each node loses.
 const LOSS: f64 = 0.05;
 /// Number of silent connections per port and node.
 const SILENT: usize = 40;
 
-/// F4: one node is isolated: the leader, then a follower, then every node from every other.
+/// F4: first the leader is isolated, then a follower. Finally, all nodes are isolated from each other.
 ///
 /// A node without a majority must refuse requests within 7 s. Before it refuses, the node waits up to 3 s for a leader,
 /// so that requests survive an election.
@@ -53,7 +53,7 @@ pub async fn symmetric(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Checks that an isolated node refuses a write and a read and serves a stale read; returns the duration.
+/// Checks that an isolated node refuses a write and a linearizable read, but serves a stale read; returns the duration.
 async fn refuses(stage: &mut Stage, lone: usize) -> Duration {
     let path = "/api/v1/projects/beside/environments/default/configs/alone";
     let body = json!({ "content": 1 });
@@ -102,7 +102,7 @@ pub async fn asymmetric(stage: &mut Stage) -> anyhow::Result<()> {
         gained.push(terms);
         stage.demand(terms <= TERMS_MAX, || format!("{terms} terms while {way:?} was cut"));
     }
-    stage.note(format!("terms gained by each cut {gained:?}"));
+    stage.note(format!("new Raft terms per partition: {gained:?}"));
     Ok(())
 }
 
@@ -129,7 +129,7 @@ pub async fn flapping(stage: &mut Stage) -> anyhow::Result<()> {
         let terms = stage.cluster.term().await.saturating_sub(before);
         let who = if leads { "leader" } else { "follower" };
         stage.demand(done > 0, || format!("nothing was written while the {who} flapped"));
-        stage.note(format!("{who}: {part:.0} % of the writes, {terms} terms"));
+        stage.note(format!("{who}: {part:.0} % of normal throughput, {terms} terms"));
     }
     Ok(())
 }
@@ -148,12 +148,12 @@ pub async fn lossy(stage: &mut Stage) -> anyhow::Result<()> {
     heal().await?;
     stage.demand(lossy > 0.0, || "nothing was written".to_owned());
     stage.demand(terms <= TERMS_MAX, || format!("{terms} terms because of lost packets"));
-    stage.note(format!("{:.0} % of the writes, {terms} terms", 100.0 * lossy / usual));
+    stage.note(format!("{:.0} % of normal throughput, {terms} terms", 100.0 * lossy / usual));
     Ok(())
 }
 
-/// F8: silent connections and incomplete requests; then a leader whose machine vanishes, so that the others
-/// hold connections that are never closed. Truncated frames are not covered.
+/// F8: silent connections and incomplete requests; then the leader's machine vanishes, which leaves the other nodes
+/// with connections that are never closed. Truncated frames are not covered.
 pub async fn silent(stage: &mut Stage) -> anyhow::Result<()> {
     let usual = stage.rate(CUT).await;
     let mut held = Vec::new();
@@ -182,7 +182,7 @@ pub async fn silent(stage: &mut Stage) -> anyhow::Result<()> {
     tokio::time::sleep(CUT).await;
     heal().await?;
     stage.cluster.restart(leader).await?;
-    stage.note(format!("{:.0} % of the writes", 100.0 * beset / usual));
+    stage.note(format!("{:.0} % of normal throughput", 100.0 * beset / usual));
     stage.note(format!("{:.1} s without writes after the leader vanished", took.as_secs_f64()));
     Ok(())
 }

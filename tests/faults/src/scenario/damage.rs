@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 const WRITTEN_WITHIN: Duration = Duration::from_secs(15);
-/// Maximum time until a node refuses to start with its files.
+/// Maximum time until a node with damaged files refuses to start.
 const REFUSED_WITHIN: Duration = Duration::from_secs(10);
 /// The exit code of a node that cannot start.
 const EXIT_FAILURE: i32 = 1;
@@ -46,7 +46,7 @@ async fn die(stage: &mut Stage, at: usize) -> anyhow::Result<Tail> {
     let path = wal::newest(&stage.cluster.node(at).data_dir())?;
     let bytes = fs::read(&path)?;
     let records = wal::records(&bytes);
-    anyhow::ensure!(records.len() > TORN_RECORDS, "{} has few records", path.display());
+    anyhow::ensure!(records.len() > TORN_RECORDS, "{} has too few records", path.display());
     Ok(Tail { at, path, bytes, records })
 }
 
@@ -64,7 +64,7 @@ async fn refused(stage: &mut Stage, tail: &Tail, damaged: usize, what: &str) -> 
     });
     let holds = offset.is_some_and(|offset| offset <= damaged);
     let code = status.code();
-    stage.demand(code == Some(EXIT_FAILURE), || format!("{what}: ended with {status}, not {EXIT_FAILURE}"));
+    stage.demand(code == Some(EXIT_FAILURE), || format!("{what}: exited with {status}, not {EXIT_FAILURE}"));
     stage.demand(named && holds, || format!("{what} at byte {damaged}: the node reports only: {last}"));
     stage.writes_go_on(10, WRITTEN_WITHIN).await.context("while one node is damaged")?;
     fs::write(&tail.path, &tail.bytes)?;
@@ -75,12 +75,12 @@ async fn refused(stage: &mut Stage, tail: &Tail, damaged: usize, what: &str) -> 
 /// The node must start and get the lost entries from the others.
 ///
 /// Only unflushed bytes are truncated. To find them, the scenario slows down the flushes of a node and cuts its power.
-/// Flushed bytes stay, because a crash cannot affect them, and because a member that loses acknowledged entries must
-/// not rejoin (see F13-acked).
+/// Flushed bytes are left intact, because a crash cannot affect them, and because a member that loses acknowledged
+/// entries must not rejoin (see F13-acked).
 ///
 /// If the last sector is zeroed and the zeros begin inside a complete record, the node must refuse to start: it cannot
-/// distinguish this from a damaged acknowledged record. Real power cuts leave zeros too (ext4 extends a file to the
-/// next block before it writes the data). Those zeros begin where a flush ended, between two records, so the node
+/// distinguish that record from a damaged acknowledged record. Real power cuts leave zeros too (ext4 extends a file to
+/// the next block before it writes the data). Those zeros begin where a flush ended, between two records, so the node
 /// truncates them and starts.
 pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
@@ -143,15 +143,15 @@ async fn unflushed(stage: &mut Stage, at: usize) -> anyhow::Result<Option<(Tail,
     if flushed[same..].iter().any(|byte| *byte != 0) {
         fs::write(stage.folder.join("written.wal"), &bytes)?;
         fs::write(stage.folder.join("flushed.wal"), &flushed)?;
-        anyhow::bail!("{} changed under the power cut", path.display());
+        anyhow::bail!("{} was changed by the power cut", path.display());
     }
     let some_left = bytes.len() > same && same > 0;
     Ok(some_left.then_some((Tail { at, path, bytes, records }, same)))
 }
 
-/// F13-acked, not part of the matrix: the truncation removes flushed and acknowledged records. No crash does
-/// that, but a bad disk or a copied folder may. The others have all entries, so nothing is lost, but openraft
-/// does not accept such a follower.
+/// F13-acked, not part of the fault matrix: the log is truncated, and loses flushed and acknowledged records. No crash
+/// does that, but a bad disk or a copied folder may. The other nodes have all entries, so no data is lost. But openraft
+/// does not accept a follower that has lost acknowledged entries.
 pub async fn forgotten(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.follower().await?;
     let tail = die(stage, at).await?;
@@ -164,9 +164,9 @@ pub async fn forgotten(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// F14: one bit of an entry in the middle of the log, or of a vote, is flipped while a node is down. The node
-/// must refuse to start and name file and offset. The bit is restored afterwards; replacing a node is covered
-/// by F15.
+/// F14: while a node is down, one bit is flipped in a vote or in an entry in the middle of its log. The node must
+/// refuse to start, and must report the file and the offset. The bit is restored afterwards; replacing a node is
+/// covered by F15.
 pub async fn flipped(stage: &mut Stage, kind: Kind) -> anyhow::Result<()> {
     let began = Instant::now();
     for round in 0.. {
@@ -197,8 +197,8 @@ fn flip(stage: &mut Stage, path: &Path, bytes: &[u8], at: usize) -> anyhow::Resu
     Ok(file.write_all_at(&[byte], at as u64)?)
 }
 
-/// F14: one bit of a document in a segment of a stopped node is flipped. The node must refuse the read, and name
-/// file and offset in its log. The bit is restored afterwards.
+/// F14: while a node is down, one bit of a document is flipped in a segment (a history file). The node must refuse to
+/// read the document, and must log the file and the offset. The bit is restored afterwards.
 pub async fn rotten(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.follower().await?;
     stage.write_beside(at, "rotten", DOCUMENT_BYTES).await?;

@@ -11,7 +11,7 @@ use testkit::try_until;
 
 /// The exit code after a fatal error.
 const EXIT_FATAL: i32 = 70;
-/// Maximum time until a node exits after its disk failed: about a second, and the overhead of strace.
+/// Maximum time until a node exits after its disk failed: about a second, plus the overhead of strace.
 const ENDED_WITHIN: Duration = Duration::from_secs(3);
 const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
 const SLOW: Duration = Duration::from_millis(200);
@@ -59,7 +59,7 @@ pub async fn failing(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
             break;
         }
     }
-    stage.note(format!("ended {:.2} s after strace was started, at most", longest.as_secs_f64()));
+    stage.note(format!("exited at most {:.2} s after strace was started", longest.as_secs_f64()));
     Ok(())
 }
 
@@ -80,7 +80,7 @@ pub async fn slow(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
     let terms = stage.cluster.term().await.saturating_sub(before);
     stage.demand(slowed > 0.0, || "nothing was written".to_owned());
     let part = 100.0 * slowed / usual;
-    stage.note(format!("{part:.0} % of the writes, {terms} terms, a flush took {mean:.2} s"));
+    stage.note(format!("{part:.0} % of normal throughput, {terms} terms, a flush took {mean:.2} s"));
     Ok(())
 }
 
@@ -90,8 +90,8 @@ pub async fn slow(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
 /// - The node keeps running, is ready, and starts with the full disk.
 /// - When space is freed, everything recovers without intervention.
 ///
-/// A random number of bytes is left free, so that the log, a snapshot or the database is the first to need a
-/// block that is not available.
+/// A random number of bytes is left free, to vary which write runs out of space first: to the log, to a snapshot or to
+/// the database.
 pub async fn full(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut rounds) = (Instant::now(), 0);
     while rounds == 0 || began.elapsed() < stage.time {
@@ -122,7 +122,7 @@ pub async fn full(stage: &mut Stage) -> anyhow::Result<()> {
     takes_the_reserve(stage).await?;
     let said = stage.cluster.node(SMALL).log_text().contains("disk_full");
     stage.demand(said, || "the node's log does not say that its disk is full".to_owned());
-    stage.note(format!("{rounds} times full; the node kept running"));
+    stage.note(format!("the disk filled up {rounds} times; the node kept running"));
     Ok(())
 }
 

@@ -18,7 +18,7 @@ const FAIL_OVER_WITHIN: Duration = Duration::from_secs(10);
 const STOPPED_WITHIN: Duration = Duration::from_secs(20);
 /// Number of clients that retry failed requests.
 const STUBBORN: usize = 2;
-/// How long such a client retries one request.
+/// How long a retrying client retries one request.
 const INSIST_WITHIN: Duration = Duration::from_secs(10);
 
 /// F1: the leader, a random node and all nodes are killed in turn, under load.
@@ -61,7 +61,8 @@ pub async fn kill_nine(stage: &mut Stage) -> anyhow::Result<()> {
 /// F2: every node in turn is stopped cleanly and restarted. A client that retries on another node always gets
 /// a response.
 ///
-/// The client's requests need no idempotency key: `If-Match: *` with a whole document, and linearizable reads.
+/// The client's requests need no idempotency key, because they are safe to repeat: writes of a whole document with
+/// `If-Match: *`, and linearizable reads.
 pub async fn rolling(stage: &mut Stage) -> anyhow::Result<()> {
     stage.write_beside(0, "rolling", 1).await?;
     let stop = Arc::new(AtomicBool::new(false));

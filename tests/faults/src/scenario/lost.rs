@@ -19,8 +19,8 @@ const EXIT_FATAL: i32 = 70;
 /// Number of starts with the empty disk.
 const STARTS: usize = 3;
 
-/// F15: a node starts under its old id with an empty disk. It must refuse each time, with code 70 and the
-/// reason; the others continue.
+/// F15: a node starts under its old id with an empty disk. On every start, it must log the reason and exit with code
+/// 70. The other nodes continue.
 ///
 /// Then the machine becomes a new member: the old id is removed and a new one is added, under load.
 pub async fn empty(stage: &mut Stage) -> anyhow::Result<()> {

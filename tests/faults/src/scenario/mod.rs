@@ -31,7 +31,8 @@ pub struct Scenario {
     pub ci: bool,
     /// Whether the scenario runs only if requested by its full id, because it demonstrates an open problem.
     pub by_name: bool,
-    /// Whether a violation is required: the fault breaks an assumption of the guarantees.
+    /// Whether this is a control scenario. Its fault breaks an assumption behind the guarantees, so the checker must
+    /// find a violation.
     pub control: bool,
     /// The required properties of the cluster.
     pub wish: ClusterOptions,

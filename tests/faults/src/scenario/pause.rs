@@ -17,9 +17,9 @@ const QUEUED: Duration = Duration::from_millis(50);
 
 /// F3: SIGSTOP of the leader for 0.1 to 10 s, then SIGCONT.
 ///
-/// If the pause is long enough for a new leader, a document is written through the new leader, and a read of it is sent
-/// to the paused node before it resumes. This request is the first that the resumed node handles, while it still
-/// considers itself the leader. It may refuse, but must not report the document as missing.
+/// If the pause is long enough for an election, a document is written through the new leader. A read of that document
+/// is then sent to the paused node before it resumes. This request is the first that the resumed node handles, while it
+/// still considers itself the leader. It may refuse, but must not report the document as missing.
 pub async fn stop_leader(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
     let mut refused = 0;

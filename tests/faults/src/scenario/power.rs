@@ -10,9 +10,9 @@ use testkit::Signal;
 
 const WRITTEN_WITHIN: Duration = Duration::from_secs(15);
 const STOPPED_WITHIN: Duration = Duration::from_secs(20);
-/// Writes between two cuts.
+/// Number of writes between two power cuts.
 const WRITES_BETWEEN: u64 = 20;
-/// Writes on disks that ignore flushes, all of which are lost.
+/// Number of writes while the disks ignore flushes. All these writes are lost.
 const LIED: u64 = 100;
 
 /// F12: `count` nodes lose power at once, under load; everything unflushed is lost.

@@ -22,13 +22,13 @@ const WRITERS: usize = 4;
 const BEGUN_WITHIN: Duration = Duration::from_secs(8);
 const KILLS_MIN: usize = 4;
 const ROUNDS_MIN: usize = 2;
-/// With more rounds, the documents would exceed the quota of the project.
+/// Maximum number of rounds. With more, the documents would exceed the quota of the project.
 const ROUNDS_MAX: usize = 5;
 /// The log text of a node that installed a snapshot.
 const INSTALLED: &str = "state replaced by a snapshot";
 
-/// F19: a node that needs a snapshot is killed while it receives or installs it, or its sender is killed. In
-/// the end the node catches up, and no partial snapshot is left.
+/// F19: a node is killed while it receives or installs a snapshot, or the sender of the snapshot is killed. In the end
+/// the receiver catches up, and no partial snapshot is left.
 pub async fn broken_off(stage: &mut Stage) -> anyhow::Result<()> {
     let away = stage.follower().await?;
     stage.cluster.node(away).kill()?;
@@ -62,7 +62,7 @@ pub async fn broken_off(stage: &mut Stage) -> anyhow::Result<()> {
     stage.load.hold(false);
     let installed = installs(stage.cluster.node(away));
     let left = half(&stage.cluster.node(away).data_dir().join("incoming"));
-    stage.demand(!left, || "a partial snapshot is left in incoming".to_owned());
+    stage.demand(!left, || "a partial snapshot is left in the folder `incoming`".to_owned());
     stage.demand(caught > 0, || "no snapshot was being transferred when the node was killed".to_owned());
     stage.note(format!(
         "{caught} transfers interrupted by a kill; {installed} snapshots installed in the end"
@@ -120,8 +120,8 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
         received += usize::from(damaged.is_some());
         let ready = stage.cluster.ready(away).await;
         if stage.cluster.node(away).ended().is_some() {
-            // The node exited because the bit was flipped after it had verified the file, but before the installation
-            // ended.
+            // The node exited because the bit was flipped after the node had verified the file, but before the
+            // installation ended.
             stage.cluster.restart(away).await?;
         } else {
             ready.context("after a damaged snapshot")?;

@@ -73,8 +73,8 @@ impl<'a> RevisionBounds<'a> {
     pub(super) fn check(&self, events: &[Event], commits: &Commits<'_>, findings: &mut Findings) {
         let firsts = first_attempts(events);
         for event in events {
-            // A replayed response reports a change that an earlier attempt made. So use the lower bound of the first
-            // attempt.
+            // A replayed response reports a change that an earlier attempt made. So the lower bound of the first
+            // attempt applies.
             let request = event.token.map(|token| (token, event.operation.serial()));
             let first = request.filter(|_| event.replayed).and_then(|request| firsts.get(&request).copied());
             let floor = self.floor_bound(first.unwrap_or(event));

@@ -1,5 +1,5 @@
-//! Checks of each committed change: its document, its precondition, and the version that its writer had read
-//! before.
+//! Checks of each committed change: its document, its precondition, and the version that its writer had read before.
+//! "The truth" is the history that the cluster reports.
 
 use super::commits::Commits;
 use super::report::{Findings, Rule};

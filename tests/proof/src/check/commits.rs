@@ -1,4 +1,5 @@
-//! Matches each change in the [`Truth`](crate::Truth) with the client operation that made it.
+//! Matches each change in the [`Truth`](crate::Truth) (the history that the cluster reports) with the client operation
+//! that made it.
 //!
 //! - Writes, rollbacks, transactions and schema versions carry a serial number.
 //! - A single deletion carries none: it is identified by the revision in its acknowledgement. A deletion without
@@ -20,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Commits<'a> {
     /// The operation by key and version.
     configs: BTreeMap<(&'a str, u64), &'a Event>,
-    /// The revision by number of the operation.
+    /// The revision of each operation, keyed by operation number.
     revisions: BTreeMap<usize, u64>,
 }
 
@@ -142,8 +143,8 @@ impl<'a> Commits<'a> {
     }
 
     /// Every deletion in the history that was not acknowledged must match a delete request with an unknown outcome. A
-    /// request that named a version can only match the successor of that version. The other requests are matched in the
-    /// order of revisions. This finds an assignment if one exists, although there may be several.
+    /// request that named a version can only match the deletion that directly follows that version. The other requests
+    /// are matched in the order of revisions. This finds an assignment if one exists, although there may be several.
     pub(super) fn check_orphans(
         &self,
         events: &[Event],

@@ -1,5 +1,5 @@
-//! Checks of the truth (the history that the cluster reports) in itself: versions without gaps, increasing revisions,
-//! and no contradictions.
+//! Checks that the truth (the history that the cluster reports) is consistent: versions have no gaps, revisions
+//! increase, and nothing contradicts anything else.
 
 use super::commits::Commits;
 use super::report::{Findings, Rule};
@@ -63,7 +63,7 @@ fn check_step(named: &str, number: u64, before: Option<&Version>, one: &Version,
     }
 }
 
-/// Each revision is one change, possibly of several configs; none is later than the revision of the truth.
+/// Each revision is one change, possibly of several configs. No change is later than the final revision.
 fn check_unique(world: &World<'_>, commits: &Commits<'_>, findings: &mut Findings) {
     let truth = world.truth;
     let mut seen: BTreeMap<u64, (String, Option<usize>)> = BTreeMap::new();

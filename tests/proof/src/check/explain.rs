@@ -1,4 +1,4 @@
-//! Whether some reachable state explains a refusal.
+//! Checks whether a refusal is correct for at least one state that the request may have observed.
 
 use super::changes::holds;
 use super::schemas::{Bindings, BoundVersion, after, is_satisfied};
@@ -106,7 +106,8 @@ impl StateRange<'_> {
         }
     }
 
-    /// Whether some state explains the refusal of the part. All preconditions are compared on one state.
+    /// Whether some state explains why this part of the transaction was refused. All preconditions are evaluated
+    /// against the same state.
     fn transaction(&self, parts: &[Part], part: Option<usize>, code: &str, current: Option<u64>) -> bool {
         if code == "contended" {
             return parts.iter().any(|part| self.changed(Some(part.key())));

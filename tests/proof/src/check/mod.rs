@@ -1,4 +1,4 @@
-//! The checker: whether a history is possible.
+//! The checker decides whether a correct cluster could have produced the history that the clients recorded.
 //!
 //! The cluster assigns one global revision to every change, and every response states the revision that it
 //! reflects. So the checker does not need to search for a valid order: [`Truth`] has all changes with their revisions.

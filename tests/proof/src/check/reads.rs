@@ -1,4 +1,5 @@
-//! Reads: each returns the state at its stated revision, which is not older than requested.
+//! Checks of reads. Each read must return the state at the revision that its response states. That revision must not be
+//! older than requested. "The truth" is the history that the cluster reports.
 
 use super::report::{Findings, Rule};
 use super::world::World;

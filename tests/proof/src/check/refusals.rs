@@ -1,4 +1,4 @@
-//! Refusals: some state that the operation may have observed must explain each of them.
+//! Checks of refusals. Each refusal must be correct for at least one state that the operation may have observed.
 //!
 //! Refusals currently have no revision, so a range of revisions is searched. The range starts at the highest revision
 //! returned before the operation began. It ends before the first change that began after the operation ended. A refusal
@@ -23,14 +23,14 @@ pub(super) fn check(events: &[Event], bounds: &Bounds<'_>, bindings: &Bindings<'
     let Bounds { world, time, replays } = bounds;
     for event in events {
         let Outcome::Refused { status, code, revision, .. } = &event.outcome else { continue };
-        // The node could not serve the request, had no disk space, or the body was late. This says nothing
-        // about the state.
+        // The node was unavailable, its disk was full, or the request body timed out. Such a refusal says nothing about
+        // the state.
         if matches!(*status, 503 | 507 | 408) {
             continue;
         }
         let fresh = event.operation.freshness();
         let asked = fresh.min_revision.unwrap_or_default();
-        // A stale read may return any state, even before the creation of the project.
+        // A stale read may return any state, even a state from before the project was created.
         let low = if fresh.stale { asked } else { time.floor(event).max(asked) };
         let (low, mut high) = revision.map_or((low, time.ceiling(event)), |exact| (exact, exact));
         // Once another attempt has made the change, a retry is replayed without a check of its precondition. So a

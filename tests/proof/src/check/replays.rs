@@ -1,5 +1,5 @@
-//! Idempotency keys: a retry is applied once, and every later response is marked as a replay; another request with the
-//! key is refused.
+//! Idempotency keys: a retried request is applied once, and every later response is marked as a replay. A different
+//! request with the same key is refused.
 
 use super::bounds::RevisionBounds;
 use super::commits::Commits;
@@ -80,7 +80,7 @@ impl<'a> Replays<'a> {
         }
     }
 
-    /// The error in the response to one attempt, given the changes made with the key.
+    /// Describes what is wrong with the response to one attempt, given the changes made with the idempotency key.
     fn attempt(&self, event: &Event, world: &World<'_>, time: &RevisionBounds<'_>) -> Option<String> {
         let (floor, ceiling) = (time.floor(event), time.ceiling(event));
         let (own, other) = (self.made(event), self.made_by_another(event));
@@ -97,7 +97,7 @@ impl<'a> Replays<'a> {
                     let version = world.newest(key, made).map(|one| one.version);
                     version.is_some_and(|version| version < world.oldest(key, ceiling))
                 });
-                (!gone).then(|| "its version is retained, or it made none".to_owned())
+                (!gone).then(|| "it reports history_pruned, but made no pruned version".to_owned())
             }
             Outcome::Refused { status: 503 | 507 | 408, .. } => None,
             Outcome::Refused { code, .. } => {

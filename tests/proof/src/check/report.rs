@@ -11,10 +11,8 @@ pub struct Report {
     pub violations: Vec<Violation>,
 }
 
-/// A violation of a rule.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Violation {
-    /// The violated rule.
     pub rule: Rule,
     /// The numbers of the events that show the violation.
     pub events: Vec<usize>,
@@ -31,10 +29,10 @@ pub enum Rule {
     Once,
     /// A refused or unsent change was not applied.
     Refused,
-    /// Every change in the truth was requested by a client.
+    /// Every change in the truth (the history that the cluster reports) was requested by a client.
     Requested,
-    /// A committed document is the written document, or that of the version to which the config was rolled
-    /// back.
+    /// A committed document is the document that the client wrote. After a rollback, it is the document of the target
+    /// version.
     Content,
     /// The versions of a key have no gaps and never restart; revisions increase and are unique.
     Versions,
@@ -47,13 +45,13 @@ pub enum Rule {
     /// All parts of a transaction were applied at one revision, or none was. Its checks held at that
     /// revision.
     Transaction,
-    /// A retry with an idempotency key is applied once and gets the same response; another request with the
-    /// key is refused.
+    /// A request with an idempotency key is applied once, and its retries get the same response. A different request
+    /// with the same key is refused.
     Replay,
     /// Only versions beyond the retention are pruned, and pruned versions are not returned.
     Retention,
-    /// A response is not older than any response received before its request, and not newer than a change
-    /// requested after it.
+    /// A response is at least as new as every response received before its request was sent. It reflects no change that
+    /// was requested after it arrived.
     RealTime,
     /// A read returns the state at its stated revision.
     Read,

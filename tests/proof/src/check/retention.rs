@@ -50,7 +50,8 @@ fn pruned(world: &World<'_>, findings: &mut Findings) {
     }
 }
 
-/// The versions readable at the end are the newest ones, without gaps, and enough of them.
+/// The versions readable at the end are the newest versions and have no gaps. There are at least as many as the
+/// retention requires.
 fn retained(world: &World<'_>, findings: &mut Findings) {
     let truth = world.truth;
     for (key, versions) in &truth.keys {

@@ -1,5 +1,5 @@
-//! Transactions: all parts are applied at one revision, on a state where the checks and preconditions hold,
-//! or none is.
+//! Checks of transactions. Either all parts are applied at one revision, or no part is applied. If they are applied,
+//! all checks and preconditions must have held.
 
 use super::changes::holds;
 use super::commits::Commits;
@@ -32,10 +32,10 @@ pub(super) fn check(events: &[Event], world: &World<'_>, commits: &Commits<'_>, 
     }
 }
 
-/// The error in one part of a transaction at a revision.
+/// Describes what is wrong with one part of a transaction that was committed at this revision.
 fn committed(world: &World<'_>, part: &Part, serial: u64, revision: u64) -> Option<String> {
     if !holds(part.guard(), world.newest(part.key(), revision.saturating_sub(1))) {
-        return Some(format!("this did not hold before it: {part}"));
+        return Some(format!("the precondition of this part did not hold: {part}"));
     }
     let effect = part.effect()?;
     let made = world.newest(part.key(), revision).filter(|one| one.revision == revision);

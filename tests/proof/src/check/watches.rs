@@ -8,8 +8,8 @@ use crate::truth::{Truth, Version};
 use crate::watcher::{WatchRecord, WatchedVersion, Watcher};
 use std::collections::BTreeSet;
 
-/// Checks the events of a watcher against the truth. All changes up to the revision of the truth are required; later
-/// ones are ignored.
+/// Checks the events of a watcher against the truth (the history that the cluster reports). The watcher must have
+/// received all changes up to `truth.revision`. Later changes are ignored.
 pub fn check_watcher(watcher: &Watcher, truth: &Truth) -> Vec<Violation> {
     let world = World::new(truth);
     let mut changes = Vec::new();
@@ -47,7 +47,7 @@ struct Checker<'a> {
     changes: Vec<(u64, &'a str)>,
     /// The revision up to which everything was received.
     through: Option<u64>,
-    /// Received changes in later revisions.
+    /// The received changes whose revision is later than `through`.
     inside: BTreeSet<(u64, &'a str)>,
     findings: Findings,
 }
@@ -105,7 +105,7 @@ impl<'a> Checker<'a> {
         })
     }
 
-    /// A reset contains the state at its revision.
+    /// Checks that a reset contains the state at its revision.
     fn state(&mut self, at: usize, revision: u64, items: &[WatchedVersion]) {
         if revision > self.world.truth.revision {
             return;
@@ -126,7 +126,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// A change is in the truth, is new, and no change before it is missing.
+    /// Checks that a change is in the truth, that it was not received before, and that no earlier change is missing.
     fn change(&mut self, at: usize, changed: &'a WatchedVersion) {
         let WatchedVersion { key, version, revision, .. } = changed;
         if *revision > self.world.truth.revision {
@@ -151,7 +151,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Everything up to the revision was received.
+    /// Checks that everything up to the revision was received.
     fn complete(&mut self, at: usize, revision: u64) {
         self.left_out(at, revision);
         self.inside.clear();

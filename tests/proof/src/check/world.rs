@@ -1,4 +1,4 @@
-//! Queries by revision on the truth, which is the history that the cluster reports.
+//! Looks up the state at any revision in the truth, which is the history that the cluster reports.
 
 use crate::event::ReturnedVersion;
 use crate::truth::{Pruning, SchemaVersion, Truth, Version};

@@ -1,4 +1,4 @@
-//! Draws the next operation. Some keys are contended; most preconditions are right, some are deliberately
+//! Picks the next operation at random. Some keys are contended; most preconditions are right, some are deliberately
 //! outdated, and some writes should be refused.
 
 use super::view::{ClientView, KeyView};
@@ -64,7 +64,7 @@ impl Choice<'_> {
         }
     }
 
-    /// Draws a contended, a bound or another key.
+    /// Picks a key: a contended key, a key that is bound to a schema, or any other key.
     fn key(&mut self) -> &Key {
         let keys = &self.scene.keys;
         let hot = keys.iter().take_while(|key| key.name.starts_with("hot.")).count();

@@ -7,7 +7,7 @@ use crate::operation::{Bind, Freshness, Operation, Precondition};
 use crate::plan::Key;
 use rand::Rng as _;
 
-/// Probability of a schema change instead of a write of a bound document.
+/// Probability that a client changes the schema instead of writing a document that is bound to it.
 const NARROWS: f64 = 0.35;
 
 /// The focus of all clients. Nodes are indices in the list of callers.
@@ -48,13 +48,13 @@ impl Focus {
     }
 }
 
-/// Whether a client reads: at least two of three clients do, so that one read begins while another waits.
+/// Whether a client is a reader. Two of every three clients are, so that one read begins while another waits.
 fn reads(client: usize) -> bool {
     !client.is_multiple_of(3)
 }
 
 impl Choice<'_> {
-    /// Draws an operation of the race; `None` if the scene has no key for the race.
+    /// Draws an operation of the race; `None` if the test project has no key for the race.
     pub(super) fn focused(&mut self, focus: Focus, client: usize) -> Option<Intent> {
         match focus {
             Focus::Schemas if self.random.random_bool(NARROWS) => self.raced_schema(),

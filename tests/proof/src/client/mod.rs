@@ -1,4 +1,4 @@
-//! A client: draws an operation, performs it through one of its nodes, and records the outcome.
+//! A client: picks a random operation, performs it through one of its nodes, and records the outcome.
 
 mod choose;
 mod focus;
@@ -25,20 +25,20 @@ const MOVES: f64 = 0.15;
 const FLEES: f64 = 0.5;
 /// Probability of reading the next page of a list through another node.
 const WANDERS: f64 = 0.3;
-/// Maximum number of pages of a list; far more than the scene can fill.
+/// Maximum number of pages of a list; far more than the test project can fill.
 const PAGES_MAX: usize = 1000;
 
 /// Probability that a change gets an idempotency key, if it can have one.
 const PROMISES: f64 = 0.4;
 /// Probability that a change with an idempotency key is retried immediately after an unknown outcome.
 const INSISTS: f64 = 0.8;
-/// Probability of repeating an earlier request instead of a new one.
+/// Probability of repeating an earlier request instead of sending a new request.
 const RECALLS: f64 = 0.05;
 /// Probability that a repeated idempotency key is sent with a different request.
 const ABUSES: f64 = 0.25;
-/// Probability of joining the focus that the driver sets.
+/// Probability that a client takes part in the race ([`Focus`]) that the test driver has set.
 const JOINS: f64 = 0.9;
-/// Maximum number of remembered requests with keys.
+/// Maximum number of remembered requests with idempotency keys.
 const REMEMBERED_MAX: usize = 6;
 
 /// Whether the node could serve the request.
@@ -50,8 +50,8 @@ pub enum Step {
     Unserved,
 }
 
-/// A client. It performs one operation at a time. A dropped, unfinished step leaves an operation in the
-/// history that may have happened.
+/// A client. It performs one operation at a time. If a step is dropped before it finishes, its operation stays in the
+/// history with an unknown outcome.
 #[derive(Debug)]
 pub struct Client<C> {
     number: usize,

@@ -40,7 +40,6 @@ impl ClientView {
         Self { keys: BTreeMap::new(), schemas, floor: scene.floor }
     }
 
-    /// The knowledge of a key.
     pub(super) fn key(&self, key: &str) -> KeyView {
         self.keys.get(key).cloned().unwrap_or_default()
     }

@@ -61,7 +61,7 @@ pub fn check_layer_watcher(watcher: &Watcher, history: &LayerHistory) -> Vec<Str
             WatchRecord::Change { changed, complete } => {
                 let key = split(&changed.key).1;
                 if changed.revision <= history.revision && changed.digest != shown(key, changed.revision) {
-                    wrong(at, format!("another document than that of the revision: {changed:?}"));
+                    wrong(at, format!("the document is wrong for its revision: {changed:?}"));
                 }
                 known.insert(changed.key.clone(), changed.digest.clone());
                 complete.then_some(changed.revision)
@@ -96,7 +96,7 @@ mod tests {
         members.map(|(name, value)| (name.clone(), value.clone())).collect()
     }
 
-    /// `common` has `on` until revision 5, and `prod` merges with it from revision 4 on.
+    /// The layer of `common` has the member `on` until revision 5. From revision 4, `prod` merges with that layer.
     fn history(prod: &Value) -> LayerHistory {
         let mut history = LayerHistory { revision: 9, ..LayerHistory::default() };
         for (at, name, base) in [(1, "common", None), (2, "prod", Some("common"))] {

@@ -70,7 +70,6 @@ impl<C: Caller> LayerClient<C> {
         Self { number, callers, caller: 0, scene, random, serial, revision: 1, results }
     }
 
-    /// Ends the client.
     pub fn finish(self) -> LayerResults {
         self.results
     }

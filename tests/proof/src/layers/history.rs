@@ -27,7 +27,7 @@ pub struct LayerHistory {
     pub(super) revision: u64,
     /// The layers of each environment and key.
     pub(super) layers: BTreeMap<(String, String), Versions>,
-    /// The bases of each environment with their first revisions, oldest first.
+    /// The bases of each environment with the revision from which each applies, oldest first.
     pub(super) bases: BTreeMap<String, Vec<(u64, Option<String>)>>,
     /// Whether each schema version forbids the member `extra`, keyed by the revision that created the version.
     pub(super) forbids: BTreeMap<u64, bool>,
@@ -105,7 +105,8 @@ impl LayerHistory {
         }
     }
 
-    /// Adds the bases from the acknowledgements of clients, if every change to `moving` was acknowledged.
+    /// Adds the bases from the acknowledgements of clients. The result is correct only if every change to the base of
+    /// `moving` was acknowledged.
     pub fn acknowledge(&mut self, mut moved: Vec<(u64, &'static str)>) {
         moved.sort_unstable();
         for (name, base) in FIRST_BASES {

@@ -11,7 +11,7 @@ use crate::plan::Scene;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The reported history of the scene, up to one revision.
+/// The reported history of the test project, up to one revision.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Truth {
     pub scene: Scene,
@@ -93,7 +93,7 @@ pub struct SchemaVersion {
 /// The head of the audit chain at one node.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Audit {
-    /// The node, by the caller's name.
+    /// The name of the node, from [`crate::Caller::name`].
     pub node: String,
     /// The revision that the node had applied.
     pub revision: u64,

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub const NODES: usize = 3;
-/// The probability that a bug occurs where it can.
+/// The probability that the enabled bug occurs at each opportunity.
 const BUG_SHOWS: f64 = 0.12;
 
 /// The bugs of the model.
@@ -31,7 +31,7 @@ pub enum Bug {
     DoubleApply,
     /// Serves a linearizable read from the node's applied state.
     StaleRead,
-    /// Returns an older version than that at the stated revision.
+    /// Returns a version that was already outdated at the stated revision.
     OldContent,
     /// Ignores `If-Match` and `If-None-Match`.
     GuardIgnored,
@@ -93,7 +93,7 @@ pub enum Bug {
     KeyForgotten,
     /// Replays with the current revision.
     ReplayElsewhere,
-    /// Replays the response for another request with the same key.
+    /// Replays the stored response when a different request uses the same idempotency key.
     KeyShared,
     /// Refuses an unused idempotency key as used.
     KeyTaken,

@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 use turmoil::Sim;
 
 impl Nemesis {
-    /// The machines that are members, according to the responses to the operator.
+    /// The machines that are members, according to the API responses that the simulated operator received.
     pub fn member_machines(&self) -> Vec<Arc<Machine>> {
         self.members.iter().map(|at| self.machines[*at].clone()).collect()
     }
@@ -61,8 +61,7 @@ impl Nemesis {
         }
     }
 
-    /// Handles the end of a process on an empty disk, which is expected. Returns whether this was such a
-    /// process.
+    /// Handles the expected exit of a process that started on an empty disk. Returns `false` for any other process.
     pub(super) fn handle_doomed_exit(
         &mut self,
         sim: &mut Sim<'_>,
@@ -77,7 +76,7 @@ impl Nemesis {
         if why.contains("data folder is new") || why.contains("was removed from the cluster") {
             trace.count("wiped-disk-refused", format_args!("{host}: {why}"));
         } else {
-            trace.violation(format_args!("{host} has an empty disk, and ended by itself with: {why}"));
+            trace.violation(format_args!("{host} has an empty disk, and exited for another reason: {why}"));
         }
         sim.crash(host);
         true

@@ -1,4 +1,4 @@
-//! Rare situations in which a response or a check is briefly out of date.
+//! Provokes races: rare situations in which a response or a check is briefly out of date.
 
 use super::Nemesis;
 use crate::disk::Crash;
@@ -105,7 +105,8 @@ impl Nemesis {
         self.begin_race(trace, Focus::Writes { node }, ms);
     }
 
-    /// Kills the leader when the followers have an entry that it has not applied, so the outcome is never reported.
+    /// Kills the leader when the followers have an entry that the leader has not applied yet. The client therefore
+    /// never learns the outcome.
     pub(super) fn kill_unanswered(&mut self, sim: &mut Sim<'_>, trace: &mut Trace) {
         if self.unanswered_from.is_none_or(|from| trace.now_ms < from) {
             return;

@@ -1,4 +1,4 @@
-//! The actors in the items of responses.
+//! Access to the actor of a response item.
 
 use application::ports::identity::ActorName;
 use domain::UserId;

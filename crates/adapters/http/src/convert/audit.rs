@@ -68,8 +68,8 @@ pub(crate) fn write_csv(body: &AuditRecordBody, row: &mut String) {
     row.push_str("\r\n");
 }
 
-/// Appends a quoted cell. A possible spreadsheet formula is prefixed with an apostrophe, because clients
-/// choose the content of audit records.
+/// Appends a quoted cell. Audit records contain client input, so text that looks like a spreadsheet formula is prefixed
+/// with an apostrophe.
 fn write_cell(text: &str, row: &mut String) {
     row.push('"');
     let formula =

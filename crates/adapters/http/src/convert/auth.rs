@@ -34,12 +34,12 @@ pub(crate) fn answer_challenge_request(body: SecondFactorBody) -> Result<AnswerC
     let answer = match (body.code, body.recovery_code) {
         (Some(code), None) => FactorAnswer::Code(code.into()),
         (None, Some(code)) => FactorAnswer::Recovery(code.into()),
-        _ => return Err(invalid("code", "or recovery_code is required, and not both")),
+        _ => return Err(invalid("code", "or recovery_code is required, but not both")),
     };
     Ok(AnswerChallenge { challenge: body.challenge.into(), answer })
 }
 
-/// Contains the tokens, except for a browser, which gets them as cookies.
+/// The body of a sign-in. A browser gets the tokens as cookies, not in the body.
 pub(crate) fn signed_body(signed: &SessionTokens, browser: bool) -> SignInBody {
     let for_body = |secret: &SecretString| (!browser).then(|| secret.clone().into());
     SignInBody {

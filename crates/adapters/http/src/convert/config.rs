@@ -35,7 +35,7 @@ pub(super) fn layer_body(layer: &LayerRef) -> LayerBody {
     LayerBody { environment: layer.environment.as_str().to_owned(), version: layer.version.0, mode }
 }
 
-/// The document of a write. In the mode `hide`, it must be missing or `null`.
+/// The document of a write. With the mode `hide`, it must be absent or `null`.
 pub(crate) fn layer_content(
     field: &str,
     mode: Option<LayerMode>,
@@ -126,7 +126,7 @@ pub(crate) fn config_body(config: &ResolvedConfig) -> Result<ConfigBody, Problem
     let content = match &config.content {
         Some(content) => document(content),
         None if config.mode == LayerMode::Hide => Document::from_checked("null".into()),
-        None => return Err(Problem::internal("a config without document")),
+        None => return Err(Problem::internal("the config has no document")),
     };
     Ok(ConfigBody { meta: config_meta(config), content, unchanged: None })
 }

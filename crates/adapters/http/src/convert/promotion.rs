@@ -64,7 +64,7 @@ pub(crate) fn promotion(
         Ok(EnvironmentId { project: project.clone(), name: EnvironmentName::parse(name)? })
     };
     if body.keys.is_empty() == body.prefix.is_none() || body.keys.len() > TRANSACTION_OPERATIONS_MAX {
-        let rule = format!("must have 1 to {TRANSACTION_OPERATIONS_MAX} items, or there must be a prefix");
+        let rule = format!("must have 1 to {TRANSACTION_OPERATIONS_MAX} items; or send only prefix");
         return Err(invalid("keys", &rule).with("limit", TRANSACTION_OPERATIONS_MAX));
     }
     if let Some(prefix) = body.prefix.as_ref().filter(|prefix| !ConfigKey::is_prefix(prefix)) {

@@ -30,7 +30,7 @@ pub(crate) fn step(
     });
     let expected = match (tag.transpose()?, &body.expected_version, body.op) {
         (Some(tag), ExpectedVersion::Number(version), _) if tag.version() != Some(Version(*version)) => {
-            return Err(at(invalid(field("expected_version"), "must be that of expected_etag, or \"any\"")));
+            return Err(at(invalid(field("expected_version"), "must match expected_etag, or be \"any\"")));
         }
         (Some(tag), ..) => tag,
         (None, ExpectedVersion::Number(version), _) => Precondition::Version(Version(*version)),

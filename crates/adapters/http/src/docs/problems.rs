@@ -12,7 +12,7 @@ use http::header::ACCEPT;
 /// Returns the explanation of a code, without authentication.
 pub(super) async fn problem_type(Path(name): Path<String>, headers: HeaderMap) -> Result<Response, Problem> {
     let Some(code) = Code::parse(&name) else {
-        return Err(Problem::new(Code::RouteNotFound, "no problem has this code"));
+        return Err(Problem::new(Code::RouteNotFound, "this problem code does not exist"));
     };
     let accepted = headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let (status, title, explanation) = (code.status(), code.title(), code.explanation());

@@ -1,4 +1,4 @@
-//! Audit of refused requests: missing credentials or rights.
+//! Audits requests that lack credentials or rights.
 
 use crate::problem::Code;
 use crate::request_info::RequestInfo;
@@ -17,7 +17,7 @@ const PATH_BYTES_MAX: usize = 512;
 pub(super) struct AuditedRequest {
     method: Method,
     uri: Uri,
-    /// Whether the route is in the API, and the node has an audit.
+    /// Whether the route is in the API and the node has an audit log.
     audited: bool,
 }
 

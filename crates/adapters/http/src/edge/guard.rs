@@ -63,7 +63,7 @@ where
 
     fn call(&mut self, request: Request) -> Self::Future {
         let Some(info) = request.extensions().get::<Arc<RequestInfo>>().cloned() else {
-            let problem = Problem::internal("the request did not come through the edge");
+            let problem = Problem::internal("the request bypassed the edge middleware");
             return Box::pin(async move { Ok(problem.into_response()) });
         };
         let handling = info.handling();
@@ -73,7 +73,7 @@ where
             .and_then(|()| own_page(&request, &info))
             .and_then(|()| accept(&request, &info))
             .and_then(|()| match info.operation {
-                // Parameters of authenticated operations are checked later, after the request was counted.
+                // Authenticated operations check their parameters later, after the caller's rate limit.
                 Some(operation) if !operation.identifies => check_parameters(operation, request.uri()),
                 _ => Ok(()),
             });
@@ -96,14 +96,14 @@ where
         };
         Box::pin(async move {
             let operation = info.operation.map(|known| known.id.as_str());
-            // Create the span only for a traced request; the subscriber would allocate it for every request.
+            // Create the span only for a traced request, to save an allocation on all other requests.
             let span = if Span::current().is_none() {
                 Span::none()
             } else {
                 trace_span!(target: "spans", "use case", otel.name = operation)
             };
             let answering = answering.instrument(span);
-            // An import consists of many changes and ends when its client disconnects.
+            // Unlike other changes, an import stops when its client disconnects.
             let answer = if read_only || import {
                 let guarded = AssertUnwindSafe(answering).catch_unwind();
                 tokio::time::timeout(limit, guarded).await.map(Result::ok)
@@ -151,7 +151,7 @@ impl<T: Send + 'static> Future for DetachOnDrop<T> {
     type Output = T;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<T> {
-        let rest = self.0.as_mut().expect("a future is not polled after its end");
+        let rest = self.0.as_mut().expect("a future is not polled after completion");
         let polled = rest.as_mut().poll(cx);
         if polled.is_ready() {
             self.0 = None;
@@ -175,7 +175,7 @@ impl<T: Send + 'static> Drop for DetachOnDrop<T> {
 fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
     if request.extensions().get::<ProbesOnly>().is_some() && handling != Handling::Probe {
         let detail =
-            "this node, or your address, has reached its limit of connections: use fewer, or another node";
+            "too many connections to this node or from your address; close some, or use another node";
         return Err(Problem::new(Code::Overloaded, detail).with("limit", "connections"));
     }
     negotiate::host(request)?;
@@ -193,8 +193,8 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Applies the rate limit of the client address. Skips a request with a credential if the operation authenticates:
-/// authentication counts that request.
+/// Applies the rate limit of the client address. Skips requests whose credential will be checked, because
+/// authentication rate-limits them.
 fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let checked = || info.operation.is_some_and(|known| known.identifies);
     let class = match info.handling() {
@@ -233,7 +233,7 @@ fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Refuses a request whose response the client does not accept, before it is processed.
+/// Refuses a request early if its `Accept` header rules out the response.
 fn accept(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     match info.operation {
         Some(known) if known.handling != Handling::Probe => {

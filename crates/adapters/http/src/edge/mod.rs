@@ -115,7 +115,7 @@ where
     }
 }
 
-/// The cluster id, for responses with a revision. Revisions are meaningless in another cluster.
+/// The cluster id. It is sent with every revision, because a revision is valid in one cluster only.
 async fn cluster_id(api: &Api, headers: &HeaderMap) -> Option<HeaderValue> {
     if !headers.contains_key("guardian-revision") {
         return None;

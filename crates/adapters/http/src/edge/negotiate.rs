@@ -16,7 +16,7 @@ pub(super) fn host(request: &Request) -> Result<(), Problem> {
     match (first, second) {
         (_, Some(_)) => refused("there is more than one Host header"),
         (None, None) if came_by_http11(request) && request.uri().authority().is_none() => {
-            refused("a request of HTTP/1.1 must have a Host header")
+            refused("an HTTP/1.1 request must have a Host header")
         }
         (Some(host), None) if !host.is_empty() && Authority::try_from(host.as_bytes()).is_err() => {
             refused("the Host header is not a valid host")

@@ -1,4 +1,4 @@
-//! Observation of one request.
+//! Metrics of one request.
 
 use crate::openapi::{OperationInfo, Operations};
 use crate::ports::{FinishedRequest, HttpObserver};

@@ -21,7 +21,7 @@ pub(crate) struct CreatedByQuery {
     pub(crate) created_by: Option<String>,
 }
 
-/// The overlap of a rotation, in which the previous secret stays valid.
+/// The overlap: how long a rotated secret stays valid.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]

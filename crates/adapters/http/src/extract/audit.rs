@@ -32,7 +32,7 @@ pub(crate) struct AuditSearch {
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$")]
     #[serde(deserialize_with = "filter")]
     resource: Option<String>,
-    /// The outcome.
+    /// Only records with this outcome.
     #[param(value_type = Option<String>, pattern = "^(success|denied|failure)$", example = "denied")]
     #[serde(deserialize_with = "outcome")]
     outcome: Option<AuditOutcome>,
@@ -76,9 +76,8 @@ fn filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, 
 
 fn action<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     parsed(deserializer, |text| {
-        let refused = || {
-            "must be an action of the audit such as auth.login, or a prefix of one followed by *".to_owned()
-        };
+        let refused =
+            || "must be an audit action such as auth.login, or an action prefix followed by *".to_owned();
         is_audit_action(text).then(|| Some(text.to_owned())).ok_or_else(refused)
     })
 }

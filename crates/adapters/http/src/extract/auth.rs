@@ -21,7 +21,7 @@ pub(crate) struct RequestHead {
 }
 
 impl RequestHead {
-    /// Refuses a request from another site. If `silent` is true, accepts a request that states no origin.
+    /// Refuses a request from another site. A request without origin headers passes only if `silent` is true.
     pub(crate) fn check_origin(&self, silent: bool) -> Result<(), Problem> {
         cookie::check_origin(&self.headers, &self.uri, silent)
     }
@@ -70,7 +70,7 @@ pub(crate) struct ExceptCurrentQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct RevokeKeysQuery {
-    /// `true`: revoke the API keys that the user created, and the keys that were created by those keys.
+    /// `true`: revoke the API keys that the user created, and the keys that those keys created.
     #[param(value_type = Option<bool>, example = true)]
     #[serde(deserialize_with = "flag")]
     pub(crate) revoke_api_keys: bool,
@@ -85,7 +85,7 @@ pub(crate) struct CallbackQuery {
     #[param(value_type = Option<String>, max_length = 2048)]
     #[serde(deserialize_with = "returned_secret")]
     pub(crate) code: Option<SecretString>,
-    /// The state of the authorization request.
+    /// The `state` of the authorization request.
     #[param(value_type = Option<String>, max_length = 2048)]
     #[serde(deserialize_with = "returned_secret")]
     pub(crate) state: Option<SecretString>,

@@ -22,8 +22,8 @@ use std::time::Duration;
 pub(crate) const BODY_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Maximum size of a transaction's body, in bytes.
 pub(crate) const TRANSACTION_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Maximum number of bytes read from a refused body. The body is drained because a client that is still sending when
-/// the connection closes would miss the refusal.
+/// Maximum number of bytes read from a refused body. If the connection closed while the client was still sending, the
+/// client would miss the refusal.
 const DRAIN_BYTES_MAX: usize = 2 * TRANSACTION_BYTES_MAX;
 /// Maximum time for reading a refused body.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
@@ -36,7 +36,7 @@ pub(crate) struct BoundedBody<const BYTES: usize, const ENVELOPE: usize>(Bytes);
 
 /// The body of most changes: a document in an object.
 pub(crate) type JsonBody = BoundedBody<BODY_BYTES_MAX, 1>;
-/// The body of a transaction: documents in a list of objects in an object.
+/// The body of a transaction: three JSON levels wrap each document.
 pub(crate) type TransactionBytes = BoundedBody<TRANSACTION_BYTES_MAX, 3>;
 
 impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
@@ -113,7 +113,7 @@ pub(super) async fn receive(
     })??;
     no_mark(&body)?;
     if is_nested_deeper(&body, NESTING_MAX + limits.envelope) {
-        let detail = format!("documents may be nested {NESTING_MAX} levels deep");
+        let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");
         return Err(Problem::new(Code::NestingTooDeep, detail).with("limit", NESTING_MAX));
     }
     Ok(body)
@@ -163,15 +163,15 @@ async fn read(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
     Ok(body.freeze())
 }
 
-/// Refuses a body. A client that sent `Expect: 100-continue` sends no body; the body of other clients is drained, so
-/// that they receive the refusal.
+/// Drains a refused body, so that the client receives the refusal. With `Expect: 100-continue`, there is no body to
+/// drain.
 pub(super) async fn refuse(headers: &HeaderMap, chunks: &mut BodyDataStream) {
     if !headers.contains_key(EXPECT) {
         drain(chunks).await;
     }
 }
 
-/// Refuses a byte order mark. JSON does not permit the mark (RFC 8259 section 8.1), and editors do not show it.
+/// Refuses a byte order mark. JSON forbids it (RFC 8259 section 8.1), and it is invisible in editors.
 pub(super) fn no_mark(text: &[u8]) -> Result<(), Problem> {
     const MARKS: [(&[u8], &str); 3] =
         [(b"\xef\xbb\xbf", "UTF-8"), (b"\xff\xfe", "UTF-16"), (b"\xfe\xff", "UTF-16")];

@@ -108,7 +108,7 @@ async fn user_context(api: &Api, info: &RequestInfo, token: &str) -> Result<Requ
 }
 
 fn info(parts: &Parts) -> Result<&Arc<RequestInfo>, Problem> {
-    parts.extensions.get().ok_or_else(|| Problem::internal("the request did not come through the edge"))
+    parts.extensions.get().ok_or_else(|| Problem::internal("the request bypassed the edge middleware"))
 }
 
 /// Applies the anonymous rate limit to an invalid credential, unless the error is internal.
@@ -136,8 +136,8 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Takes a request slot, which is held until the request is answered. Watches and imports have other limits. A read
-/// with `wait` takes its own slot, because it releases the slot while waiting.
+/// Takes a request slot until the request is answered. Skips watches and imports, which have other limits, and reads
+/// with `wait`, which take and release their slot themselves.
 async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
@@ -212,5 +212,5 @@ fn malformed() -> Problem {
 }
 
 fn conflicting() -> Problem {
-    Problem::new(Code::ConflictingCredentials, "the request carries credentials that differ; send one")
+    Problem::new(Code::ConflictingCredentials, "the request has different credentials; send only one")
 }

@@ -21,7 +21,7 @@ pub(crate) struct ChangeContext {
     message: Option<Message>,
     ctx: RequestContext,
     key: Option<String>,
-    /// The part of the request outside the body, for the idempotency digest; empty without a key.
+    /// Method, URL and headers, for the idempotency digest; empty without an idempotency key.
     head: Vec<u8>,
 }
 

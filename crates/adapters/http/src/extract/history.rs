@@ -8,7 +8,7 @@ use domain::{Message, Revision, Timestamp, Version};
 use serde::{Deserialize, Deserializer};
 use utoipa::IntoParams;
 
-/// The revision or time to list.
+/// The revision or time of the listed state.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]
@@ -24,7 +24,7 @@ pub(crate) struct MomentQuery {
     at: Option<Timestamp>,
 }
 
-/// The state of a config to read.
+/// Which state of a config to read.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]

@@ -45,7 +45,7 @@ pub(crate) struct Lines {
     until: Instant,
     /// Whether the client sent `Expect: 100-continue`.
     waits: bool,
-    /// When the client last completed [`PROGRESS_BYTES_MIN`] bytes, and the total by then.
+    /// The time and the total byte count when the client last met [`PROGRESS_BYTES_MIN`].
     progress: (Instant, usize),
 }
 
@@ -123,7 +123,7 @@ impl Lines {
 }
 
 fn too_late() -> Problem {
-    Problem::new(Code::RequestTimeout, "the body did not arrive in time; send it again to continue")
+    Problem::new(Code::RequestTimeout, "the body did not arrive in time; send it again to resume")
 }
 
 fn too_large() -> Problem {
@@ -158,7 +158,7 @@ impl FromRequest<Api> for Lines {
 
 fn acceptable(headers: &HeaderMap) -> Result<(), Problem> {
     if headers.contains_key(IDEMPOTENCY_KEY) {
-        let detail = "an import can be repeated without Idempotency-Key: leave out the header";
+        let detail = "leave out Idempotency-Key: an import is safe to repeat without it";
         return Err(Problem::new(Code::InvalidIdempotencyKey, detail).with("header", "Idempotency-Key"));
     }
     if headers.contains_key(CONTENT_ENCODING) {

@@ -1,4 +1,4 @@
-//! Extractors for handlers. Each extractor refuses invalid input with a problem that names the location of the error.
+//! Extractors for handlers. They refuse invalid input with a problem document that locates the error.
 
 mod api_keys;
 mod audit;

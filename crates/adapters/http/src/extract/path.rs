@@ -222,7 +222,7 @@ fn schema_version(text: &str) -> Result<SchemaVersion, Problem> {
 fn number(text: &str) -> Result<u64, Problem> {
     let digits = text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().ok().filter(|_| digits && !text.starts_with('0')).ok_or_else(|| {
-        let detail = "version must be a whole number from 1";
+        let detail = "version must be a whole number, at least 1";
         Problem::new(Code::InvalidName, detail).with("field", "version").with("pattern", "^[1-9][0-9]*$")
     })
 }

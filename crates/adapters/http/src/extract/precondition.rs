@@ -1,5 +1,4 @@
-//! Conditional requests (RFC 9110 section 13): preconditions of changes, and versions that a reader already
-//! has.
+//! Conditional requests (RFC 9110 section 13): preconditions of changes, and `If-None-Match` on reads.
 
 use super::query::{OverwriteQuery, Query};
 use crate::problem::{Code, Problem};
@@ -28,7 +27,7 @@ pub(crate) struct EnvironmentPrecondition(pub(crate) Option<Version>);
 /// Extractor: the optional precondition of a schema change.
 pub(crate) struct SchemaPrecondition(pub(crate) Option<SchemaVersion>);
 
-/// Extractor: the entity tags of a reader (`If-None-Match`).
+/// Extractor: the entity tags that a client has (`If-None-Match`).
 pub(crate) struct IfNoneMatch(Vec<HeaderValue>);
 
 enum Match {
@@ -126,22 +125,22 @@ impl<S: Send + Sync> FromRequestParts<S> for SchemaPrecondition {
 }
 
 impl IfNoneMatch {
-    /// Whether the reader has this version, by weak comparison; `*` matches any.
+    /// Whether the client has this version, by weak comparison; `*` matches any.
     pub(crate) fn has(&self, version: u64) -> bool {
         self.any(|tag| tag == "*" || unquoted(tag) == Some(version))
     }
 
-    /// Whether the reader has the config with this tag.
+    /// Whether the client has the config with this tag.
     pub(crate) fn has_config(&self, tag: ConfigTag) -> bool {
         self.has_tag(&format!("\"{tag}\""))
     }
 
-    /// Whether the reader has this tag, given in quotes. Compares weakly.
+    /// Whether the client has this tag, given in quotes. Compares weakly.
     pub(crate) fn has_tag(&self, opaque: &str) -> bool {
         self.any(|tag| tag == "*" || tag == opaque)
     }
 
-    /// Whether the reader knows that the config does not exist (version 0).
+    /// Whether the client knows that the config does not exist (version 0).
     pub(crate) fn has_nothing(&self) -> bool {
         self.any(|tag| unquoted(tag) == Some(0))
     }
@@ -156,7 +155,7 @@ impl IfNoneMatch {
         })
     }
 
-    /// Whether the reader sent any tag.
+    /// Whether the client sent any tag.
     pub(crate) fn is_any(&self) -> bool {
         !self.0.is_empty()
     }
@@ -203,7 +202,7 @@ fn absent(headers: &HeaderMap) -> Result<bool, Problem> {
     match single(headers, &IF_NONE_MATCH, "If-None-Match")? {
         None => Ok(false),
         Some("*") => Ok(true),
-        Some(_) => Err(invalid("If-None-Match", "must be * on a change")),
+        Some(_) => Err(invalid("If-None-Match", "must be * in a write request")),
     }
 }
 

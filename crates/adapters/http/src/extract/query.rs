@@ -72,7 +72,7 @@ pub(crate) struct PageQuery {
     pub(crate) page_token: Option<String>,
 }
 
-/// The content of list items.
+/// What list items include.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub(crate) enum Include {
     /// Without the documents.
@@ -91,7 +91,7 @@ pub(crate) struct KeyQuery {
     #[param(required = false, schema_with = keys_schema)]
     #[serde(deserialize_with = "keys")]
     key: BTreeSet<ConfigKey>,
-    /// Only keys with this prefix; may be repeated. At most 100 of `key` and `prefix` together.
+    /// Only keys with this prefix; may be repeated. At most 100 keys and prefixes in total.
     #[param(required = false, schema_with = prefixes_schema)]
     #[serde(deserialize_with = "prefixes")]
     prefix: BTreeSet<String>,
@@ -118,7 +118,7 @@ impl KeyQuery {
     /// The filter of keys.
     pub(crate) fn filter(&self) -> Result<KeyFilter, Problem> {
         if self.key.len() + self.prefix.len() > KEYS_NAMED_MAX {
-            let rule = format!("and prefix may together appear at most {KEYS_NAMED_MAX} times");
+            let rule = format!("and prefix may appear at most {KEYS_NAMED_MAX} times in total");
             return Err(invalid("key", &rule).with("limit", KEYS_NAMED_MAX));
         }
         Ok(KeyFilter::new(self.key.clone(), self.prefix.clone()))
@@ -132,7 +132,7 @@ impl KeyQuery {
     }
 }
 
-/// The requested configs of a list, and whether it contains their documents.
+/// Which configs to list, and whether to include their documents.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]
@@ -151,7 +151,7 @@ pub(crate) struct ConfigListQuery {
     pub(crate) layer: bool,
 }
 
-/// Whether a write accepts any state of the config.
+/// Whether a write needs no precondition.
 #[derive(Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(default)]
@@ -194,8 +194,7 @@ pub(crate) struct ImportQuery {
     #[param(value_type = Option<String>, pattern = "^(create|merge|replace)$", example = "merge")]
     #[serde(deserialize_with = "import_mode")]
     pub(crate) mode: ImportMode,
-    /// `change`: change the bases of existing environments to those of the file. By default, a file with other bases is
-    /// refused.
+    /// `change`: give existing environments the bases in the file. By default, a file with different bases is refused.
     #[param(value_type = Option<String>, pattern = "^change$", example = "change")]
     #[serde(deserialize_with = "change_bases")]
     pub(crate) bases: bool,
@@ -263,7 +262,7 @@ fn with_limits(problem: Problem, name: &str, documented: Vec<utoipa::openapi::pa
     }
 }
 
-/// Reads a value from its text. `parse` fails with the rule that the text breaks.
+/// Reads a value from its text. The error of `parse` is the violated rule.
 pub(super) fn parsed<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     parse: impl FnOnce(&str) -> Result<T, String>,
@@ -324,7 +323,7 @@ fn include<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Include, D::Err
     one_of(deserializer, &[("content", Include::Content)])
 }
 
-/// Reads the choice of the environment's own layer.
+/// Reads `layer=own`.
 pub(super) fn own_layer<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     one_of(deserializer, &[("own", true)])
 }
@@ -333,7 +332,7 @@ fn change_bases<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::E
     one_of(deserializer, &[("change", true)])
 }
 
-/// Reads the choice of the effective document.
+/// Reads `layer=effective`.
 pub(super) fn effective_layer<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     one_of(deserializer, &[("effective", true)])
 }

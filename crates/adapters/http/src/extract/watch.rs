@@ -26,8 +26,8 @@ pub(crate) struct WatchQuery {
     #[param(value_type = Option<u64>, minimum = 0, example = 1)]
     #[serde(deserialize_with = "revision_or_zero")]
     pub(crate) after_revision: Option<Revision>,
-    /// The consistency of the first `reset`: `linearizable` (the default), or `stale` or `linearizable-or-stale`, which
-    /// work without a leader.
+    /// The consistency of the first `reset`. The default is `linearizable`. `stale` and `linearizable-or-stale` work
+    /// without a leader.
     #[param(value_type = Option<String>, pattern = "^(linearizable|stale|linearizable-or-stale)$",
         example = "linearizable")]
     #[serde(deserialize_with = "consistency")]

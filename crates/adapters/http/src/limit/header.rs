@@ -8,7 +8,7 @@ const POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
 /// The header with the remaining requests.
 const LIMIT: HeaderName = HeaderName::from_static("ratelimit");
 
-/// The state of one limit for a client.
+/// A client's usage of one rate limit.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LimitState {
     class: Class,

@@ -51,7 +51,7 @@ pub(crate) struct LimitExcess {
 
 impl From<LimitExcess> for Problem {
     fn from(exceeded: LimitExcess) -> Self {
-        Self::new(Code::RateLimited, "too many requests; the headers state the limit, and when to continue")
+        Self::new(Code::RateLimited, "too many requests; the headers state the limit and when to retry")
             .retry_after(exceeded.retry_after)
             .at_limit(exceeded.limit_state.class().as_str())
     }
@@ -155,9 +155,9 @@ mod tests {
             assert_eq!(limit_state.remaining(), left);
         }
         let refused = limits.principal(Class::Read, &"a").expect_err("the fourth request exceeds the limit");
-        assert_eq!(refused.retry_after, 20, "one of three requests in a minute");
+        assert_eq!(refused.retry_after, 20, "three requests per minute are one every 20 s");
         limits.principal(Class::Read, &"b").expect("another principal has its own limit");
-        limits.principal(Class::Write, &"a").expect("no limit there");
+        limits.principal(Class::Write, &"a").expect("writes have no limit");
         tokio::time::advance(Duration::from_millis(19_900)).await;
         limits.principal(Class::Read, &"a").expect_err("not yet");
         tokio::time::advance(Duration::from_millis(200)).await;
@@ -169,7 +169,7 @@ mod tests {
         let limits = limits(1, 1);
         let v6 = |low: u16| Some(IpAddr::V6(Ipv6Addr::new(0x2001, 0xdb8, 0, 1, 0, 0, 0, low)));
         limits.address(Class::Anonymous, v6(1)).expect("the first");
-        limits.address(Class::Anonymous, v6(2)).expect_err("of the same network");
+        limits.address(Class::Anonymous, v6(2)).expect_err("an address in the same network shares the limit");
         let v4 = Ipv4Addr::new(192, 0, 2, 1);
         limits.address(Class::Anonymous, Some(v4.into())).expect("the first");
         limits.address(Class::Anonymous, Some(v4.to_ipv6_mapped().into())).expect_err("the same address");

@@ -16,7 +16,7 @@ use utoipa::openapi::{OpenApi as Document, Ref, RefOr, Required, Response};
 const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
-/// Headers that follow a general rule. The API description states the rule; `components` defines the headers.
+/// Headers that operations omit. The API description says when they are sent; `components` defines them.
 const EVERYWHERE: [&str; 9] = [
     "X-Request-ID",
     "traceresponse",
@@ -135,8 +135,8 @@ fn describe(description: &mut String) {
     description.push_str(
         "\n\nEvery response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,\n\
          `RateLimit-Policy` and `traceresponse`.\n\
-         Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads among them have\n\
-         `Guardian-Consistency`, and stale ones `Guardian-Stale-For-Ms`. Changes among them may have\n\
+         Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have\n\
+         `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`. Changes may have\n\
          `Guardian-Dry-Run` and `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
          the codes of the operation by status.\n`/problems/<code>` explains a code. General codes are listed only \
          here:\n",

@@ -33,7 +33,7 @@ use utoipa::openapi::security::{
 use utoipa::openapi::{OpenApi as Document, Ref, RefOr, Required, Response};
 use utoipa::{IntoParams as _, OpenApi};
 
-/// The component with the members of a dry run, before [`schemas::rewrite`] removes its suffix.
+/// The component with the fields of a dry run. [`schemas::rewrite`] later removes the suffix.
 const DRY_RUN: &str = "DryRunBody";
 
 #[derive(OpenApi)]
@@ -134,7 +134,7 @@ pub(crate) fn complete(document: &mut Document) {
                 }
                 if success && reads {
                     add("Guardian-Consistency", "`linearizable` or `stale`", Type::String);
-                    let text = "Of a stale read: milliseconds since this node last heard from a leader";
+                    let text = "For a stale read: milliseconds since this node last heard from a leader";
                     add("Guardian-Stale-For-Ms", text, Type::Integer);
                 }
                 if status == "415" && patched {
@@ -156,8 +156,7 @@ pub(crate) fn complete(document: &mut Document) {
     }
 }
 
-/// The credentials that an operation accepts; `None` if it is marked with `security(())`, because it does not
-/// authenticate its caller.
+/// The credentials that an operation accepts; `None` for an operation without authentication (`security(())`).
 fn security(operation: &Operation) -> Option<Vec<SecurityRequirement>> {
     let none = SecurityRequirement::default();
     if operation.security.as_ref().is_some_and(|marked| marked.contains(&none)) {
@@ -191,8 +190,8 @@ fn change_parameters() -> Vec<RefOr<Parameter>> {
         .required(Required::False)
         .description(Some(
             "The client's name for the change. A retry with the same key gets the first response and changes \
-             nothing. A key is stored for 24 hours, unless the project makes 10,000, or the cluster 100,000, \
-             further changes with keys.",
+             nothing. A key expires after 24 hours, or earlier if there are 10,000 newer keys in the \
+             project or 100,000 in the cluster.",
         ))
         .schema(Some(
             ObjectBuilder::new()
@@ -207,7 +206,7 @@ fn change_parameters() -> Vec<RefOr<Parameter>> {
     dry_run.chain(message).chain([key]).map(RefOr::T).collect()
 }
 
-/// Points the response of a change to a new component: the response body plus the optional members of a dry run.
+/// Points the response of a change to a new component: the response body plus the optional fields of a dry run.
 /// Returns the component and its name.
 fn or_dry_run(response: &mut RefOr<Response>) -> Option<(String, RefOr<Schema>)> {
     let RefOr::T(response) = response else { return None };

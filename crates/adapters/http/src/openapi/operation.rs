@@ -12,7 +12,7 @@ use utoipa::openapi::{OpenApi as Document, RefOr};
 /// The extension of an operation that names its [`Handling`]: `extensions(("x-handling" = json!("watch")))`. It is
 /// not published.
 const HANDLING: &str = "x-handling";
-/// Timeout of an import. An import normally ends earlier by itself and reports its progress.
+/// Timeout of an import. An import normally stops itself earlier and reports how far it got.
 const IMPORT_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// How the edge handles the requests of an operation.

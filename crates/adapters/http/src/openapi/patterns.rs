@@ -4,7 +4,7 @@
 use domain::{ConfigKey, Email, MemberId, ProjectName, SchemaName};
 use yaml_serde::Mapping;
 
-/// The names and their expressions. `name` serves all names with the syntax of a project name.
+/// Pattern names and their expressions. `name` is the syntax of project names and similar names.
 const PATTERNS: &[(&str, &str)] = &[
     ("config key", ConfigKey::PATTERN),
     ("email", Email::INPUT_PATTERN),
@@ -28,7 +28,7 @@ pub(super) fn expand(schema: &mut Mapping) {
         && let Some(name) = pattern.as_str().filter(|text| !text.starts_with('^'))
     {
         let found = PATTERNS.iter().find(|(known, _)| *known == name);
-        let (_, expression) = found.expect("a member names a pattern of this list");
+        let (_, expression) = found.expect("every pattern name is in PATTERNS");
         *pattern = (*expression).into();
     }
 }

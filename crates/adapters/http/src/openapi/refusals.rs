@@ -97,7 +97,7 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::ValidationFailed,
 ];
 
-/// One response per status among the codes.
+/// One response for each status of these codes.
 pub(crate) fn problems(sets: &[&[Code]]) -> BTreeMap<String, RefOr<Response>> {
     let mut codes: BTreeMap<u16, Vec<Code>> = BTreeMap::new();
     for code in sets.iter().copied().flatten() {

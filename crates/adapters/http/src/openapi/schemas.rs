@@ -160,7 +160,7 @@ fn split_unions(schemas: &mut Mapping) {
     sort(schemas);
 }
 
-/// The members of variants that are objects with one required member each.
+/// The member of each variant, if every variant has just one required member.
 fn single_members(variants: &[Value]) -> Option<Mapping> {
     let mut all = Mapping::new();
     for variant in variants {

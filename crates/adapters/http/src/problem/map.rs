@@ -280,7 +280,7 @@ fn withheld(rejection: &Rejection) -> Problem {
             let what = "a config merges with or hides a config of the base, but the environment has no base";
             Problem::new(Code::BaseRequired, needs(what, "config:document:read"))
         }
-        other => Problem::internal(format!("a refusal without stored values was withheld: {other}")),
+        other => Problem::internal(format!("this refusal has no stored values to withhold: {other}")),
     }
 }
 

@@ -24,8 +24,7 @@ pub(crate) struct Problem {
     members: Map<String, Value>,
     cause: Option<Arc<dyn Error + Send + Sync>>,
     retry_after: Option<u64>,
-    /// The name of the limit that was reached, for metrics. Needed only if the member `limit` does not contain the
-    /// name.
+    /// The name of the limit that was reached, for metrics. Needed only if the JSON field `limit` is not that name.
     limit: Option<&'static str>,
 }
 
@@ -57,7 +56,7 @@ impl Problem {
 
     /// An internal error: the cause is logged, never shown.
     pub(crate) fn internal(cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
-        let problem = Self::new(Code::Internal, "the request failed; report the instance to the operator");
+        let problem = Self::new(Code::Internal, "the request failed; report its request id to the operator");
         Self { cause: Some(Arc::from(cause.into())), ..problem }
     }
 

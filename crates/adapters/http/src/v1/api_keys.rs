@@ -120,7 +120,7 @@ async fn get_api_key(
 ///
 /// The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
 /// leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
-/// Needs the permission to read API keys too; a key may rotate itself.
+/// Also needs the permission to read API keys. A key may rotate itself.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/rotate", tag = "api-keys",
     params(ApiKeyPath, OverlapQuery),
     responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), RotateRefusals))]

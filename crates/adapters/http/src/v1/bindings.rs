@@ -1,4 +1,4 @@
-//! Binding of many configs to a schema.
+//! Binds many configs to a schema.
 
 use crate::convert::config::bindings;
 use crate::convert::transaction::transaction_answer;
@@ -26,10 +26,9 @@ refusals! {
 
 /// Bind configs to a schema
 ///
-/// Binds the configs in `keys`, and those with a key that starts with one of `prefixes`, in one
-/// transaction. Each document is validated. `null` as schema removes the binding. Configs that already
-/// have the binding do not change and are not in the results. At most 128 configs may change. Needs the
-/// permissions to read and to write all of them.
+/// In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
+/// removes the binding. Configs that already have the binding do not change and are not in the results. At most 128
+/// configs may change. Needs read and write permission on all selected configs.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/bindings", tag = "configs",
     params(EnvironmentPath), request_body = BindingsBody,
     responses((status = 200, description = "The result of each operation", body = TransactionAnswer), BindRefusals))]

@@ -122,8 +122,8 @@ async fn update_member(
 
 /// Remove a member from the cluster
 ///
-/// The id can never be used again. If the member is the leader, it transfers the leadership first. The request is
-/// refused for the last voter, and if too few of the other voters are reachable to form a majority.
+/// The id can never be used again. If the member is the leader, it transfers the leadership first. Refused if the
+/// member is the last voter, or if the other reachable voters are no majority.
 #[utoipa::path(delete, path = "/api/v1/cluster/members/{member}", tag = "cluster", params(MemberPath),
     responses((status = 204, description = "Removed"), RemoveRefusals))]
 async fn remove_member(
@@ -170,7 +170,7 @@ async fn set_read_only(
 /// Activate the newest format version
 ///
 /// Activates the newest format version of this node. All members must be up and support it. Afterwards, no member can
-/// return to a release without this version. The leader does this automatically some time after an upgrade
+/// return to a release without this version. The leader also activates it automatically after an upgrade
 /// (`upgrade.activate_after_minutes`).
 #[utoipa::path(post, path = "/api/v1/cluster/activation", tag = "cluster",
     responses((status = 200, description = "The active version", body = ActiveVersionBody), ActivateRefusals))]

@@ -45,7 +45,7 @@ refusals! {
 /// 404 if the config did not exist or was deleted.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
     tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
+        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
@@ -68,10 +68,10 @@ async fn get_config(
 
 /// Read the document of a config
 ///
-/// Only the document, for applications. Parameters and `ETag` as for the config.
+/// Returns only the document. Parameters and `ETag` are as in "Read a config".
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/content",
     tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
+        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The document, byte for byte as stored",
         body = serde_json::Value, content_type = "application/json",
         headers(("ETag" = String, description = "The entity tag: the version in quotes")),
@@ -91,7 +91,7 @@ async fn get_config_content(
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
         (None, None) if document.item.mode == LayerMode::Hide => Reply::json_text(Body::from("null")),
-        (None, None) => return Err(Problem::internal("a config without document")),
+        (None, None) => return Err(Problem::internal("the config has no document")),
     };
     Ok(tagged(reply, &document, &read))
 }
@@ -143,7 +143,7 @@ fn tagged(reply: Reply, document: &AtRevision<ResolvedConfig>, read: &ReadQuery)
 /// Write a config
 ///
 /// `If-None-Match: *` creates the config. `If-Match: "<version>"` or `If-Match: *` replaces it.
-/// `overwrite=true` does either. The same document with the same binding makes no version: the response has
+/// `overwrite=true` does either. If document and binding are unchanged, no version is created and the response has
 /// `"unchanged": true`.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
     tag = "configs", params(ConfigPath, OverwriteQuery,

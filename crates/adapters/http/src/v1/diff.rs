@@ -25,8 +25,8 @@ refusals! {
 /// Compare two versions of a config
 ///
 /// Compares the newest version with the one before, unless `from_version` and `to_version` say otherwise. Works for
-/// deleted configs: a version without a document is `null` in the patch, and `from_exists` and `to_exists`
-/// distinguish it from the document `null`.
+/// deleted configs. A missing document is `null` in the patch; `from_exists` and `to_exists` distinguish it from the
+/// document `null`.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/diff",
     tag = "configs", params(ConfigPath, DiffQuery, ReadQuery),
     responses((status = 200, description = "The differences", body = DiffBody), CompareRefusals))]

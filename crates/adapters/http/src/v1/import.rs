@@ -37,12 +37,11 @@ refusals! {
 
 /// Import a file
 ///
-/// Accepts an export of this project, of another project or of another cluster. The body may have at most
-/// 256 MiB, a line 2 MiB. Every document is validated. The file is processed in parts of 16 MiB: each
-/// part is checked and then committed in transactions of at most 128 documents. After the first refused
-/// line nothing more is committed, and the rest is only checked. Identical items are skipped, so
-/// repeating the request continues an import that ended early. `replace` needs the `end` line. It also deletes items of
-/// the exported environment or project that the file lacks.
+/// Accepts an export of this project, of another project or of another cluster. Limits: 256 MiB per body, 2 MiB per
+/// line. Every document is validated. The file is processed in parts of 16 MiB: each part is checked and then committed
+/// in transactions of at most 128 documents. After the first refused line nothing more is committed, and the rest is
+/// only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
+/// needs the `end` line. It also deletes items of the exported environment or project that the file lacks.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/import", tag = "transfer",
     extensions(("x-handling" = json!("import"))),
     params(ProjectPath, ImportQuery, MessageQuery),
@@ -139,8 +138,7 @@ impl RefusedLines {
     }
 }
 
-/// Imports all lines. Ends early if the connection breaks, or if a line fails for a reason other than its
-/// content.
+/// Imports all lines. Invalid lines do not end the loop; a broken connection or any other error does.
 async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLines, Option<Problem>) {
     let mut refused = RefusedLines::default();
     let mut end: Option<(u64, Totals)> = None;
@@ -155,7 +153,7 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
         };
         let misplaced = |what| Problem::new(Code::InvalidBody, format!("{what} is not expected here"));
         let fault = match read_line(&text) {
-            _ if end.is_some() => Some(misplaced("a line after the end")),
+            _ if end.is_some() => Some(misplaced("a line after the end line")),
             Ok(Item::Record(record)) => {
                 import.add(line, record).await;
                 None
@@ -212,7 +210,7 @@ fn answer(
         (Some(problem), _) => problem,
         (None, Some(error)) => Problem::from(error),
         (None, None) => {
-            let detail = format!("{failed} lines were refused; the first are listed");
+            let detail = format!("{failed} lines were refused; the first ones are listed");
             Problem::new(Code::ImportRefused, detail)
         }
     };

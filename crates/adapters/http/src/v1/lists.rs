@@ -61,7 +61,7 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 /// returns 304. With `wait`, the response waits for a change.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs", tag = "configs",
     params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
+        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
         headers(("ETag" = String, description = "The weak entity tag of the page"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ListRefusals))]
@@ -148,7 +148,7 @@ struct ReadPage {
     reserved: Option<ReservedBytes>,
 }
 
-/// The page that the reader already has, without its documents.
+/// The page that the client already has, without its documents.
 struct UnchangedPage {
     tag: String,
     revision: Revision,

@@ -32,7 +32,7 @@ refusals! {
         ("If-Match" = Option<String>, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version"),
         ("If-None-Match" = Option<String>, Header, pattern = "^[*]$",
-            description = "`*`: the config must be deleted")),
+            description = "`*`: restore a deleted config")),
     request_body = RollbackBody,
     responses((status = 201, description = "The restored config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"),

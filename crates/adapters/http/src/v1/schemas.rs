@@ -53,7 +53,7 @@ refusals! {
 
 /// List schemas
 ///
-/// The metadata of the newest version of each, sorted by name.
+/// The metadata of each schema's newest version, sorted by name.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas", tag = "schemas",
     params(ProjectPath, PageQuery, ReadQuery),
     responses((status = 200, description = "A page of schemas", body = List<SchemaItem>), ListRefusals))]
@@ -107,7 +107,7 @@ async fn create_schema(
 /// Read the newest version of a schema
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}", tag = "schemas",
     params(SchemaPath, ReadQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
+        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The schema", body = SchemaVersionBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
@@ -126,7 +126,7 @@ async fn get_schema(
 /// Read one version of a schema
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/versions/{version}", tag = "schemas",
     params(SchemaVersionPath, ReadQuery,
-        ("If-None-Match" = Option<String>, Header, description = "The known entity tag: the response is 304 if it is still current")),
+        ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The schema", body = SchemaVersionBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), VersionRefusals))]

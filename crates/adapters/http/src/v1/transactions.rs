@@ -28,7 +28,7 @@ refusals! {
 
 /// Execute a transaction
 ///
-/// Applies all operations at one revision, or none. If an operation is refused, `operation` is its index. With
+/// Applies all operations at one revision, or none. In a refusal, `operation` is the failed operation's index. With
 /// `validation_failed`, each of the `errors` has the index of its operation. The body can have up to 8 MiB.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/transactions", tag = "configs", params(ProjectPath),
     request_body = TransactionBody,
@@ -52,7 +52,7 @@ async fn transact(
 
 /// Roll back an environment
 ///
-/// Restores the state of all configs at a revision, in one transaction. Configs that were created since then are
+/// In one transaction, returns all configs to their state at a revision. Configs that were created since then are
 /// deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
 /// 128 configs may change. Use `dry_run=true` to see the effects first.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/environments/{environment}/rollback", tag = "configs",

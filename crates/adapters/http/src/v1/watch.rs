@@ -44,7 +44,7 @@ refusals! {
 /// replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
 /// configs as `items`, in one line of any length.
 ///
-/// An event's `id` is a revision; only the revision's last event has it. `Last-Event-ID` or `after_revision` resumes
+/// Only the last event of a revision has an `id`: that revision. `Last-Event-ID` or `after_revision` resumes
 /// after that revision, on any node, without gaps or duplicates. The stream ends when the credential expires or is
 /// revoked, when the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that
 /// the watch can be resumed at another node.
@@ -53,7 +53,7 @@ refusals! {
     params(EnvironmentPath, KeyQuery, WatchQuery,
         ("Last-Event-ID" = Option<String>, Header, pattern = "^[0-9]{1,19}$", example = "1",
             description = "Resume after this revision")),
-    responses((status = 200, description = "The stream of events. The schema is that of the `data` of an event",
+    responses((status = 200, description = "The stream of events. The schema describes the `data` of an event",
         body = WatchEvent, content_type = "text/event-stream",
         headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"))),
         WatchRefusals))]

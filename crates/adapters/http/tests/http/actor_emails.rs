@@ -21,7 +21,7 @@ fn in_project() -> [String; 4] {
     ]
 }
 
-/// The actors in a response: id and address of each.
+/// The id and the email address of each actor in a response.
 fn actors(answer: &Answer) -> Vec<(String, Value)> {
     let body = answer.json();
     let items = body["items"].as_array().cloned().unwrap_or_else(|| vec![body]);

@@ -86,7 +86,11 @@ async fn every_operation_limits_anonymous_requests() {
             let first = ask(&server, method, &path, &from, &[JUNK]).await;
             assert_ne!(first.status, 429, "{method} {path}");
             let second = ask(&server, method, &path, &from, &[JUNK]).await;
-            assert_eq!(second.status, 429, "{method} {path}: the first was not counted ({})", first.status);
+            assert_eq!(
+                second.status, 429,
+                "{method} {path}: the first request was not counted ({})",
+                first.status
+            );
         }
     }
     assert!(at > 80, "{at} operations");

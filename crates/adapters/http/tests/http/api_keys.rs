@@ -93,7 +93,7 @@ async fn a_deactivation_lists_the_keys_of_the_user_and_can_revoke_them() {
     };
     let mut both = vec![text(&first["id"]), text(&second["id"])];
     both.sort();
-    assert_eq!(ids(&listed["active"]), both, "including those that were created with the key");
+    assert_eq!(ids(&listed["active"]), both, "the list includes keys that the user's key created");
     let by_maker = server.get(&format!("{KEYS}?created_by=user:{id}")).await.is(200).json();
     assert_eq!(ids(&by_maker["items"]), [text(&first["id"])]);
 
@@ -212,7 +212,7 @@ async fn the_last_uses_are_shared_by_nodes_and_survive_an_outage() {
         2,
         "the key and the administrator's key"
     );
-    assert_eq!(identity.services.key_uses.save().await.expect("nothing is left"), 0);
+    assert_eq!(identity.services.key_uses.save().await.expect("the second save succeeds"), 0);
     let used = elsewhere.key_uses.last(&keys).await;
     assert!(used[0].is_some(), "{used:?}");
 }

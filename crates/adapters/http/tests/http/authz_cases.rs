@@ -9,7 +9,7 @@ pub struct Case {
     pub kind: &'static str,
     /// The text appended to the path.
     pub query: &'static str,
-    /// Whether it needs a precondition.
+    /// Whether the request needs a precondition.
     pub guarded: bool,
     /// Whether the session in the path belongs to the caller.
     pub own_session: bool,
@@ -35,7 +35,7 @@ fn guarded(body: &'static str) -> Case {
 }
 
 /// The case of an operation; `None` for an unknown one.
-#[expect(clippy::match_same_arms, reason = "operations stand with those they belong to")]
+#[expect(clippy::match_same_arms, reason = "the arms are grouped by topic")]
 pub fn case(operation: &str) -> Option<Case> {
     Some(match operation {
         // Operations without authentication.

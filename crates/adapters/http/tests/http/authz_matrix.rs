@@ -30,7 +30,7 @@ const ROLES: [(&str, Option<(&str, &str)>); 9] = [
     ("admin", Some(("admin", "projects/demo"))),
     ("platform-admin", Some(("platform-admin", ""))),
 ];
-/// API keys with every permission: of another project, of the project, and of the platform.
+/// Three API keys with every permission: one of another project, one of the project under test, one of the platform.
 const KEYS: [&str; 3] = ["foreign-key", "key", "platform-key"];
 
 /// The state that requests refer to.
@@ -42,7 +42,7 @@ struct World {
     /// The body of an import.
     export: String,
     users: u32,
-    /// Signed-in users whose rights are unchanged.
+    /// The sign-ins of users whose rights no request has changed.
     signed: BTreeMap<String, Value>,
     /// Whether the last request may have removed something that the next one needs.
     changed: bool,
@@ -141,7 +141,7 @@ impl World {
         if self.changed {
             self.prepare().await;
         }
-        // A separate address per permission, so that failures do not throttle others.
+        // Use one address per permission, so that failures with one key do not throttle the other keys.
         let number = Permission::ALL.iter().position(|one| *one == permission).unwrap_or_default();
         let request = self.request(endpoint, case).header("x-forwarded-for", format!("198.51.{number}.1"));
         let request = request.header("x-api-key", &self.keys[permission.as_str()]);
@@ -205,7 +205,7 @@ impl World {
         }
         let mut request = self.request(endpoint, case);
         let body = self.body(case);
-        // A separate address per caller, so that failures do not throttle others.
+        // Use one address per caller, so that one caller's failures do not throttle the other callers.
         let at = ROLES.iter().position(|(name, _)| *name == who).unwrap_or(ROLES.len());
         let key = KEYS.iter().position(|name| *name == who).unwrap_or_default();
         request = request.header("x-forwarded-for", format!("192.0.{}.1", at + key));
@@ -224,7 +224,7 @@ impl World {
     }
 }
 
-/// How long a possibly endless response is read.
+/// Time limit for reading a response body, because some bodies never end.
 const ENDLESS: Duration = Duration::from_millis(50);
 
 /// Stored values, each with the permissions that suffice to read it.
@@ -246,7 +246,7 @@ const CANARIES: [(&str, &[Permission]); 9] = [
 ];
 
 /// Sends the request with one key per permission, and returns the statuses other than 403. Asserts that no response
-/// contains a value that the permission may not read.
+/// contains a value that the key may not read.
 async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
     let mut line = format!("{:<28}", endpoint.id);
     let mut answers = BTreeMap::new();

@@ -90,7 +90,7 @@ async fn changes_need_the_csrf_token_and_the_same_origin() {
     assert_eq!(me["csrf_token"], browser.csrf.as_str());
     let other = self::browser(&server, "ada@example.com").await;
     check("d", &[own, ("x-csrf-token", other.csrf.as_str())], false).await;
-    // A credential in a header is sent by a script, so no CSRF token is needed.
+    // A browser never adds a credential header by itself, so such a request needs no CSRF token.
     let key = ("x-api-key", server.test.admin_secret.as_str());
     browser.send(&server, "POST", &path, &[key], r#"{"name":"e"}"#).await.is(201);
 }

@@ -1,4 +1,4 @@
-//! Everyday use: unconditional writes, key forms, lists of some keys, and responses.
+//! Everyday use: unconditional writes, encodings of config keys, lists filtered by key, and responses.
 
 use crate::support::{Answer, CONFIGS, PROJECT, Server};
 use serde_json::{Value, json};
@@ -66,7 +66,7 @@ async fn a_waiting_read_accepts_weak_tags_and_lists() {
         let begun = tokio::time::Instant::now();
         let path = format!("{CONFIGS}/{key}?wait=300ms");
         server.send("GET", &path, &[("if-none-match", tags)], "").await.is(status);
-        assert!(begun.elapsed().as_millis() >= 300, "{key} {tags} was answered at once");
+        assert!(begun.elapsed().as_millis() >= 300, "{key} {tags} was answered without waiting");
     }
 }
 

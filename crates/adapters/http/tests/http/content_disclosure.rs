@@ -14,7 +14,7 @@ const CANARIES: [(&str, Permission); 5] = [
     ("canary-key", Permission::KeyRead),
     ("canary-project", Permission::ProjectRead),
 ];
-/// Members that reveal properties of a stored config or schema.
+/// JSON fields that reveal properties of a stored config or schema.
 const MEMBERS: [(&str, Permission); 4] = [
     ("updated_by", Permission::DocumentRead),
     ("updated_at", Permission::DocumentRead),
@@ -128,7 +128,7 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
             }
         }
     }
-    assert!(answered > 20, "{answered} successful responses: the keys are refused regardless of the request");
+    assert!(answered > 20, "only {answered} requests succeeded, so the test proves too little");
 }
 
 /// Callers with the read permission see the values.

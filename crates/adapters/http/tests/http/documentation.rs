@@ -110,7 +110,8 @@ fn is_covered(heading: &str, path: &str, operation: &Value) -> bool {
         "operations with parameters in the path" => path.contains('{'),
         "operations with a body" => operation["requestBody"].is_object(),
         _ => {
-            let name = codes(heading).into_iter().next().unwrap_or_else(|| panic!("the heading {heading}"));
+            let name =
+                codes(heading).into_iter().next().unwrap_or_else(|| panic!("unknown heading: {heading}"));
             parameters.iter().any(|parameter| parameter["name"] == name)
         }
     }

@@ -1,4 +1,4 @@
-//! Limits of export files: number, and clients that stop reading.
+//! Limits on exports: how many run at a time, and how long a client may stop reading.
 
 use crate::support::{PROJECT, Server};
 use application::ports::Clock;
@@ -83,7 +83,7 @@ async fn export_slots_are_limited_for_each_principal_and_project() {
     let body = r#"{"name":"c","permissions":["config:document:write"]}"#;
     let made = server.post(&format!("{PROJECT}/api-keys"), body).await.is(201).json();
     assert_eq!(export(&server, made["key"].as_str().expect("a secret")).await.0, 403);
-    // A complete read and a disconnect both release the slot at once.
+    // A complete read and a disconnect both release the slot immediately.
     bodies.pop().expect("a body").collect().await.expect("the file is complete");
     server.get(EXPORT).await.is(200);
     server.get(EXPORT).await.is(200);

@@ -3,7 +3,7 @@
 use crate::support::{Answer, CONFIGS, Server};
 use serde_json::{Value, json};
 
-/// Creates versions 1 and 2, a deletion, and version 4, a second apart. Returns the revision of version 1.
+/// Creates versions 1 and 2, a deletion, and version 4, at intervals of one second. Returns the revision of version 1.
 async fn history(server: &Server) -> u64 {
     let revision = |answer: &Answer| answer.header("guardian-revision").parse::<u64>().expect("a number");
     let first = revision(&server.create("a", r#"{"n":1.10}"#).await);

@@ -21,7 +21,7 @@ async fn ada() -> (Server, Browser) {
     (server, browser)
 }
 
-/// The browser with its refresh cookie only, as after the access cookie's expiry.
+/// The same browser after its access cookie has expired: only the refresh cookie is left.
 fn later(browser: &Browser) -> Browser {
     let kept = browser.cookies.split("; ").filter(|pair| pair.starts_with(REFRESH));
     Browser { cookies: kept.collect(), csrf: browser.csrf.clone() }

@@ -39,7 +39,7 @@ pub struct FakeMonitoring {
     pub panics: AtomicBool,
     pub in_flight: AtomicI64,
     pub observed: Mutex<Vec<ObservedRequest>>,
-    /// The reached limit of each request, and whether it asked for a dry run.
+    /// For each request: the limit that it reached, and whether it asked for a dry run.
     pub marks: Mutex<Vec<(String, bool)>>,
     pub watchers: AtomicI64,
     pub sent: Mutex<Vec<&'static str>>,
@@ -71,9 +71,9 @@ impl HttpObserver for FakeMonitoring {
         assert!(request.seconds >= 0.0);
         self.in_flight.fetch_sub(1, Ordering::SeqCst);
         let observed = (request.method.to_owned(), request.route.to_owned(), request.status, request.code);
-        self.observed.lock().expect("no test panics inside").push(observed);
+        self.observed.lock().expect("the lock is not poisoned").push(observed);
         let mark = (request.limit.to_owned(), request.dry_run);
-        self.marks.lock().expect("no test panics inside").push(mark);
+        self.marks.lock().expect("the lock is not poisoned").push(mark);
     }
 
     fn watch_opened(&self) {
@@ -85,7 +85,7 @@ impl HttpObserver for FakeMonitoring {
     }
 
     fn watch_sent(&self, event: &'static str) {
-        self.sent.lock().expect("no test panics inside").push(event);
+        self.sent.lock().expect("the lock is not poisoned").push(event);
     }
 }
 
@@ -99,7 +99,7 @@ pub async fn until(holds: impl Fn() -> bool) {
     tokio::time::timeout(Duration::from_secs(10), waiting).await.expect("the condition holds in time");
 }
 
-/// The router with an application on fakes.
+/// The real router and application, with fake ports.
 pub struct Server {
     pub router: Router,
     pub test: TestApplication,
@@ -199,7 +199,7 @@ impl Server {
         server
     }
 
-    /// A server with the project `demo` and users, on fakes.
+    /// A server with the project `demo` and fake identity ports, so that it supports users.
     pub async fn with_users() -> Self {
         Self::with_users_by(IdentityRules::default(), EdgeRules::default()).await
     }
@@ -227,7 +227,6 @@ impl Server {
         self.router = router(self.test.application.clone(), ports);
     }
 
-    /// The identity services.
     pub fn identity(&self) -> &TestIdentity {
         self.identity.as_ref().expect("the server was made with users")
     }

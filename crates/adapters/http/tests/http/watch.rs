@@ -142,7 +142,7 @@ async fn a_snapshot_has_one_event_for_each_config() {
     assert_eq!(
         (id, reset),
         (None, json!({"revision": at + 1})),
-        "a client that disconnects here starts again"
+        "reset has no id, so a client that disconnects here gets a new snapshot"
     );
     for n in 0..100 {
         let (id, put) = events.get("put").await;
@@ -254,7 +254,8 @@ async fn a_stopping_node_ends_all_watches_and_waiting_reads() {
     assert_eq!(events.next().await, None);
 }
 
-/// Runs `change` while a read waits for `a` to differ from the tag `known`. Returns the status and the entity tag.
+/// Runs `change` while a read waits for the tag of config `a` to differ from `known`. Returns the status and the entity
+/// tag.
 async fn waited(known: &str, wait: &str, change: impl AsyncFnOnce(&Server)) -> (u16, String) {
     let server = server().await;
     server.create("other", "1").await;

@@ -108,7 +108,7 @@ impl Hostile {
     }
 
     pub fn set(&self) -> MutexGuard<'_, Behaviour> {
-        self.behaviour.lock().expect("no test panicked with it")
+        self.behaviour.lock().expect("the lock is not poisoned")
     }
 
     /// The number of requests for the metadata and for the keys.

@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 
-/// The signature of tokens.
+/// How the provider signs its tokens.
 #[derive(Clone, Copy, Debug)]
 pub enum Signature {
     /// With the newest key and its `kid`.

@@ -117,7 +117,7 @@ async fn the_key_is_selected_by_id_and_type() {
     assert_eq!(header(|header| header["kid"] = json!(7)).await, "invalid");
     let encryption: fn(&mut Value) = |set| set["keys"][0]["use"] = json!("enc");
     assert_eq!(Case { key_set: Some(encryption), ..Case::default() }.outcome().await, "unknown key");
-    // Malformed keys do not affect the others.
+    // Malformed keys do not affect the valid keys.
     let strange: fn(&mut Value) = |set| {
         let keys = set["keys"].as_array_mut().expect("keys");
         keys.extend([json!(7), json!({ "kty": "AKP" }), json!({ "kty": "EC", "crv": "secp256k1" })]);
@@ -147,7 +147,7 @@ async fn tokens_for_other_clients_are_refused() {
     let several: fn(&mut Value) = |claims| {
         (claims["aud"], claims["azp"]) = (json!([CLIENT, "other"]), json!(CLIENT));
     };
-    assert_eq!(claims(several).await, "audience", "azp does not help");
+    assert_eq!(claims(several).await, "audience", "a second audience is refused even with azp");
     assert_eq!(claims(|claims| claims["azp"] = json!("")).await, "audience");
 }
 

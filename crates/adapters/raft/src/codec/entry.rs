@@ -20,7 +20,8 @@ impl From<LogEntry> for proto::Entry {
     }
 }
 
-// Not `TryFrom`: openraft's generic entry collides with the blanket implementation of `core`.
+// `TryFrom` cannot be used: for openraft's generic entry type, it would conflict with the blanket implementation in
+// `core`.
 impl proto::Entry {
     /// Converts to openraft's entry.
     pub fn into_entry(self) -> Result<LogEntry, DecodeError> {

@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use std::cell::Cell;
 use std::io;
 
-/// The version that is written.
+/// The format version of newly written rows.
 const ROW_VERSION: u8 = 1;
 /// The size of the buffer that a thread retains, in bytes.
 const BUFFER_BYTES: usize = 16 * 1024;

@@ -55,7 +55,7 @@ pub(super) struct FlushQueue {
 }
 
 impl FlushQueue {
-    /// Requests a flush of the written records. Starts the flush at once unless another flush is running.
+    /// Requests a flush of the written records. Starts the flush immediately unless another flush is running.
     pub(super) fn request(
         inner: &mut Inner,
         shared: &Arc<LogHandle>,
@@ -148,7 +148,7 @@ impl FlushCompletion {
 
 impl raft_log::Callback for FlushCompletion {
     fn send(mut self, result: io::Result<()>) {
-        // Releases the lock before reporting, because a receiver may close the log immediately.
+        // Release the lock before reporting the result, because a waiter may close the log immediately.
         if result.is_ok() {
             self.gate.observer.log_flushed(self.appended, self.began.elapsed().as_secs_f64());
             self.next();
@@ -185,7 +185,7 @@ impl Gate {
     /// Fails after any write failure, because the content of the file is then unknown.
     pub(super) fn check(&self) -> io::Result<()> {
         if self.failed.load(Ordering::Acquire) {
-            Err(io::Error::other("the raft log failed earlier"))
+            Err(io::Error::other("an earlier write to the raft log failed"))
         } else {
             Ok(())
         }

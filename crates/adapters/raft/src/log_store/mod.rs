@@ -31,8 +31,8 @@ pub const LOG_UNFLUSHED_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Size at which the log file is rotated, in bytes. All entries of the newest file stay in memory, and at startup the
 /// files are read into memory one at a time.
 pub const LOG_FILE_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Payload size limit of the entry cache, in bytes. The cache exceeds the limit if the newest file is larger. Entries
-/// are normally applied and replicated within milliseconds; a follower that lags more is served from the files.
+/// Payload size limit of the entry cache, in bytes. The newest log file is always cached whole, even beyond this limit.
+/// Entries are normally applied and replicated within milliseconds; a follower that lags more is served from the files.
 pub const LOG_CACHE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Maximum number of recent entries in memory. Exceeded if the newest file has more entries.
 pub const LOG_CACHE_ENTRIES_MAX: usize = 65_536;
@@ -79,7 +79,7 @@ pub enum LogOpenError {
         #[source]
         cause: io::Error,
     },
-    /// The entries after the last purged one are missing. The member must be replaced, as with a damaged log.
+    /// The oldest entries that were not purged are missing. The member must be replaced, as with a damaged log.
     #[error("the raft log in {dir} has no entry {index}; replace this member")]
     Gap {
         dir: PathBuf,
@@ -93,9 +93,9 @@ pub enum LogOpenError {
     )]
     Foreign {
         dir: PathBuf,
-        /// The cluster in the log.
+        /// The cluster id that is stored in the log.
         found_cluster: String,
-        /// The node in the log.
+        /// The node id that is stored in the log.
         found_node: NodeId,
         /// The expected cluster.
         cluster: String,
@@ -197,7 +197,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         self.shared.gate.check()?;
         let mut inner = self.shared.write();
         let state = inner.log.log_state();
-        // raft-log rejects a value that decreases or is beyond the log.
+        // raft-log rejects a committed log id that decreases or is beyond the end of the log.
         let useful = Some(&committed) > state.committed() && Some(&committed) <= state.last();
         let written = if useful { inner.log.commit(committed).map(drop) } else { Ok(()) };
         drop(inner);

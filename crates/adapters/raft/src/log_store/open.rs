@@ -79,7 +79,7 @@ fn check_first_entry(log: &RaftLog<Wal>, dir: &Path) -> Result<(), LogOpenError>
     }
 }
 
-/// Writes the identity into a new log, or checks the identity of an existing log.
+/// Writes the identity (cluster id and node id) into a new log, or checks the identity of an existing log.
 fn claim(log: &mut RaftLog<Wal>, config: &LogStoreConfig) -> Result<(), LogOpenError> {
     let ours = WalIdentity { cluster_id: config.cluster_id.clone(), node_id: config.node_id };
     match &log.log_state().user_data {

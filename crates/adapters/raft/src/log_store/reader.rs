@@ -42,7 +42,7 @@ impl LogStore {
                     let found = &entry.log_id;
                     return Err(io::Error::new(
                         io::ErrorKind::InvalidData,
-                        format!("the entry stored as {id:?} says that it is {found}"),
+                        format!("the entry stored under {id:?} contains the log id {found}"),
                     ));
                 }
                 Ok(entry)

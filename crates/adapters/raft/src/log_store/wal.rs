@@ -20,7 +20,7 @@ const PAYLOAD_FORMAT: u8 = 1;
 /// Maximum size of a record, in bytes; the size limit of entries is much lower.
 const PAYLOAD_BYTES_MAX: usize = 256 * 1024 * 1024;
 
-/// The types of the log.
+/// The type parameters for raft-log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Wal;
 
@@ -157,7 +157,7 @@ fn read_framed<R: Read>(mut r: R) -> io::Result<Bytes> {
     let mut checksum = [0; 4];
     r.read_exact(&mut checksum)?;
     if crc32fast::hash(&length).to_be_bytes() != checksum {
-        return Err(invalid("the checksum of a length does not match".into()));
+        return Err(invalid("a record's length field has a wrong checksum".into()));
     }
     let length = u32::from_be_bytes(length) as usize;
     if length > PAYLOAD_BYTES_MAX {
@@ -214,7 +214,7 @@ impl WalEntry {
         entry.into_entry()
     }
 
-    /// Its size on disk, in bytes.
+    /// The entry's size on disk, in bytes.
     pub(super) fn len(&self) -> usize {
         self.stored.len()
     }

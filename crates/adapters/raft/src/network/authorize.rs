@@ -1,5 +1,5 @@
-//! Authorisation of peers. The client sends cluster, sender and target as metadata of every call; the server
-//! checks them against the certificate of the connection.
+//! Authorisation of peers. Every call has metadata that names the cluster, the sending node and the target node. The
+//! server checks this metadata against the certificate of the connection.
 
 use std::sync::Arc;
 
@@ -116,14 +116,14 @@ impl Authorize {
         Ok(Sender(from))
     }
 
-    /// Whether the certificate names the node id, as older certificates do. A member may also be named `node-3`; that
-    /// member's certificate does not prove the node id 3.
+    /// Whether the certificate names the node id, as older certificates do. A member's name can look like a node id,
+    /// such as `node-3`. That member's certificate does not prove the node id 3.
     fn names_node(&self, certificate: &CertificateDer<'_>, node: NodeId) -> Result<bool, Status> {
         let is_named = proves(certificate, node_dns_name(&self.cluster_id, node))?;
         Ok(is_named && self.handler.member_id(&node_label(node)).is_none_or(|owner| owner == node))
     }
 
-    /// Checks that the certificate names a member, and that the sender is the current node of this member.
+    /// Checks that the certificate names a member, and that the sender has that member's current node id.
     fn check_name(&self, certificate: &CertificateDer<'_>, from: NodeId, name: &str) -> Result<(), Status> {
         if !proves(certificate, peer_dns_name(&self.cluster_id, name))? {
             let refusal = "the peer's certificate does not name the member that it claims to be";

@@ -1,5 +1,5 @@
-//! openraft's client of a peer. Every call has openraft's time limit. The append stream carries one request
-//! at a time and is dropped after any failure.
+//! The client through which openraft calls a peer. openraft sets the time limit of every call. The append stream
+//! carries one request at a time and is dropped after any failure.
 
 use std::future::Future;
 use std::time::Duration;
@@ -87,7 +87,7 @@ impl PeerNetwork {
             let (requests, outgoing) = mpsc::channel(1);
             // The first request is sent together with the opening of the stream.
             let sent = requests.send(request).await;
-            sent.map_err(|_| broken(&Status::internal("the append stream has no end")))?;
+            sent.map_err(|_| broken(&Status::internal("the append stream has no receiver")))?;
             let opened = self.append.append(ReceiverStream::new(outgoing)).await;
             let replies = opened.map_err(|status| unreachable(&status))?.into_inner();
             AppendStream { requests, replies }
@@ -119,12 +119,12 @@ impl PeerNetwork {
     }
 }
 
-/// openraft backs off before it retries.
+/// An error after which openraft backs off before it retries.
 fn unreachable(status: &Status) -> RpcError {
     Unreachable::new(status).into()
 }
 
-/// openraft retries immediately, on a new stream.
+/// An error after which openraft retries immediately, on a new stream.
 fn broken(status: &Status) -> RpcError {
     NetworkError::new(status).into()
 }

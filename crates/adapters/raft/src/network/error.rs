@@ -63,7 +63,7 @@ pub enum PeerError {
     #[error("node {node} is not the leader: {why}")]
     NotLeader {
         node: NodeId,
-        /// The reason that it gave.
+        /// The reason that the peer gave.
         why: String,
     },
     /// The peer responded with an error.

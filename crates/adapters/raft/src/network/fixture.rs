@@ -1,4 +1,4 @@
-//! Real nodes over real TLS on the loopback interface, for the tests of the peer plane.
+//! Real nodes over real TLS on the loopback interface, for the tests of the peer network.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -248,7 +248,7 @@ pub(super) async fn write(leader: &Node, command: String) {
     }
 }
 
-/// A running node 1, and the peers of node 2.
+/// Starts node 1. Returns it with the peer clients that node 2 would use.
 pub(super) async fn pair() -> (Ca, Node, Peers) {
     let ca = Ca::new();
     let node = Node::start(&ca, 1).await;

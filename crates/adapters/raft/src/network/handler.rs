@@ -16,7 +16,7 @@ pub enum ProposeError {
     /// Not proposed, for example because this node is not the leader; safe to retry.
     #[error("not proposed: {0}")]
     NotProposed(String),
-    /// Proposed, but leadership was lost: it may or may not be committed.
+    /// Proposed, but leadership was lost: the command may or may not be committed.
     #[error("the outcome is not known: {0}")]
     Unknown(String),
     /// Refused permanently.
@@ -41,7 +41,7 @@ pub struct NodeStatus {
     pub api_url: String,
     /// Whether the node participates in the cluster.
     pub takes_part: bool,
-    /// Whether its log has entries or votes, that is, the cluster exists.
+    /// Whether the node's log has entries or votes, which means that the cluster exists.
     pub initialized: bool,
     /// Whether the requesting node is a member, as far as the responding node knows.
     pub requester_is_member: bool,
@@ -64,8 +64,7 @@ pub trait PeerHandler: Send + Sync + 'static {
     /// The status of this node, including its view of the requesting node `requester`.
     async fn status(&self, requester: NodeId) -> NodeStatus;
 
-    /// Starts to participate in the cluster if this node is waiting to join. Otherwise returns the reason for the
-    /// refusal.
+    /// Makes this node participate in the cluster. Fails with a reason if the node is not waiting to join.
     async fn join(&self) -> Result<(), String>;
 
     /// Admits, updates or retires a member, if this node is the leader.

@@ -1,6 +1,6 @@
-//! Pending TLS handshakes, limited per address and in total. Above a limit the oldest handshake is aborted: a member
-//! completes its handshake in milliseconds, while other clients may never finish. Failures are counted and aggregated
-//! into one log line.
+//! Pending TLS handshakes, limited per address and in total. When a limit is exceeded, the oldest handshake is aborted.
+//! It is unlikely to be a member's, because members complete their handshakes in milliseconds. Failures are counted and
+//! aggregated into one log line.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
@@ -79,7 +79,7 @@ impl Handshakes {
             inner.said = Some(Instant::now());
             std::mem::take(&mut inner.failed)
         };
-        tracing::warn!(failed, %address, cause, "TLS handshakes failed on the peer port; address and cause are of the last one");
+        tracing::warn!(failed, %address, cause, "TLS handshakes failed on the peer port; the last address and cause are shown");
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -160,7 +160,7 @@ mod tests {
             all.failed(from([10, 0, 0, 9]), "silent");
         }
         assert_eq!(counted.count(), 10);
-        assert_eq!(all.lock().failed, 9, "the others are counted for the next line");
+        assert_eq!(all.lock().failed, 9, "later failures are counted for the next log line");
         tokio::time::sleep(LOG_INTERVAL).await;
         all.failed(from([10, 0, 0, 9]), "silent");
         assert_eq!(all.lock().failed, 0);

@@ -101,7 +101,7 @@ async fn handshake(
             Ok(Err(cause)) => Err(cause.to_string()),
             Err(_elapsed) => Err("the handshake took too long".to_owned()),
         },
-        () = place.given_up.cancelled() => Err("closed in favour of later connections".to_owned()),
+        () = place.given_up.cancelled() => Err("aborted to make room for newer handshakes".to_owned()),
     }
 }
 

@@ -7,7 +7,8 @@ use bytes::Bytes;
 /// A completed membership change.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct MembershipReceipt {
-    /// The revision at which the change was accepted; 0 if nothing had to be accepted.
+    /// The revision at which the change was accepted, or the current revision if nothing changed. 0 for a leadership
+    /// transfer.
     pub revision: u64,
     /// Whether anything changed.
     pub changed: bool,

@@ -41,7 +41,7 @@ pub struct Peers {
 struct PeerTable {
     sockets: Arc<dyn Sockets>,
     tls: PeerTls,
-    /// Receives the disk levels that peers report.
+    /// Receives the levels of free disk space that peers report.
     space: Arc<Space>,
     observer: Arc<dyn Observer>,
     known: Mutex<BTreeMap<NodeId, PeerEntry>>,
@@ -60,7 +60,8 @@ impl Peers {
         Self::with_observer(sockets, tls, Arc::default(), Arc::new(NoRaftObserver))
     }
 
-    /// As [`Self::new`]; passes the disk levels that peers report to `space`, and their response times to `observer`.
+    /// Like [`Self::new`], but `space` receives the peers' levels of free disk space, and `observer` receives their
+    /// response times.
     pub fn with_observer(
         sockets: Arc<dyn Sockets>,
         tls: PeerTls,
@@ -76,7 +77,7 @@ impl Peers {
         self.shared.observer.peer_answered(name, seconds);
     }
 
-    /// Records the disk level that the member `name` reported.
+    /// Records the level of free disk space that the member `name` reported.
     pub(super) fn heard_space(&self, node: NodeId, name: &str, level: Level) {
         self.shared.space.heard(node, name, level);
     }
@@ -125,8 +126,8 @@ impl Peers {
     }
 
     /// Whether no process listens at any known address of a node: the host refuses the connection or no longer exists
-    /// (a deleted container, for example). False on timeout. If the node accepts the connection, the TLS handshake is
-    /// completed. Otherwise that node would count a failed handshake.
+    /// (a deleted container, for example). False on timeout. If the node accepts the connection, this function
+    /// completes the TLS handshake, so that the node does not count a failed handshake.
     pub async fn refuses_connections(&self, node: NodeId, limit: Duration) -> bool {
         let Ok(peer) = self.get(node) else { return false };
         let tls = &self.shared.tls;
@@ -160,13 +161,13 @@ impl Peers {
     ) -> Result<NodeStatus, PeerError> {
         let addresses = Arc::new(Addresses::new(info));
         let channels = PeerChannels::new(&self.shared.sockets, &self.shared.tls, node, &addresses)
-            .expect("PeerTls was only made for a cluster id that forms DNS names");
+            .expect("PeerTls has checked that the cluster id is valid in DNS names");
         let mut client = channels.forward;
         let reply = answer(node, deadline, client.status(proto::StatusRequest {})).await?;
         Ok(reply.into())
     }
 
-    /// Asks a node that is waiting to join to start participating in the cluster.
+    /// Tells a new, waiting node to start participating in the cluster.
     pub async fn join(&self, node: NodeId, deadline: Instant) -> Result<(), PeerError> {
         let mut client = self.forward_client(node)?;
         answer(node, deadline, client.join(proto::JoinRequest {})).await?;
@@ -199,7 +200,7 @@ impl Peers {
         reply.map_err(|error| ChangeError::Unknown(error.to_string()))?.into_result()
     }
 
-    /// A client for a node that has responded. A failure at this stage means that nothing was changed.
+    /// Checks that the node responds, then returns its client. If this fails, the change was never sent.
     async fn connected(&self, node: NodeId, deadline: Instant) -> Result<PeerConnection, ChangeError> {
         let not_done = |error: PeerError| ChangeError::NotDone(error.to_string());
         self.status(node, deadline.min(Instant::now() + CONNECT_TIMEOUT)).await.map_err(not_done)?;
@@ -233,7 +234,7 @@ impl Peers {
         }
         let addresses = Arc::new(Addresses::new(info));
         let channels = PeerChannels::new(&self.shared.sockets, &self.shared.tls, node_id, &addresses)
-            .expect("PeerTls was only made for a cluster id that forms DNS names");
+            .expect("PeerTls has checked that the cluster id is valid in DNS names");
         let peer = PeerEntry {
             addresses,
             channels: channels.clone(),

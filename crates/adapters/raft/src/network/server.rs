@@ -34,7 +34,6 @@ use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 /// Grace period for open connections after a shutdown request.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(2);
 
-/// The configuration of the peer service.
 #[derive(Clone, Debug)]
 pub struct PeerServiceConfig {
     /// The directory for incoming snapshots.
@@ -99,8 +98,8 @@ where
         }
     }
 
-    /// As [`Self::admit`]; also refuses a removed node. Ignoring the messages of former members does not affect the
-    /// safety of Raft.
+    /// Fails if this node does not participate yet, or if the sender was removed from the cluster. Ignoring the
+    /// messages of former members does not affect the safety of Raft.
     fn admit_member(&self, sender: Sender) -> Result<(), Status> {
         self.admit()?;
         if self.handler.was_removed(sender.0) {
@@ -164,7 +163,7 @@ fn stopped(cause: &impl std::error::Error) -> Status {
     Status::unavailable(cause.to_string())
 }
 
-/// Checks that the vote in a message is the sender's own.
+/// Checks that the vote in a message names the sender of the message.
 fn own_vote(sender: Sender, vote: Option<&proto::Vote>) -> Result<(), Status> {
     let vote = required(vote, "vote").map_err(|cause| nonsense(&cause))?;
     sender.must_be(vote.node_id)

@@ -73,8 +73,8 @@ impl SnapshotFile {
         self.written_for(None, &CancellationToken::new())
     }
 
-    /// As [`Self::written`], but the file may omit the history up to `start`. Fails with `Interrupted` when `cancelled`
-    /// is cancelled.
+    /// As [`Self::written`], but the file may omit the history up to `start`. Fails with `Interrupted` if the token is
+    /// cancelled.
     pub fn written_for(
         mut self,
         start: Option<DeltaStart>,
@@ -86,7 +86,7 @@ impl SnapshotFile {
         }
     }
 
-    /// Opens the described file for reading from its start.
+    /// Opens the file for reading from its start.
     pub fn reader(&self) -> io::Result<File> {
         let Some(open) = &self.open else { return File::open(&self.path) };
         let mut file = open.try_clone()?;

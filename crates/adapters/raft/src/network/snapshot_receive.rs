@@ -1,5 +1,5 @@
-//! Receives a snapshot into a temporary file, one at a time. Checks every chunk and the total length; the
-//! state machine checks the content.
+//! Receives snapshots into temporary files, one snapshot at a time. Checks every chunk and the total length; the state
+//! machine checks the content.
 
 use std::fs::File;
 use std::io::{self, Write as _};

@@ -82,8 +82,8 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
-    // The member now needs the log entries after the snapshot. Keep those entries for an extra period equal to the
-    // duration of the transfer.
+    // The member now needs the log entries after the snapshot. Delay the purge of those entries by as long as the
+    // transfer took.
     let took = began.elapsed();
     tokio::spawn(async move {
         tokio::time::sleep(took).await;
@@ -92,7 +92,7 @@ pub(super) async fn send(
     Ok(Some(vote.into()))
 }
 
-/// The last change that a member has, where a delta would start; `None` if the member cannot install a delta.
+/// The member's last change, after which a delta snapshot would start; `None` if the member cannot install a delta.
 fn delta_start(status: &StatusReply) -> Option<DeltaStart> {
     let audit_head = Digest(status.audit_head[..].try_into().ok()?);
     (status.format_version_max >= DELTAS_VERSION)
@@ -152,7 +152,7 @@ async fn feed(
     }
 }
 
-/// The next chunk, and the file; the chunk is empty at the end.
+/// Reads the next chunk, and returns it with the file. An empty chunk marks the end of the file.
 fn read_chunk(mut file: File) -> io::Result<(File, Bytes)> {
     let mut data = Vec::with_capacity(SNAPSHOT_CHUNK_BYTES);
     (&mut file).take(SNAPSHOT_CHUNK_BYTES as u64).read_to_end(&mut data)?;

@@ -20,14 +20,12 @@ pub trait SocketListener: fmt::Debug + Send + Sync {
     /// Accepts a connection; returns it with the address of the client.
     async fn accept(&self) -> io::Result<(Box<dyn Socket>, SocketAddr)>;
 
-    /// The bound address.
     fn local_addr(&self) -> io::Result<SocketAddr>;
 }
 
 /// Creates listeners and connections.
 #[async_trait]
 pub trait Sockets: fmt::Debug + Send + Sync {
-    /// Binds a port.
     async fn bind(&self, addr: SocketAddr) -> io::Result<Box<dyn SocketListener>>;
 
     /// Connects to `host:port`. The error has the kind `NotFound` if the host has no address.

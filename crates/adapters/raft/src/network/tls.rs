@@ -1,5 +1,5 @@
-//! Mutual TLS between nodes: only TLS 1.3, only the cluster's own CAs, one DNS name for each member. The crypto
-//! provider is given explicitly, without a process-wide default.
+//! Mutual TLS between nodes: only TLS 1.3, only the cluster's own CAs, one DNS name for each member. The rustls crypto
+//! provider is passed explicitly; the process-wide default is not used.
 
 use std::sync::Arc;
 
@@ -52,7 +52,8 @@ pub fn peer_dns_name(cluster_id: &str, member: &str) -> String {
     format!("{member}.{cluster_id}.guardian.internal")
 }
 
-/// The DNS name in older certificates, which name the node id instead of the member. They are still accepted.
+/// The DNS name in older certificates, which name the node id instead of the member. Such certificates are still
+/// accepted.
 pub(super) fn node_dns_name(cluster_id: &str, node_id: NodeId) -> String {
     peer_dns_name(cluster_id, &node_label(node_id))
 }
@@ -74,7 +75,7 @@ pub(super) fn certificate_names(
     webpki::EndEntityCert::try_from(certificate)?.verify_is_valid_for_subject_name(name)
 }
 
-/// The member that credentials are for.
+/// The member to which a set of TLS credentials belongs.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct PeerIdentity {
     pub cluster_id: String,
@@ -84,7 +85,7 @@ pub struct PeerIdentity {
     pub node_id: NodeId,
 }
 
-/// The TLS credentials of a node for its peers. Clones share them, so [`Self::replace`] affects all clones.
+/// The TLS credentials of a node for its peers. Clones share the credentials, so [`Self::replace`] affects all clones.
 #[derive(Clone, Debug)]
 pub struct PeerTls {
     own: PeerIdentity,

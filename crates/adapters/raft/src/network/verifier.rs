@@ -15,7 +15,8 @@ pub(super) struct MemberVerifier {
 }
 
 impl MemberVerifier {
-    /// `inner` verifies the chain and a name. `by_id` is the other accepted name.
+    /// `inner` verifies the chain and the DNS name. `by_id` is the DNS name with the node id, which is tried if the
+    /// member name does not match.
     pub(super) fn new(inner: Arc<WebPkiServerVerifier>, by_id: ServerName<'static>) -> Self {
         Self { inner, by_id }
     }

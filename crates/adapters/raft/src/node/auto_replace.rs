@@ -3,7 +3,7 @@
 //! A node with a new data folder gets a new id and waits to join. The node's certificate proves its member name.
 //!
 //! All nodes watch the members, not only the leader. If the leader fails after it has removed a member, the next leader
-//! adds the new node.
+//! must know that member in order to add its replacement.
 
 use super::by_name::add;
 use super::{NodeState, RaftNode};
@@ -22,12 +22,12 @@ use tokio::time::{Instant, sleep};
 const INTERVAL_MAX: Duration = Duration::from_secs(10);
 /// Time limit for the responses of the members.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
-/// The request id under which the audit records a replacement.
+/// The request id in the audit records of a replacement.
 const REQUEST: &str = "auto-replace";
 
 impl RaftNode {
-    /// While this node is the leader, replaces each member that has not responded for `after`, if a new node with the
-    /// same name and address is waiting to join. Never returns.
+    /// While this node is the leader, replaces each member that has not responded for the duration `after`. A new node
+    /// with the same name and address must be waiting to join. Never returns.
     pub async fn replace_lost_members(&self, after: Duration) {
         let interval = (after / 4).min(INTERVAL_MAX);
         let mut silent = SilentMembers::default();
@@ -56,8 +56,8 @@ impl SilentMembers {
         !self.0.is_empty()
     }
 
-    /// Polls the other members. While no leader is known, their state counts as unknown, because this node itself may
-    /// be disconnected.
+    /// Polls the other members. While no leader is known, the state of the members counts as unknown, because this node
+    /// itself may be disconnected.
     pub(super) async fn watch(&mut self, shared: &NodeState) {
         if !shared.knows_leader() {
             return;
@@ -83,8 +83,8 @@ impl SilentMembers {
         }
     }
 
-    /// Starts or resumes replacing each member that has not responded for `after`. Does nothing unless this node is the
-    /// leader.
+    /// Starts or resumes replacing each member that has not responded for the duration `after`. Does nothing unless
+    /// this node is the leader.
     pub(super) async fn replace(&mut self, shared: &Arc<NodeState>, after: Duration) {
         if !shared.raft.is_leader() {
             return;
@@ -156,7 +156,7 @@ async fn remove(
     tracing::warn!(
         member = name,
         node_id = lost,
-        "removed a member that lost its disk: its new node is added"
+        "removed a member that lost its disk: adding its replacement"
     );
     Ok(())
 }

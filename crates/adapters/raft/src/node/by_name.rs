@@ -55,7 +55,7 @@ impl NamedMembers {
     }
 }
 
-/// Forms or joins the cluster. Returns when this node participates.
+/// Forms or joins the cluster. Returns once this node participates in the cluster.
 pub(super) async fn form(
     shared: &Arc<NodeState>,
     mut identity: DataFolder,
@@ -71,8 +71,8 @@ pub(super) async fn form(
                 "api_url": api_url });
             tracing::warn!(
                 %member,
-                "the cluster exists, and this node's data folder is new: remove the member that had this name before, \
-                 if any, and add this one"
+                "the cluster exists, and this node's data folder is new: remove the previous member \
+                 with this name, if there is one, and add this node"
             );
             return wait_to_join(shared, &mut identity, &[], &mut invitations).await;
         }
@@ -98,9 +98,7 @@ pub(super) async fn form(
 
 /// After this node has restored a backup, adds each of the other initial members as soon as that member is running.
 async fn add_all(shared: &Arc<NodeState>, others: &[PeerInfo]) {
-    tracing::info!(
-        "the state of this node is from a backup: the other initial members are added as they start"
-    );
+    tracing::info!("this node was restored from a backup: adding the other initial members as they start");
     for info in others {
         while let Err(error) = add(shared, info, false, "restore").await {
             tracing::debug!(member = info.name, %error, "member not added yet: retrying");
@@ -151,10 +149,10 @@ async fn cluster_exists(shared: &NodeState, others: &[PeerInfo]) -> bool {
     }
 }
 
-/// The other members by their current ids; `None` unless all of them participate.
+/// The other members, by their current ids; `None` if any of them does not participate yet.
 async fn participants(shared: &NodeState, others: &[PeerInfo]) -> Option<BTreeMap<NodeId, PeerInfo>> {
     let answers = ask(shared, others).await;
-    // A member that already has state was restored from a backup, and will add this node.
+    // If a member already has state, it was restored from a backup. That member will add this node.
     let is_new = |status: &NodeStatus| status.takes_part && status.revision == 0;
     let id = |status: Option<NodeStatus>| status.filter(is_new).map(|status| status.node_id);
     answers.into_iter().zip(others).map(|(status, info)| Some((id(status)?, info.clone()))).collect()

@@ -40,13 +40,13 @@ pub struct NodeConfig {
     pub members: Vec<NodeMember>,
     /// The other initial members, if the settings contain only their names. `members` then contains only this node.
     pub named_members: Vec<PeerInfo>,
-    /// Whether a new data folder waits to join an existing cluster, instead of forming one.
+    /// Whether a node with a new data folder waits to join an existing cluster, instead of forming a new cluster.
     pub join: bool,
     /// The first administrator key, without its secret.
     pub admin_key: NewApiKey,
     /// Number of log entries between two snapshots.
     pub snapshot_every_entries: u64,
-    /// Size of commands between two snapshots, in bytes. A snapshot starts when either this limit or
+    /// Total size of the commands between two snapshots, in bytes. A snapshot starts when either this limit or
     /// `snapshot_every_entries` is reached.
     pub snapshot_every_bytes: u64,
     /// Rate limit for the large documents that one project writes through this node, in bytes per second; 0 means
@@ -56,7 +56,7 @@ pub struct NodeConfig {
     pub cache_bytes: usize,
     /// The limits of disk space.
     pub space: SpaceLimits,
-    /// The clock for stamping commands while this node is the leader.
+    /// The clock for the timestamps of commands while this node is the leader.
     pub clock: Arc<dyn Clock>,
     /// Receives metrics.
     pub observer: Arc<dyn Observer>,

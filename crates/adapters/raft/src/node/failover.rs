@@ -4,12 +4,13 @@
 //! that the leader's append stream has ended. If the leader's address also refuses connections or no longer exists, the
 //! follower ends the leader's lease and starts an election.
 //!
-//! - It is an ordinary election: pre-vote, a higher term, the check of the log, a majority, and a vote on disk.
+//! - The election is an ordinary Raft election: it needs a pre-vote, a higher term, an up-to-date log, a majority, and
+//!   votes stored on disk.
 //! - It is harmless if one node wrongly suspects a crash: the other nodes refuse the pre-vote while their own leader
 //!   lease is valid.
 //! - Reads do not depend on the lease. A read asks the leader, which confirms its leadership with a majority.
 //!
-//! A machine that vanishes closes no connections; this case is left to the election timeout.
+//! A machine that loses power or its network closes no connections. The election timeout handles that case.
 
 use super::NodeState;
 use crate::type_config::{NodeId, Vote};
@@ -32,7 +33,7 @@ const PROBES: u32 = 4;
 const PROBE_PAUSE: Duration = Duration::from_millis(15);
 /// Time limit for one attempt.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(100);
-/// Delay between the elections of the surviving nodes. They start in the order of their ids, to avoid a split vote.
+/// The surviving nodes start their elections this far apart, in the order of their ids, to avoid a split vote.
 const STAGGER: Duration = Duration::from_millis(40);
 /// Maximum number of elections that a node starts. After that, the normal election timeout applies.
 const ROUNDS: u32 = 4;
@@ -88,7 +89,8 @@ async fn has_ended(shared: &NodeState, leader: NodeId) -> bool {
 
 /// Ends the lease of the leader, and starts elections until there is another leader.
 async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
-    // End the lease with a leadership transfer request. Its target is not this node, so openraft starts no election.
+    // End the lease with a leadership transfer request. The target of the request is not this node, so openraft starts
+    // no election.
     let end_lease = TransferLeaderRequest::new(vote, leader, None);
     if shared.raft.handle_transfer_leader(end_lease).await.is_err() {
         return;

@@ -17,10 +17,10 @@ use tokio_util::sync::CancellationToken;
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// Time limit for the responses of the others.
+/// Time limit for the responses of the other members.
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Runs until the node stops or was removed. `members` are those in the settings.
+/// Runs until the node stops or is removed. `members` lists the members in the settings.
 pub(super) async fn follow_members(
     shared: Arc<NodeState>,
     stop: CancellationToken,
@@ -90,7 +90,7 @@ pub(super) fn differences(stored: &StoredMembership, members: &[NodeMember]) -> 
     members.iter().filter_map(differing).flatten().collect()
 }
 
-/// Uses the addresses in the log, which are newer than those in the settings.
+/// Updates the peers' addresses from the stored membership, which is newer than the settings.
 fn learn(shared: &NodeState, stored: &StoredMembership, declared: &BTreeSet<NodeId>) {
     let mut known = declared.clone();
     for (id, info) in stored.membership().nodes().filter(|(id, _)| **id != shared.node_id) {
@@ -112,7 +112,7 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
         return Some(shared.node_id);
     }
     let silence_ms = shared.stale_for_ms().unwrap_or_else(|| shared.elapsed_ms());
-    // Silence is normal for the leader of a cluster with one voter, because it receives no messages.
+    // A leader that is the only voter receives no messages, so its lack of contact is normal.
     if silence_ms < LEADER_SILENCE_MS_MAX || shared.raft.is_leader() && shared.knows_leader() {
         return None;
     }

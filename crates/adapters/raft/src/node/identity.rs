@@ -1,9 +1,9 @@
 //! The identity of the data folder. Written on the first start, and checked on all later ones.
 //!
-//! A node id must never come back with an empty log, because it could vote twice in one term. So a new folder
-//! starts as *fresh* and does not participate. It becomes *ready* only before the cluster exists, when all declared
-//! members are fresh or ready. A fresh folder in an existing cluster means that a disk was lost and replaced; the node
-//! reports that and stops.
+//! A node must never restart under its old id with an empty log, because it could vote twice in one term. So a new
+//! folder starts as *fresh*, and its node does not participate. The folder becomes *ready* when all declared members
+//! respond and none reports an existing cluster, or when a leader asks the node to join. If an existing member has a
+//! fresh folder, its disk was lost and replaced; the node reports the loss and stops.
 //!
 //! A folder with a restored backup starts as *restored*. The other members must be new. The restored node becomes ready
 //! only after all of them are ready, and then copies its state to them.
@@ -80,14 +80,14 @@ pub enum DataFolderError {
         node: NodeId,
     },
     /// A newer release wrote the folder.
-    #[error("the data folder {dir} has format {found}, this program reads {FORMAT}")]
+    #[error("the data folder {dir} has format {found}, but this release reads format {FORMAT}")]
     Newer {
         dir: PathBuf,
         /// The format of the folder.
         found: u32,
     },
     /// A backup can only be restored into a new folder.
-    #[error("the data folder {0} is not empty: a restore needs a new one")]
+    #[error("the data folder {0} is not empty: a restore needs a new folder")]
     NotEmpty(PathBuf),
     /// The folder cannot be read or written.
     #[error("the data folder {dir} cannot be used")]

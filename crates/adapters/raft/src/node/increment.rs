@@ -1,4 +1,4 @@
-//! Increments for continuous backups, generated as a stream.
+//! Streams increments for continuous backups. An increment is a file with the log entries after a backup.
 
 use super::{NodeState, RaftNode};
 use crate::store::increment::IncrementWriter;
@@ -30,8 +30,8 @@ impl RaftNode {
         self.shared.store.published().position()
     }
 
-    /// Whether a position is in the part of the cluster's history that this node has applied. After a recovery from a
-    /// lost majority, the history no longer contains the lost changes.
+    /// Whether the history that this node has applied contains the position. After a recovery from quorum loss, the
+    /// history no longer contains the lost changes.
     pub fn has_position(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         is_in_history(&self.shared.store.published(), position)
     }

@@ -23,9 +23,7 @@ pub(super) type JoinReply = oneshot::Sender<Result<(), String>>;
 
 /// The id belonged to a removed member.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "this node's id was removed from the cluster, as member {0} says, and is never used again: use a new id"
-)]
+#[error("member {0} reports that this node's id was removed from the cluster permanently: use a new id")]
 struct RemovedId(u64);
 
 /// Waits for the leader's join request, and then marks the data folder as ready.
@@ -44,7 +42,7 @@ pub(super) async fn wait_to_join(
         };
         let Some(answer) = invited else { continue };
         if let Err(error) = check_new(shared, declared).await {
-            // The leader may have stopped waiting. This node logs the reason too.
+            // The leader may have stopped waiting for the reply. The error is not lost, because this node logs it too.
             let _gone = answer.send(Err(error.to_string()));
             return Err(error);
         }

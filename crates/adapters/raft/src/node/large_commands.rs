@@ -17,7 +17,7 @@ const BURST: Duration = Duration::from_secs(1);
 const PROJECT_KIB_MAX: usize = 16 * 1024;
 /// Maximum total size of waiting and running large commands of all projects on this node, in KiB.
 const NODE_KIB_MAX: usize = 128 * 1024;
-/// Idle projects are removed when more than this number of projects are tracked.
+/// When the number of tracked projects exceeds this limit, the queues of idle projects are removed.
 const PROJECTS_KEPT: usize = 1024;
 
 /// The queues of all projects that write large documents through this node.
@@ -152,7 +152,7 @@ mod tests {
         let large = LargeCommands::new(1_000_000);
         tokio::time::advance(BURST).await;
         let (one, other) = (put("one", 500_000), put("other", 500_000));
-        // A burst of one second passes immediately; then the rate limit applies.
+        // One second's worth of bytes passes immediately; then the rate limit applies.
         assert_eq!(waits(&large, &one).await, Some(0));
         assert_eq!(waits(&large, &one).await, Some(0));
         assert_eq!(waits(&large, &one).await, Some(0));

@@ -79,8 +79,8 @@ pub(super) fn spawn(
     tasks.spawn(follow_leader(shared.clone(), stop.clone(), config.on_fatal));
 }
 
-/// Waits until all members are present or a leader asks this node to join. Initialises the cluster if this
-/// node is the first of the members, and bootstraps its state.
+/// Waits until all members are present or a leader asks this node to join. The member with the lowest id then
+/// initialises the cluster, and the leader bootstraps the replicated state.
 async fn form(
     shared: Arc<NodeState>,
     mut identity: DataFolder,
@@ -110,7 +110,8 @@ async fn form(
     shared.ready.store(true, Ordering::Release);
     while first && !shared.is_initialized() {
         let seen = look(&shared, &members).await;
-        // A member that already has state was restored from a backup, and already has the membership.
+        // If a member already has state, it was restored from a backup. That state includes the membership, so the
+        // cluster must not be initialised again.
         if seen.all(|status| status.takes_part && status.revision == 0) {
             // Only fails if the cluster is already initialised.
             if let Err(error) = shared.raft.initialize(declared(&members)).await {
@@ -149,7 +150,7 @@ async fn wait_for_new_members(
     identity: &mut DataFolder,
     members: &[NodeMember],
 ) -> io::Result<()> {
-    tracing::info!("waiting for the other members: the state of this node is from a backup");
+    tracing::info!("waiting for the other members: this node was restored from a backup");
     loop {
         let seen = look(shared, members).await;
         if let Some(id) = seen.first(|status| status.initialized || status.revision > 0) {
@@ -257,7 +258,8 @@ async fn wake_followers(shared: Arc<NodeState>, stop: CancellationToken) {
     stop.run_until_cancelled(waking).await;
 }
 
-/// Writes a checkpoint if there is enough disk space. A delay is safe, because the log contains all changes.
+/// Writes a checkpoint if there is enough disk space. Postponing a checkpoint is safe, because the log contains all
+/// changes.
 async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
     let (store, space, observer) = (shared.store.clone(), shared.space.clone(), shared.observer.clone());
     disk::blocking(move || {
@@ -351,7 +353,7 @@ impl RaftNode {
         transfer_to(shared, target).await;
         shared.forwarded.close();
         if timeout(PROPOSE_TIMEOUT, shared.forwarded.wait()).await.is_err() {
-            tracing::warn!("proposals of other nodes have no outcome yet");
+            tracing::warn!("timed out waiting for the outcomes of forwarded proposals");
         }
         tokio::time::sleep(HAND_OVER_LINGER).await;
     }

@@ -1,4 +1,4 @@
-//! Reads the log of any platform, for continuous backups.
+//! Reads the Raft log, real or simulated, for continuous backups.
 
 use crate::type_config::{LogEntry, TypeConfig};
 use async_trait::async_trait;
@@ -6,7 +6,6 @@ use openraft::RaftLogReader;
 use std::io;
 use tokio::sync::Mutex;
 
-/// Reads log entries.
 #[async_trait]
 pub(crate) trait LogEntries: Send + Sync {
     /// The entries in `from..end`, or a prefix of that range; at least one entry if the log has any in that range.

@@ -1,8 +1,8 @@
-//! Membership changes on the leader: one at a time, each in repeatable steps.
+//! Membership changes on the leader. They run one at a time, and each step is safe to repeat.
 //!
-//! First the replicated state decides who may join or must leave, then openraft changes the membership. If a change is
-//! interrupted between these two steps, the leader finishes it, either in the background or when the request is
-//! retried.
+//! A change has two steps. First, a command records in the replicated state that a node is *admitted* (may join) or
+//! *retired* (must leave). Then openraft changes the membership. If a change is interrupted between these steps, the
+//! leader finishes the change, either in the background or when the request is retried.
 
 mod admit;
 mod finish;
@@ -29,11 +29,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
-/// Time limit for one change on the leader; shorter than that of a client request.
+/// Time limit for one change on the leader; shorter than the time limit of a client request.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(8);
 /// Maximum wait for another change to finish.
 const TURN_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time limit for a response of a member to the leader.
+/// How long the leader waits for a member's response.
 const MEET_TIMEOUT: Duration = Duration::from_secs(1);
 
 fn refused(fault: MemberFault, detail: impl Into<String>) -> ChangeError {
@@ -84,9 +84,9 @@ pub(super) async fn hand_over_here(
     let stored = change.membership().await?;
     let voters: Vec<NodeId> = stored.membership().voter_ids().collect();
     if let Some(to) = to.filter(|to| !voters.contains(to)) {
-        return Err(refused(MemberFault::NotFound, format!("no member with a vote has the id {to}")));
+        return Err(refused(MemberFault::NotFound, format!("no voter has the id {to}")));
     }
-    let none = || refused(MemberFault::NoSuccessor, "there is no other member with a vote");
+    let none = || refused(MemberFault::NoSuccessor, "there is no other voter");
     let target = to.or_else(|| successor(shared, &voters)).ok_or_else(none)?;
     let soon = deadline.min(Instant::now() + MEET_TIMEOUT);
     if let Err(error) = shared.peers.status(target, soon).await {
@@ -97,7 +97,7 @@ pub(super) async fn hand_over_here(
         Some(leader) => done(leader, true),
         None => Err(refused(
             MemberFault::NoSuccessor,
-            format!("member {target} is not the leader yet; an election decides"),
+            format!("member {target} is not the leader yet; an election will choose the leader"),
         )),
     }
 }
@@ -122,13 +122,13 @@ impl MembershipChange<'_> {
             }
             Command::RetireMember { id } => self.retire(id).await,
             Command::UpdateMember { member } => self.update(&member).await,
-            _ => Err(refused(MemberFault::NotFound, "the command changes no member")),
+            _ => Err(refused(MemberFault::NotFound, "the command is not a membership change")),
         }
     }
 
     async fn turn(&self) -> Result<tokio::sync::MutexGuard<'_, ()>, ChangeError> {
         let turn = timeout_at(Instant::now() + TURN_TIMEOUT, self.shared.changing.lock()).await;
-        turn.map_err(|_| refused(MemberFault::Busy, "another change to the members is under way"))
+        turn.map_err(|_| refused(MemberFault::Busy, "another membership change is in progress"))
     }
 
     /// Checks that this node is the leader and has applied all acknowledged writes.
@@ -180,7 +180,7 @@ impl MembershipChange<'_> {
         }
         let moves = id != shared.node_id && known.peer_addr != info.peer_addr;
         if moves && !self.status_at(id, &info).await?.takes_part {
-            let detail = format!("member {id} answers at {}, but its disk is new", info.peer_addr);
+            let detail = format!("member {id} responds at {}, but has lost its data", info.peer_addr);
             return Err(refused(MemberFault::NotJoining, detail));
         }
         let revision = self.decide().await?;
@@ -219,7 +219,7 @@ impl MembershipChange<'_> {
         Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
-    /// The newest changes that the replicated state has accepted.
+    /// The latest admission and removal that the replicated state has recorded.
     fn recorded(&self) -> MemberChanges {
         self.shared.store.published().state.header().member_changes.clone()
     }
@@ -249,7 +249,7 @@ impl MembershipChange<'_> {
             return Ok(());
         }
         let target = successor(shared, &answering);
-        let target = target.ok_or_else(|| refused(MemberFault::LastVoter, "no other member has a vote"))?;
+        let target = target.ok_or_else(|| refused(MemberFault::LastVoter, "there is no other voter"))?;
         transfer_to(shared, target).await;
         Err(ChangeError::NotDone(
             "the leadership was transferred first; the new leader removes the member".to_owned(),
@@ -273,7 +273,7 @@ impl MembershipChange<'_> {
         if rest.is_empty() {
             return Err(refused(
                 MemberFault::LastVoter,
-                format!("member {id} is the last one with a vote: add another first"),
+                format!("member {id} is the last voter: add another voter first"),
             ));
         }
         let by = self.deadline.min(Instant::now() + MEET_TIMEOUT);
@@ -322,7 +322,7 @@ impl MembershipChange<'_> {
                 Err(refused(MemberFault::Busy, error.to_string()))
             }
             Ok(Err(error)) => Err(ChangeError::Unknown(error.to_string())),
-            Err(_) => Err(ChangeError::Unknown("no majority answered in time".to_owned())),
+            Err(_) => Err(ChangeError::Unknown("no majority responded in time".to_owned())),
         }
     }
 

@@ -54,7 +54,7 @@ fn rejected(outcome: &[u8]) -> MembershipError {
     match decode_outcome(outcome) {
         Ok(Outcome::Rejected { rejection, .. }) => MembershipError::Rejected(rejection),
         Ok(Outcome::Accepted { .. } | Outcome::Replayed { .. }) => {
-            ConsensusError::Failed(io::Error::other("a refusal with an accepted outcome").into()).into()
+            ConsensusError::Failed(io::Error::other("a refusal contains an accepted outcome").into()).into()
         }
         Err(error) => ConsensusError::Failed(error.into()).into(),
     }
@@ -70,7 +70,7 @@ impl NodeState {
         self.ask_leader(&Question::MembershipChange(payload.into())).await
     }
 
-    /// Sends the request to the leader. Retries if nothing was done because there was no leader.
+    /// Sends the request to the leader. Retries if the request had no effect because there was no leader.
     async fn ask_leader(self: &Arc<Self>, question: &Question) -> Result<MembershipReceipt, MembershipError> {
         let deadline = Instant::now() + CHANGE_TIMEOUT;
         while let Some(leader) = self.leader_by(deadline).await {

@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 /// The names of the members that did not respond to the latest status request. Requests are sent only while the cluster
-/// forms and while this node hears from no leader.
+/// forms or while this node has no contact with a leader.
 #[derive(Debug, Default)]
 pub(super) struct MissingMembers(Mutex<Vec<String>>);
 
@@ -12,7 +12,6 @@ impl MissingMembers {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Replaces the names.
     pub(super) fn set(&self, names: Vec<String>) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = names;
     }

@@ -54,7 +54,7 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// A running node. Implements the application's ports of the replicated state.
+/// A running node. Implements the ports through which the application uses the replicated state.
 pub struct RaftNode {
     shared: Arc<NodeState>,
     barrier: Barrier,

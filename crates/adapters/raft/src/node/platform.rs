@@ -30,7 +30,7 @@ pub trait Platform: Send + Sync {
     }
 }
 
-/// The platform of this machine.
+/// The real platform: this machine's disk and TCP.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Machine;
 

@@ -1,7 +1,7 @@
 //! Proposes commands in batches, one batch at a time. Commands that arrive meanwhile go into the next batch.
 //!
-//! A whole batch needs no more messages, flushes and thread switches than a single command. A command that arrives
-//! while no batch is under way does not wait.
+//! A whole batch needs no more messages, flushes and thread switches than a single command. If no batch is in progress,
+//! a command is proposed immediately.
 
 use crate::state_machine::StateMachine;
 use crate::type_config::{Payload, TypeConfig};
@@ -128,7 +128,8 @@ async fn propose_batch(raft: Raft<TypeConfig, StateMachine>, batch: Vec<PendingP
             Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                 Err(LocalError::NotProposed(format!("this node is not the leader ({:?})", forward.reason)))
             }
-            // Another leader's log replaced the entry here. That leader may still commit the entry.
+            // A new leader overwrote the entry in this node's log. Another node may have a copy, which can still be
+            // committed.
             Some(Ok(Err(error))) => Err(LocalError::Unknown(error.to_string())),
             Some(Err(error)) => Err(LocalError::Unknown(error.to_string())),
             None => Err(LocalError::Unknown("the node is stopping".to_owned())),
@@ -146,8 +147,8 @@ mod tests {
     use tokio::sync::mpsc;
     use tokio::time::sleep;
 
-    /// Fake batches that each last `takes` and echo each command as its outcome. The channel receives the start time
-    /// and size of each batch.
+    /// A queue with fake batches. Each batch runs for the duration `takes`, and returns each command as its own
+    /// outcome. The channel receives the start time and size of each batch.
     fn batches(takes: Duration) -> (Arc<ProposalBatches>, mpsc::Receiver<(Duration, usize)>) {
         let (started, starts) = mpsc::channel(16);
         let began = Instant::now();
@@ -163,7 +164,7 @@ mod tests {
         (batches, starts)
     }
 
-    /// Proposes these commands at once and checks that each gets its own outcome.
+    /// Proposes these commands concurrently and checks that each gets its own outcome.
     async fn propose(batches: &Arc<ProposalBatches>, commands: Range<u8>) {
         let deadline = Instant::now() + Duration::from_secs(5);
         let proposals = commands.map(|n| async move {

@@ -113,8 +113,8 @@ impl NodeState {
         }
     }
 
-    /// Completes when a request sent to `leader` now should be abandoned: at `deadline`, or when `leader` has been
-    /// replaced and has not responded. The second case is needed because a machine that vanishes does not close its
+    /// Completes when it is time to abandon a request to `leader`: at `deadline`, or once `leader` has been
+    /// replaced. The second case is needed because a machine that loses power or its network does not close its
     /// connections.
     pub(super) async fn leader_lost(&self, leader: NodeId, deadline: Instant) {
         tokio::time::sleep_until(deadline.min(Instant::now() + FORMER_LEADER_WAIT)).await;

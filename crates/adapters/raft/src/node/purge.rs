@@ -1,7 +1,8 @@
 //! Purges the log, by the number of its entries and by their size. A few entries with large documents can fill a disk.
 //!
-//! openraft's own purge policy counts only entries, and is turned off. A purge by size may have to wait for a slow
-//! follower. Meanwhile, that policy could lower the index to purge up to, which would fail an assertion in openraft.
+//! openraft's own purge policy counts only entries. It is turned off, because it conflicts with purging by size: while
+//! a purge by size waits for a slow follower, the policy could lower the target index of the purge. That would fail an
+//! assertion in openraft.
 
 use super::config::NodeConfig;
 use super::{NodeState, StoredBytes};
@@ -19,8 +20,8 @@ const INTERVAL: Duration = Duration::from_millis(500);
 const FILES_BYTES: u64 = 2 * LOG_FILE_BYTES_MAX as u64;
 /// Time limit for openraft to learn of a snapshot that was built.
 const SNAPSHOT_WAIT: Duration = Duration::from_secs(10);
-/// Number of log entries that are kept for followers, unless the snapshot interval is shorter. A follower that is
-/// further behind needs a snapshot file.
+/// Maximum number of log entries that are kept for followers; fewer are kept if the snapshot interval is shorter. A
+/// follower that is further behind needs a snapshot file.
 const LOG_KEPT_ENTRIES: u64 = 100_000;
 
 /// Starts the tasks that purge the log.
@@ -107,7 +108,7 @@ async fn snapshot_after_start(shared: &NodeState) -> Option<u64> {
     }
 }
 
-/// The indexes of the last applied entry and of the last one in a snapshot.
+/// The index of the last applied entry, and the index of the last entry that a snapshot covers.
 fn positions(shared: &NodeState) -> (Option<u64>, Option<u64>) {
     let metrics = shared.raft.metrics();
     let now = metrics.borrow_watched();
@@ -144,7 +145,7 @@ mod tests {
             log = if is_due(applied, log, LIMIT) { applied } else { log + applied };
             assert!(log <= 3 * LIMIT, "{log} bytes");
         }
-        assert!(!is_due(LIMIT - 1, 2 * LIMIT, LIMIT), "a follower may need them");
+        assert!(!is_due(LIMIT - 1, 2 * LIMIT, LIMIT), "a follower may need the entries");
         assert!(is_due(LIMIT, 0, LIMIT));
     }
 }

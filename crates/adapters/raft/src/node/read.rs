@@ -51,14 +51,14 @@ async fn planted(mut freshness: Freshness) -> Freshness {
         freshness.consistency = Consistency::Stale;
     }
     if is(Fault::NoMinimum) && freshness.min_revision.take().is_some() {
-        // A caller that repeats the read until the revision exists must let the virtual time advance.
+        // The caller may repeat the read until the revision exists. Sleep, so that virtual time advances in that loop.
         tokio::time::sleep(std::time::Duration::from_millis(1)).await;
     }
     freshness
 }
 
 impl RaftNode {
-    /// Waits up to 3 s until a restarted node has the changes that it missed. Does not wait for an election.
+    /// Waits up to 3 s until a restarted node has received the changes that it missed. Does not wait for an election.
     pub async fn catch_up(&self) {
         let (shared, deadline) = (&self.shared, Instant::now() + CATCH_UP_TIMEOUT);
         // The second round gets the changes that were committed during the first.

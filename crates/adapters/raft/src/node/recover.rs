@@ -1,8 +1,8 @@
-//! Recovery after the loss of a majority: the data of one member becomes the whole cluster.
+//! Recovery after the loss of a majority: one surviving member becomes a single-node cluster with its own data.
 //!
-//! The node must be stopped. Recovery only appends to the log: a membership with only this node, a command that skips
-//! the revisions of lost changes, and the removal of every other member. When the node starts, it elects itself and
-//! commits its whole log.
+//! The node must be stopped. Recovery only appends entries to the log: a membership with only this node, a command that
+//! skips the revisions of lost changes, and the removal of every other member. When the node starts, it elects itself
+//! and commits its whole log.
 
 use super::identity::DataFolder;
 use super::start::{LOG_FOLDER, NodeError, SNAPSHOTS_FOLDER};
@@ -105,7 +105,8 @@ impl Survivor {
         let published = store.published();
         let membership = published.marker.membership.membership().clone();
         let own = membership.get_node(&config.node_id).cloned();
-        let own = own.ok_or_else(|| invalid("the node was removed from the cluster, so its data is old"))?;
+        let own =
+            own.ok_or_else(|| invalid("the node was removed from the cluster, so its data is outdated"))?;
         Ok(Self {
             state: published.state.clone(),
             unconfirmed: last.index.saturating_sub(confirmed.map_or(0, |log_id| log_id.index)),
@@ -157,7 +158,8 @@ impl Survivor {
         futures::future::join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// Makes the node the only member. The ids of the others are never used again. `now` is the time of the change.
+    /// Makes the node the only member. The ids of the other members are never used again. `now` is the time of the
+    /// change.
     pub async fn make_sole_member(mut self, now: Timestamp) -> Result<(), NodeError> {
         self.append(now).await.map_err(NodeError::io("the log cannot be written"))
     }
@@ -183,7 +185,8 @@ impl Survivor {
         Ok(())
     }
 
-    /// After a power failure the log may lag the state. As in a normal start, the log then resumes after the state.
+    /// After a power failure the log may end before the last applied entry of the state. As in a normal start, the log
+    /// then resumes after the state.
     async fn close_gap(&mut self) -> io::Result<()> {
         if self.log.get_log_state().await?.last_log_id >= Some(self.last) {
             return Ok(());
@@ -192,15 +195,16 @@ impl Survivor {
     }
 }
 
-/// Installs the current snapshot if it is newer than the state: this happens if the process exited during the
-/// installation. Unlike a normal start, keeps the file after a failure, because no leader can send it again.
+/// Installs the current snapshot if it is newer than the state, which means that an earlier installation was
+/// interrupted. If the installation fails, a normal start deletes the file. Recovery keeps the file, because no leader
+/// can send it again.
 fn install_newer_snapshot(config: &SurvivorConfig, store: &Store) -> io::Result<()> {
     let file = config.data_dir.join(SNAPSHOTS_FOLDER).join(CURRENT);
     let is_newer = snapshot::head(&file).is_ok_and(|(found, _)| found.marker.applied > store.persisted());
     if is_newer { store.install(&file) } else { Ok(()) }
 }
 
-/// Logs fatal errors, which are also returned.
+/// A handler that only logs fatal errors. The failing call also returns them.
 fn on_fatal() -> OnFatal {
     Arc::new(|error| tracing::error!(%error, "the data cannot be written"))
 }

@@ -20,7 +20,7 @@ pub struct RestoredMember {
     pub id: NodeId,
     /// Its data folder, which must be new.
     pub data_dir: PathBuf,
-    /// All initial members of the new cluster. The others copy the state from this one.
+    /// All initial members of the new cluster. The other members receive the state from the restored member.
     pub members: Vec<NodeMember>,
 }
 
@@ -52,8 +52,8 @@ pub fn restore_member(
     })
 }
 
-/// The position of the state in the log of the new cluster: after an artificial entry with the membership. The other
-/// members lack this entry, so the leader sends them the state as a snapshot.
+/// The log position of the restored state in the new cluster. The state appears to have applied one artificial entry,
+/// which contains the membership. The other members lack this entry, so the leader sends them the state as a snapshot.
 fn marker(members: &[NodeMember]) -> io::Result<Marker> {
     let log_id: LogId = proto::LogId { term: 0, node_id: 0, index: 1 }.into();
     let voters: BTreeSet<NodeId> = members.iter().map(|member| member.id).collect();

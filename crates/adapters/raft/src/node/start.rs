@@ -35,7 +35,7 @@ const SNAPSHOT_TIMEOUT_MS: u64 = 600_000;
 pub(super) const LOG_FOLDER: &str = "log";
 /// The name of the folder with snapshots in the data folder.
 pub(super) const SNAPSHOTS_FOLDER: &str = "snapshots";
-/// Maximum number of entries in one message to a follower; the log reader limits their size.
+/// Maximum number of entries in one message to a follower; the log reader limits their total size.
 const APPEND_ENTRIES_MAX: u64 = 1024;
 
 /// The reason why a node did not start.
@@ -249,7 +249,7 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         election_timeout_max: ELECTION_MS_MAX,
         enable_pre_vote: Some(true),
         // A crashed leader must be elected again. If it resumed its term, it would confirm reads at an outdated commit
-        // index. It could also reuse the index of an entry that its disk lost for a different entry.
+        // index. If its disk lost an entry, it could also write a different entry at the same index.
         #[cfg(not(feature = "simulation"))]
         enable_leader_restore: Some(false),
         #[cfg(feature = "simulation")]

@@ -56,7 +56,7 @@ pub(crate) struct NodeState {
     pub(super) leaving: AtomicBool,
     /// The members that do not respond.
     pub(super) missing: MissingMembers,
-    /// The proposals of other nodes that wait for their outcome here.
+    /// The proposals that other nodes forwarded to this node and that have no outcome yet.
     pub(super) forwarded: TaskTracker,
     pub(super) proposals: tokio::sync::Semaphore,
     pub(super) batches: Arc<ProposalBatches>,

@@ -25,12 +25,12 @@ const DISK_SILENCE_MS_MAX: u64 = 60_000;
 pub const READY_LAG_ENTRIES_MAX: u64 = 1000;
 
 #[derive(Clone, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a separate check of a probe")]
+#[expect(clippy::struct_excessive_bools, reason = "each field is a separate check of a probe")]
 pub struct NodeHealth {
     /// Whether the Raft core is running. If not, the process must be restarted.
     pub running: bool,
-    /// The disk completed an operation within the last minute, a snapshot is being installed, or writes wait for disk
-    /// space. Otherwise, the process must be restarted.
+    /// True if the disk completed an operation within the last minute. Also true while a snapshot is being installed or
+    /// writes wait for disk space. If false, the process must be restarted.
     pub disk_works: bool,
     /// A leader is known and was heard from recently.
     pub leader_known: bool,
@@ -62,7 +62,7 @@ pub struct NodeStats {
     pub committed_index: u64,
     /// The revision of the state.
     pub revision: u64,
-    /// Live configs.
+    /// The number of configs that are not deleted.
     pub configs: u64,
     /// The cluster refuses changes for maintenance.
     pub read_only: bool,
@@ -343,6 +343,6 @@ mod tests {
     #[test]
     fn a_learner_of_the_only_voter_is_not_alone() {
         assert!(is_alone(1, [1].into_iter()) && !is_alone(1, [1, 2].into_iter()));
-        assert!(!is_alone(2, [1].into_iter()), "it would consider a leader that has disappeared as known");
+        assert!(!is_alone(2, [1].into_iter()), "a learner would never notice that the leader is gone");
     }
 }

@@ -26,7 +26,7 @@ use tokio::time::Instant;
 const SNAPSHOT_EVERY_BYTES: u64 = 8 * 1024 * 1024;
 const DEADLINE: Duration = Duration::from_secs(20);
 
-/// A clock that is fixed at this number of days after the epoch; different on each node.
+/// A clock that is fixed at this number of days after the Unix epoch. Each node uses a different number.
 struct FastBy(i64);
 
 impl application::ports::Clock for FastBy {
@@ -275,7 +275,7 @@ async fn a_new_node_does_not_vote() {
     use openraft::{RaftNetworkFactory as _, errors::RPCError};
 
     let mut trio = Trio::new();
-    // A single node waits for the others, reports them as missing, and stays fresh.
+    // A single node waits for the others, reports them as missing, and keeps its data folder in the phase `Fresh`.
     trio.start(0).await;
     until("the missing members", || trio.node(0).health().missing == ["node22", "node33"]).await;
     let mut peers = Peers::new(Arc::new(Tcp), trio.tls[1].clone());

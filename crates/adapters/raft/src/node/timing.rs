@@ -14,10 +14,10 @@ pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause before a retry.
 pub(super) const RETRY_PAUSE: Duration = Duration::from_millis(20);
-/// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower starts an
-/// election after 700 to 800 ms without a leader: the upper bound plus its own random timeout. Other followers refuse
-/// to vote if they heard from the leader within the upper bound. So a leader that pauses for half a second causes no
-/// election.
+/// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower waits for the
+/// upper bound (the leader's lease) plus its own random timeout. So it starts an election after 700 to 800 ms without a
+/// leader. Other followers refuse to vote while their lease is valid. A leader can therefore pause for half a second
+/// without causing an election.
 pub(super) const HEARTBEAT_MS: u64 = 100;
 pub(super) const ELECTION_MS_MIN: u64 = 300;
 pub(super) const ELECTION_MS_MAX: u64 = 400;

@@ -8,7 +8,8 @@ const LIMIT_BYTES_MIN: u64 = 256 * 1024 * 1024;
 const LIMIT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 /// The default limit is at most the size of the disk divided by this, even if that is below `LIMIT_BYTES_MIN`.
 const PART_OF_DISK_MAX: u64 = 4;
-/// Hysteresis: the level returns to ample only when free space exceeds the limit by 1/N, where N is this number.
+/// Hysteresis: the level returns to `Ample` only when free space exceeds the limit by 1/N of the limit, where N is this
+/// number.
 const HYSTERESIS_PART: u64 = 8;
 
 /// The level of free disk space of a node. Sent to the leader, so the numeric values must never change.
@@ -20,12 +21,12 @@ pub enum Level {
     Ample = 0,
     /// Below the limit: commands that increase disk use are refused.
     Low = 1,
-    /// Nearly full: only upkeep commands are accepted.
+    /// Nearly full: only upkeep is accepted, such as pruning, revocations and membership changes.
     Full = 2,
 }
 
 impl Level {
-    /// The level with this number. Unknown higher numbers of newer releases count as full.
+    /// The level with this number. A higher number, which a newer release may send, counts as `Full`.
     pub fn from_number(number: u32) -> Self {
         match number {
             0 => Self::Ample,

@@ -1,4 +1,4 @@
-//! The disk levels that other members reported.
+//! The levels of free disk space that other members reported.
 
 use super::Level;
 use crate::type_config::NodeId;
@@ -7,7 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// How long a report stays valid. A member that is down does not write, so it does not block other members.
+/// How long a report stays valid. A member that is down writes nothing, so its last report must not block the writes of
+/// the cluster.
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Default)]

@@ -4,7 +4,7 @@
 //! each node measures its space continuously, and reports it to the leader with every append response. The leader
 //! refuses commands that increase disk use while any responding member is low on space, because followers must store
 //! every command too. A reserve file and preallocated log blocks provide space until the refusals take effect, even if
-//! other programs fill the disk. The level recovers automatically when there is space again.
+//! other programs fill the disk. The refusals end automatically when there is space again.
 
 mod level;
 mod members;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 const FILE: &str = "reserve";
 /// Maximum size of the reserve, in bytes.
 const RESERVE_BYTES_MAX: u64 = 32 * 1024 * 1024;
-/// The reserve is the limit divided by this.
+/// The size of the reserve is the limit of free disk space divided by this number.
 const PART_OF_LIMIT: u64 = 4;
 /// Maximum number of bytes preallocated past the end of the log.
 const LOG_BYTES_MAX: u64 = 8 * 1024 * 1024;
@@ -52,7 +52,7 @@ impl Reserve {
         let bytes = size.min(LOG_BYTES_MAX);
         let extended = extend_log(&self.log, bytes);
         if extended.is_err_and(|error| error.kind() == io::ErrorKind::StorageFull) && self.give_up() {
-            // If the file system cannot allocate, or has no space left, the log is written as usual.
+            // If the file system cannot preallocate, or has no space left, the log is written as usual.
             let _ = extend_log(&self.log, bytes);
         }
     }

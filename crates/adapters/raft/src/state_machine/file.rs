@@ -16,8 +16,8 @@ use tokio_util::sync::CancellationToken;
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {
-    /// Returns the full snapshot file `whole`, unless the receiver needs only a delta. In that case the file is deleted
-    /// and the transfer fails, so that the retry writes a delta.
+    /// Returns the full snapshot file `whole`. If the receiver needs only a delta (the history that it lacks), the file
+    /// is deleted and the transfer fails, so that the retry writes a delta.
     pub(super) fn unless_delta(&self, whole: SnapshotFile) -> SnapshotFile {
         let store = self.store.clone();
         let choose = move |start: Option<DeltaStart>, _: &CancellationToken| match start {

@@ -32,7 +32,7 @@ impl AuditChain {
             return Err(broken(header.revision.0, &format!("there are {} entries", self.entries)));
         }
         if header.audit_head != self.head {
-            return Err(broken(header.revision.0, "the state has another head"));
+            return Err(broken(header.revision.0, "the chain head in the state is different"));
         }
         Ok(self.entries)
     }

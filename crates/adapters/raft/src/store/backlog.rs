@@ -1,8 +1,8 @@
-//! Archive rows that were applied but are not on disk yet.
+//! Archive rows (versions, changes and audit entries) that were applied but are not on disk yet.
 //!
-//! Rows are only added, except that pruned versions are removed. A reader finds a row by an id and a version from its
-//! own state. So one backlog can serve all published states. The backlog may contain rows that are newer than a
-//! reader's state, but the reader never requests them.
+//! Rows are only added, except that pruned versions are removed. One backlog serves all readers, although they read the
+//! state at different revisions. A reader looks up only the ids and versions that its own state names, so it never
+//! requests a newer row.
 
 use application::ports::ChangePosition;
 use domain::{

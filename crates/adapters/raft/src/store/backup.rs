@@ -59,8 +59,8 @@ impl BackupOrigin {
     }
 }
 
-/// Replaces the content of an engine by a backup, so that log entries can be applied to it. Verifies the checksums and
-/// the digest of the backup; [`BackupReader`] verifies the rest.
+/// Replaces the content of an engine with a backup, so that log entries can be applied to the engine. Verifies the
+/// checksums and the digest of the backup; [`BackupReader`] verifies the rest.
 pub(super) fn load(path: &Path, position: &LogPosition, engine: &dyn Engine) -> io::Result<()> {
     let (frames, _) = FrameReader::open(path, &FORMAT)?;
     snapshot::load(frames, &position.marker(), engine, None)
@@ -79,7 +79,7 @@ pub struct BackupReader {
     frames: FrameReader,
     path: PathBuf,
     origin: BackupOrigin,
-    /// The index of the last record's table in [`TABLES`].
+    /// The index in [`TABLES`] of the table that is being read.
     table: usize,
     state: State,
     schemas: Arc<BackupSchemas>,
@@ -96,7 +96,6 @@ impl std::fmt::Debug for BackupReader {
 }
 
 impl BackupReader {
-    /// Opens a backup.
     pub fn open(path: &Path) -> io::Result<Self> {
         let (frames, head) = FrameReader::open(path, &FORMAT)?;
         let origin = serde_json::from_slice(&head).map_err(|error| frames.damaged(&error.to_string()))?;
@@ -128,7 +127,7 @@ impl BackupReader {
         &self.schemas
     }
 
-    /// The next current documents of configs. `None` at the end of a valid backup.
+    /// Reads the next batch of documents, only the current version of each config. `None` at the end of a valid backup.
     pub fn next_documents(&mut self) -> io::Result<Option<Vec<ConfigRevision>>> {
         while !self.done {
             let mut documents = Vec::new();
@@ -180,12 +179,12 @@ impl BackupReader {
         else {
             return Ok(None);
         };
-        // A layer that hides a config has no document.
+        // A layer that hides an inherited config has no document.
         let content = found.content.clone().unwrap_or_else(Content::empty);
         if content.digest() != config.digest {
             return Err(self
                 .frames
-                .damaged(&format!("the document of {} is not the one in its state", found.id)));
+                .damaged(&format!("the document of {} does not match its state", found.id)));
         }
         self.documents += 1;
         Ok(Some(found))
@@ -196,17 +195,16 @@ impl BackupReader {
         let (header, origin) = (self.state.header(), &self.origin);
         check_supported(header.active_version)?;
         if header.cluster_id.as_ref() != Some(&origin.cluster_id) || header.revision != origin.revision {
-            return Err(self.frames.damaged("its state is of another cluster or revision than its head"));
+            return Err(self.frames.damaged("its state and its head differ in cluster or revision"));
         }
         let (found, expected) = (self.documents, self.state.config_count());
         if found == expected {
             return Ok(());
         }
-        Err(self.frames.damaged(&format!("it has {found} documents, but its state names {expected}")))
+        Err(self.frames.damaged(&format!("it has {found} documents, but its state lists {expected}")))
     }
 }
 
-/// A verified backup.
 #[derive(Debug)]
 pub struct VerifiedBackup {
     path: PathBuf,

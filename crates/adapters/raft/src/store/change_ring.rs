@@ -1,7 +1,8 @@
 //! The newest changes to configs in memory: one ring for all watchers, limited in number and bytes.
 //!
-//! A watcher has no queue here, only its position. One ring serves all published states. The ring may contain changes
-//! that are newer than a reader's state, but the reader never requests them.
+//! A watcher has no queue here, only its position. One ring serves all readers, although they read the state at
+//! different revisions. The ring may contain changes that are newer than a reader's state, but the reader never
+//! requests them.
 
 use application::ports::{ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{ConfigRevision, Revision};

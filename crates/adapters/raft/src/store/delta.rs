@@ -62,7 +62,7 @@ impl DeltaStart {
     }
 }
 
-/// Adds deletes to `batch` for the history that was pruned according to the state rows in `batch`. `before` is the
+/// Works out from the state rows in `batch` which history was pruned, and adds its deletion to `batch`. `before` is the
 /// receiver's state, and `view` has the receiver's tables.
 pub(super) fn add_removals(batch: &mut Batch, before: &State, view: &dyn EngineView) -> io::Result<()> {
     let mut removals = Batch::default();

@@ -68,7 +68,8 @@ pub trait Engine: Send + Sync + fmt::Debug {
     /// A view that later commits do not change.
     fn view(&self) -> io::Result<Arc<dyn EngineView>>;
 
-    /// Empties these tables, writes the batches of `fill` until it returns `None`, and commits all of it atomically.
+    /// In one atomic commit, empties these tables and writes the batches that `fill` returns, until `fill` returns
+    /// `None`.
     fn replace(
         &self,
         tables: &[Table],

@@ -26,7 +26,7 @@ pub(super) const KIND_END: u8 = 2;
 pub(super) struct Format {
     /// The first bytes of a file.
     pub(super) magic: &'static [u8; 8],
-    /// The name of a file, for messages.
+    /// The name of this kind of file, for messages.
     pub(super) name: &'static str,
 }
 
@@ -46,8 +46,8 @@ pub(super) fn each_record(view: &dyn EngineView, tables: &[Table], visit: VisitR
     Ok(())
 }
 
-/// Computes the digest of records. On processors without SHA instructions, hashing takes most of the time of a restore,
-/// and AWS-LC is more than twice as fast as `sha2`.
+/// Computes the digest of records with AWS-LC. On processors without SHA instructions, hashing takes most of the time
+/// of a restore, and AWS-LC is more than twice as fast as `sha2`.
 pub(super) struct RecordHasher(Context);
 
 impl Default for RecordHasher {
@@ -85,7 +85,6 @@ impl<W: Write> FrameWriter<W> {
         Ok(Self { out, frame: Vec::with_capacity(FRAME_BYTES * 2), hasher: RecordHasher::default() })
     }
 
-    /// Adds a record.
     pub(super) fn record(&mut self, table: Table, key: &[u8], value: &[u8]) -> io::Result<()> {
         self.hasher.add(table, key, value);
         push_record(&mut self.frame, table, key, value)?;
@@ -130,7 +129,6 @@ pub(super) fn split_record<'a>(body: &mut &'a [u8]) -> Option<(Table, &'a [u8], 
     Some((Table::from_number(*number)?, key, value))
 }
 
-/// Writes a frame.
 pub(super) fn write_frame(out: &mut impl Write, kind: u8, body: &[u8]) -> io::Result<()> {
     let length = u32::try_from(body.len() + 1).map_err(io::Error::other)?;
     let mut crc = crc32fast::Hasher::new();
@@ -175,7 +173,7 @@ impl<R: Read> FrameReader<R> {
         let mut magic = [0; 8];
         reader.read(&mut magic)?;
         if &magic != format.magic {
-            return Err(reader.damaged("it has another format"));
+            return Err(reader.damaged("it has the wrong format"));
         }
         match reader.frame()? {
             (KIND_HEAD, head) => Ok((reader, head)),

@@ -43,7 +43,6 @@ pub(crate) struct IncrementWriter {
 }
 
 impl IncrementWriter {
-    /// Begins an increment.
     pub(crate) fn begin(origin: &IncrementOrigin) -> io::Result<Self> {
         let mut writer = Self { out: FORMAT.magic.to_vec(), hasher: Sha256::new() };
         writer.frame(KIND_HEAD, &serde_json::to_vec(origin)?)?;
@@ -88,7 +87,6 @@ pub(super) struct IncrementReader {
 }
 
 impl IncrementReader {
-    /// Opens an increment.
     pub(super) fn open(path: &Path) -> io::Result<Self> {
         let (frames, head) = FrameReader::open(path, &FORMAT)?;
         let origin: IncrementOrigin =

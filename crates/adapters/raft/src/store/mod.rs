@@ -140,7 +140,7 @@ impl Store {
         Ok(planted)
     }
 
-    /// The applied state. Later changes do not affect it.
+    /// The currently applied state. Later changes do not affect the returned value.
     pub fn published(&self) -> Arc<PublishedState> {
         self.published.load_full()
     }
@@ -217,8 +217,8 @@ impl Store {
         if !was_due && inner.is_checkpoint_due() {
             self.checkpoint_due.notify_one();
         }
-        // A checkpoint may have sealed or dropped a backlog meanwhile, so the other fields are taken from the currently
-        // published state. State and marker only change here, and this method never runs concurrently.
+        // Start from the currently published state, because a checkpoint may have changed its backlogs meanwhile.
+        // Overwriting `state` and `marker` is safe: only this method changes them, and it never runs concurrently.
         let mut next = PublishedState::clone(&self.published());
         next.state = Arc::new(state);
         next.marker = marker;
@@ -307,7 +307,7 @@ impl Store {
         Ok((tables::marker(&*view)?, view))
     }
 
-    /// Writes a snapshot file of everything applied so far and returns what it covers. Blocks on disk I/O.
+    /// Writes a snapshot file of everything applied so far and returns its metadata. Blocks on disk I/O.
     pub fn write_snapshot(&self, path: &std::path::Path) -> io::Result<snapshot::SnapshotSummary> {
         self.checkpoint()?;
         snapshot::write(&*self.engine.view()?, path)

@@ -39,7 +39,7 @@ impl PublishedState {
         }
     }
 
-    /// The same snapshot, with the active rows moved to the backlog that a checkpoint writes.
+    /// The same snapshot, with the `active` rows moved to `sealed`, so that a checkpoint can write them.
     pub(super) fn seal(&self) -> Self {
         Self { sealed: self.active.clone(), active: Backlog::default(), ..self.clone() }
     }

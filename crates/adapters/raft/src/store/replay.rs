@@ -39,8 +39,8 @@ impl Replay {
     pub fn begin(backup: &Path, data_dir: &Path, target: RestoreTarget) -> io::Result<Self> {
         let origin = BackupReader::open(backup)?.origin().clone();
         let position = origin.position.as_ref();
-        let position =
-            position.ok_or_else(|| refused("the backup is of an older program: nothing can continue it"))?;
+        let position = position
+            .ok_or_else(|| refused("increments cannot be applied: an older release made the backup"))?;
         let engine = DiskEngine::open(data_dir)?;
         backup::load(backup, position, &engine)?;
         Ok(Self { store: Store::open(Arc::new(engine))?, origin, target })
@@ -56,8 +56,8 @@ impl Replay {
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
-        // An increment may overlap the current state, or start at its audit head. In the second case, any log entries
-        // missing in between changed nothing.
+        // An increment must either start before the current revision, or start at the current audit head. If the audit
+        // heads match, any log entries between the state and the increment changed nothing.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));
@@ -91,7 +91,7 @@ impl Replay {
             None => self.apply(&mut batch)?,
         };
         if (last.revision(), last.header().audit_head) != (origin.end.revision, origin.end.audit_head) {
-            return Err(reader.damaged("its entries lead to another state than its head names"));
+            return Err(reader.damaged("its entries do not produce the state declared in its head"));
         }
         Ok(is_reached)
     }

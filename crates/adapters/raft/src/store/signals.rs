@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, watch};
 
-/// Environments without watchers are removed when more than this number of environments are tracked.
+/// When the number of tracked environments exceeds this limit, those without watchers are removed.
 const LEFT_OVER_MAX: usize = 1024;
 
 /// The watched environments, each with the revision of its last change. Cleared when the node stops.
@@ -45,8 +45,8 @@ impl AffectedEnvironments {
         Self { all: true, ..Self::default() }
     }
 
-    /// Adds the environments that the events affect. `state` is the state after the events. A layer affects all
-    /// environments above its own.
+    /// Adds the environments that the events affect. `state` is the state after the events. A change in one environment
+    /// also affects all environments that inherit from it.
     pub(super) fn by(&mut self, state: &State, committed: &Commit) {
         for event in &committed.events {
             match event {

@@ -145,8 +145,8 @@ pub(super) fn restore(path: &Path, engine: &dyn Engine, before: &State) -> io::R
     load(reader, &summary.marker, engine, summary.start.map(|_| before))
 }
 
-/// Durably writes a marker and the records of a file to the engine. If `delta_to` is given, the records are a delta to
-/// that state. Otherwise they replace everything.
+/// Durably writes a marker and the records of a file to the engine. If `delta_to` is given, the records are a delta
+/// that is applied on top of that state. Otherwise they replace everything.
 pub(super) fn load(
     mut reader: FrameReader,
     marker: &Marker,

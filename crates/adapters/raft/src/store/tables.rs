@@ -109,7 +109,8 @@ pub(super) fn changes_from(newest: Revision) -> Revision {
     Revision(newest.0.saturating_sub(CHANGES_KEPT_REVISIONS))
 }
 
-/// All writes of a checkpoint of `published`, table by table and in order, so that they share pages.
+/// The batch that a checkpoint of `published` writes. The rows of each table are written in order, so that
+/// neighbouring writes share pages.
 pub(super) fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch> {
     let mut batch = Batch::default();
     let mut dirty: Vec<RowKey> = dirty.into_iter().collect();
@@ -188,9 +189,7 @@ pub(super) fn header(view: &dyn EngineView) -> io::Result<Option<Header>> {
 pub(super) fn decode_header(value: &[u8]) -> io::Result<Header> {
     match row::decode(value)? {
         Row::Header(header) => Ok(header),
-        _ => {
-            Err(io::Error::new(io::ErrorKind::InvalidData, "the header of the state is another kind of row"))
-        }
+        _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the state's header row has the wrong type")),
     }
 }
 

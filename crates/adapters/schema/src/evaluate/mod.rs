@@ -17,11 +17,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// Maximum number of steps of one check. A step is one keyword at one value, one comparison of two values, or a few
 /// bytes of text. It takes a few tens of nanoseconds.
 pub const CHECK_STEPS_MAX: u64 = 20_000_000;
-/// Number of steps between two checks for cancellation.
+/// Number of steps between two polls of the cancellation flag.
 const STEPS_PER_CHECK: u64 = 16 * 1024;
 /// Maximum nesting of sub-schemas over the whole depth of a document.
 const DEPTH_MAX: usize = (NESTING_MAX + 2) * IN_PLACE_DEPTH_MAX;
-/// Maximum number of steps of a short check: about as much work as the rest of a request.
+/// Maximum number of steps of a short check, which runs on the request's own thread. The limit is about as much work as
+/// the rest of a request.
 const SHORT_STEPS_MAX: u64 = 2000;
 /// Maximum nesting of sub-schemas in a short check.
 const SHORT_DEPTH_MAX: usize = 24;
@@ -33,7 +34,6 @@ const TEXT_BYTES_PER_STEP: u64 = 64;
 pub(crate) enum Stop {
     /// The check needs more than [`CHECK_STEPS_MAX`] steps.
     TooExpensive,
-    /// The check was cancelled.
     Cancelled,
 }
 

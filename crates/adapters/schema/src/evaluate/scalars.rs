@@ -73,7 +73,8 @@ impl<'a> Evaluation<'a> {
             KeywordCheck::Format(format) => {
                 let Json::String(text) = value else { return Ok(true) };
                 if self.is_short {
-                    // A short check cannot check formats, because the library's steps can only be estimated.
+                    // Formats are left to the full check, because the cost of the `jsonschema` library can only be
+                    // estimated.
                     return Err(Stop::TooExpensive);
                 }
                 self.spend(1 + text.len() as u64)?;

@@ -150,7 +150,7 @@ impl Linker<'_> {
     /// A non-negative integer keyword.
     fn count(&self, at: At<'_, '_>, keyword: &str) -> Result<Option<u64>, Violation> {
         let Some(number) = at.get(keyword).and_then(Json::as_number) else { return Ok(None) };
-        let wrong = || self.program.fault(at.node, keyword, "must be a whole number that is not negative");
+        let wrong = || self.program.fault(at.node, keyword, "must be a non-negative whole number");
         number.as_count().map(Some).ok_or_else(wrong)
     }
 

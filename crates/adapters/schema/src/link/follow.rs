@@ -126,7 +126,7 @@ impl Linker<'_> {
             let message = "only $ref may refer to another schema of the project";
             return Err(self.program.fault(from, keyword, message));
         }
-        let form = "is not of the form schema:name, schema:name@version or one of them with a fragment";
+        let form = "is not of the form schema:name or schema:name@version, with an optional fragment";
         let named = reference::parse(text).ok_or_else(|| self.program.fault(from, keyword, form))?;
         let SchemaReference { name, version, fragment } = named;
         let node = &self.program.nodes[from];

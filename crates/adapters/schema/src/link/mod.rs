@@ -98,7 +98,6 @@ struct Linker<'v> {
 }
 
 impl<'v> Linker<'v> {
-    /// Adds a document.
     fn add(
         &mut self,
         schema: Option<ClosureSchema>,
@@ -128,7 +127,7 @@ impl<'v> Linker<'v> {
             Some(other) if other != part => {
                 let (document, _) = self.parts[part].root;
                 let keyword = id_keyword(self.program.origins[document].dialect);
-                let message = "another schema, or another part of this one, has the same URI";
+                let message = "another schema, or another part of this schema, has the same URI";
                 Err(self.wrong(document, &uri::join(pointer, keyword), keyword, message))
             }
             _ => Ok(()),

@@ -44,7 +44,7 @@ impl<'v> Linker<'v> {
             match dialect::meant(asked) {
                 None => return Err(dialect::unknown(&uri::join(pointer, "$schema"))),
                 Some(named) if named != own && !pointer.is_empty() => {
-                    let message = "a part of a schema must have the dialect of the whole";
+                    let message = "a sub-schema must have the dialect of the whole schema";
                     return Err(self.wrong(*document, &uri::join(pointer, "$schema"), "$schema", message));
                 }
                 Some(_) => {}

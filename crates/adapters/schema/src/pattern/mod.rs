@@ -21,7 +21,7 @@ const PATTERN_BYTES_MAX: usize = 1024 * 1024;
 const PATTERN_CACHE_BYTES: usize = 256 * 1024;
 /// How often one text may fill that cache before the search falls back to the NFA.
 const CACHE_FILLED_MAX: usize = 3;
-/// Minimum bytes of text per cached state; below it the search falls back to the NFA.
+/// The search falls back to the NFA if it reads fewer than this many bytes of text per cached state.
 const BYTES_PER_STATE_MIN: usize = 10;
 /// Fixed cost of a match, in steps.
 const STEPS_PER_MATCH: u64 = 3;
@@ -73,7 +73,7 @@ impl Pattern {
         self.slow.get_nfa().memory_usage()
     }
 
-    /// The worst-case steps of a match: it visits every state for every byte.
+    /// The number of steps of a match in the worst case, in which every state is visited for every byte.
     pub(crate) fn steps_max(&self, text: &str) -> u64 {
         let states = self.slow.get_nfa().states().len() as u64;
         (text.len() as u64 + 1).saturating_mul(1 + states / STATES_PER_STEP)

@@ -31,7 +31,6 @@ impl fmt::Display for PatternFault {
 const LOOK_AROUND: &str = "look-around";
 const BACK_REFERENCE: &str = "back-references";
 
-/// Parses a pattern.
 pub(crate) fn parse(text: &str) -> Result<Hir, PatternFault> {
     let mut parser = Parser {
         text,
@@ -151,7 +150,7 @@ impl Parser<'_> {
                 Err(self.wrong("a character that must be escaped"))
             }
             Some(plain) => Ok(point(u32::from(plain))),
-            None => Err(self.wrong("the end of the pattern")),
+            None => Err(self.wrong("an unexpected end of the pattern")),
         }
     }
 

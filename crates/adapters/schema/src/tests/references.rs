@@ -150,7 +150,7 @@ async fn schemas_refer_only_to_schemas_of_their_dialect() {
         registry.register("own", &own).await;
         registry.check("own", 1, "[null]", true).await;
         registry.check("own", 1, "[1]", false).await;
-        registry.check_refused("{\"$ref\":\"schema:a\"}", "/$ref", "another dialect").await;
+        registry.check_refused("{\"$ref\":\"schema:a\"}", "/$ref", "dialect differs").await;
     }
 }
 

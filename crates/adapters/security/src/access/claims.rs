@@ -17,8 +17,8 @@ const ID_BYTES_MAX: usize = 128;
 
 #[derive(Deserialize, Serialize)]
 pub(super) struct Claims {
-    /// The library checks `iss` and `aud`, but would accept a list that contains the expected value. This type refuses
-    /// lists.
+    /// The JWT library checks `iss` and `aud`, but would accept a list that contains the expected value. The type
+    /// `String` refuses lists.
     iss: String,
     aud: String,
     sub: String,
@@ -26,7 +26,7 @@ pub(super) struct Claims {
     epoch: u64,
     roles: Vec<Role>,
     roles_refreshed_at: i64,
-    /// The revision up to which deleted projects and environments were removed from `roles`.
+    /// `roles` omits the projects and environments that were deleted up to this revision.
     roles_revision: u64,
     trace_id: String,
     exp: i64,

@@ -67,7 +67,7 @@ impl fmt::Debug for Jwt {
     }
 }
 
-/// The header of a token; other members are refused.
+/// The header of a token. A header with any other field is refused.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct StrictHeader {

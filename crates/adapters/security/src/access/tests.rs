@@ -84,7 +84,7 @@ fn the_header_and_the_claims_have_the_documented_form() {
     );
 }
 
-/// The time that the caller passes decides validity, to the millisecond, whether the token is cached or not.
+/// Validity depends on the time that the caller passes, to the millisecond. This also holds for cached tokens.
 #[test]
 fn tokens_are_valid_between_their_times() {
     let jwt = Jwt::new(secrets().signing, rules());
@@ -166,5 +166,5 @@ fn a_cached_token_is_verified_faster() {
 
 #[expect(clippy::print_stderr, reason = "the test prints figures")]
 fn eprintln_figures(unknown: Duration, known: Duration, ratio: f64) {
-    eprintln!("access token: {unknown:?} to verify, {known:?} if cached, {ratio:.0} times less");
+    eprintln!("access token: {unknown:?} to verify, {known:?} if cached, {ratio:.0} times faster");
 }

@@ -85,7 +85,7 @@ const WALKS: &[&str] = &[
 ];
 /// Minimum length of a piece of a walk, in code points.
 const WALK_CHARS_MIN: usize = 3;
-/// A password that only repeats a unit of at most this many code points is common.
+/// A password counts as common if it only repeats a unit of at most this many code points.
 const UNIT_CHARS_MAX: usize = 4;
 
 static WORD_SET: LazyLock<HashSet<&'static str>> = LazyLock::new(|| WORDS.split_whitespace().collect());

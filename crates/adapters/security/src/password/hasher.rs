@@ -2,9 +2,8 @@
 //!
 //! - bcrypt reads at most 72 bytes. It is given the 64 characters of base64(HMAC-SHA-384(pepper,
 //!   NFKC(password))), so nothing is truncated, and hashes cannot be attacked without the pepper.
-//! - One hash occupies a core for about a quarter of a second at the default cost. The number of running
-//!   hashes is bounded by permits and the number of waiting ones by [`WAITING_MAX`]; excess requests are
-//!   refused as busy.
+//! - One hash occupies a core for about a quarter of a second at the default cost. Permits limit the number of running
+//!   hashes, and [`WAITING_MAX`] limits the number of waiting hashes. Excess requests are refused as busy.
 
 use super::envelope::Envelope;
 use super::normalized;
@@ -144,7 +143,7 @@ fn verdict(
         let envelope = Envelope::parse(text);
         let pepper = envelope.as_ref().and_then(|envelope| peppers.get(envelope.pepper));
         if pepper.is_none() {
-            // Logged, because otherwise every password would be wrong without a visible cause.
+            // Log the cause. Otherwise the correct password would be refused for no visible reason.
             tracing::error!(
                 pepper = envelope.as_ref().map_or("", |envelope| envelope.pepper),
                 "password hash not readable: its scheme or pepper is missing on this node"

@@ -30,14 +30,14 @@ pub enum SecretRule {
     /// No secret of this kind is configured.
     #[error("is missing")]
     Missing,
-    /// There are more than `KEYS_MAX`.
+    /// There are more than `KEYS_MAX` keys of this kind.
     #[error("has more than 16 keys")]
     TooMany,
     /// The file is larger than `SECRET_BYTES_MAX` or not text.
-    #[error("is not a text of at most 16 KiB")]
+    #[error("must be text of at most 16 KiB")]
     NotText,
     /// Not hexadecimal digits or base64.
-    #[error("must be base64 or hexadecimal digits of random bytes; create it with `openssl rand -base64 32`")]
+    #[error("must be base64- or hex-encoded random bytes; create it with `openssl rand -base64 32`")]
     NotEncoded,
     /// Fewer than `KEY_BYTES_MIN` bytes.
     #[error("must hold at least 32 bytes")]
@@ -54,7 +54,7 @@ pub enum SecretRule {
     /// Two secrets have the same id or the same value.
     #[error("is defined twice")]
     Twice,
-    /// No secret has the id that is listed as in use.
+    /// An id is listed as in use, but no secret has that id.
     #[error("names {0:?}, which is not one of the secrets")]
     UnknownId(String),
     /// The id is not 1 to 32 letters, digits, `-` and `_`.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 /// One signing key.
 pub struct SigningKey {
-    /// The operator's id of the key.
+    /// The id that the operator gave the key.
     id: String,
     /// The key id in tokens: the thumbprint of the public key.
     pub(crate) kid: String,

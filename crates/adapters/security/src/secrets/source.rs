@@ -23,7 +23,7 @@ pub enum SecretFrom {
 /// A secret to load.
 #[derive(Clone, Debug)]
 pub struct SecretSource {
-    /// The setting or the variable that names it, for messages.
+    /// The setting or the variable that names the secret, for messages.
     pub setting: String,
     /// Its id, unique among secrets of its kind. For a file, this is the file name without the extension.
     pub id: String,

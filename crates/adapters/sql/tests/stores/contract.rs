@@ -1,4 +1,4 @@
-//! The store contract, per port and kind of database.
+//! Runs the shared contract tests of each identity store on PostgreSQL and on SQLite.
 
 use crate::databases::{DatabaseKind, TestDatabases};
 use application::testing::identity_contract as contract;

@@ -104,7 +104,7 @@ async fn check_schema_must_be_known(kind: DatabaseKind<'_>) {
         assert!(matches!(refused, OpenError::Newer { found: 900, .. }), "{refused:?}");
     }
     let text = OpenError::Newer { found: 900, known: schema_version() }.to_string();
-    assert!(text.contains("900") && text.contains("newer program"), "{text}");
+    assert!(text.contains("900") && text.contains("newer release"), "{text}");
 }
 
 /// A database of every earlier schema version is migrated to the newest one, and its user still exists.

@@ -1,4 +1,4 @@
-//! A server that stops and starts again.
+//! Tests with a database server that stops and starts again.
 
 use crate::databases::stores;
 use adapter_sql::{Database, DatabaseSettings, OpenError};

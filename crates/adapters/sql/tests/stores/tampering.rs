@@ -20,7 +20,8 @@ async fn check_found(kind: DatabaseKind<'_>, statement: &'static str, first_bad:
     assert_eq!(verified.first_bad, first_bad, "{kind:?}: {statement}");
 }
 
-/// Some tampering leaves the hash chain valid. The anchor detects it: the chain's start and end, stored in the cluster.
+/// Some tampering leaves the hash chain valid. The anchor detects such tampering. It is a checkpoint of the chain's
+/// start and end, stored in the cluster.
 async fn check_anchored(kind: DatabaseKind<'_>, statements: &[&'static str], first_bad: Option<u64>) {
     let databases = TestDatabases::new(kind);
     let settings = databases.migrated().await;

@@ -147,7 +147,7 @@ fn metric_names_follow_the_prometheus_convention() {
         assert!(text.contains(&format!("# HELP {name} ")), "{name} has a help text");
     }
     let declared = metrics.declared();
-    assert_eq!(names, declared.len(), "every metric is used above, and shown");
+    assert_eq!(names, declared.len(), "every declared metric is used and appears in the output");
     for metric in declared {
         // These characters would need escaping in OpenMetrics, or in the table of the reference page.
         assert!(!metric.help.contains(['"', '\\', '|']), "{}: {}", metric.name, metric.help);

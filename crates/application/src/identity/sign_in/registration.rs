@@ -11,8 +11,8 @@ use domain::{Digest, Email};
 use secrecy::{ExposeSecret, SecretString};
 
 impl SignIn {
-    /// Creates the first platform administrator with the bootstrap token, while there are no users. Failed
-    /// attempts are throttled by address.
+    /// Creates the first platform administrator with the bootstrap token, while there are no users. Failed attempts are
+    /// throttled by client address.
     pub async fn bootstrap(&self, caller: &AnonymousCaller, request: Bootstrap) -> Result<User, Error> {
         let attempt = self.guard.throttling.bootstrap_attempt(&caller.origin.address);
         self.guard.throttling.begin_attempt(&attempt).await?;
@@ -34,8 +34,8 @@ impl SignIn {
         Ok(user)
     }
 
-    /// Registers a user, if the registration mode allows it. In open mode the response reveals whether an address is in
-    /// use, because there is no confirmation by e-mail that could hide this fact.
+    /// Registers a user, if the registration mode allows it. In open mode the response reveals whether an e-mail
+    /// address is in use, because there is no confirmation by e-mail that could hide this fact.
     pub async fn register(&self, caller: &AnonymousCaller, request: Register) -> Result<User, Error> {
         match (self.registrations.mode, &request.invitation) {
             (RegistrationMode::Closed, _) | (RegistrationMode::Invitation, None) => {
@@ -61,7 +61,7 @@ impl SignIn {
         }
     }
 
-    /// Checks an invitation for this address. Runs before an attempt is counted or a password is hashed.
+    /// Checks an invitation for this e-mail address. Runs before an attempt is counted or a password is hashed.
     async fn invited(
         &self,
         caller: &AnonymousCaller,

@@ -30,7 +30,6 @@ pub struct Register {
 /// The first step of a sign-in: the password.
 #[derive(Clone, Debug)]
 pub struct Login {
-    /// The e-mail address of the account.
     pub email: Email,
     pub password: SecretString,
     /// The device name given by the user; may be empty, truncated at 256 bytes.
@@ -51,7 +50,6 @@ pub enum FactorAnswer {
 pub struct AnswerChallenge {
     /// The challenge from the first step.
     pub challenge: SecretString,
-    /// The presented second factor.
     pub answer: FactorAnswer,
 }
 

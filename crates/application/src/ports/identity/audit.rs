@@ -52,7 +52,7 @@ pub struct AuditRecord {
     /// The number in the chain, from 1 without gaps.
     pub number: u64,
     pub record: NewAuditRecord,
-    /// SHA-256 over the previous head and this record.
+    /// The head of the hash chain at this record: SHA-256 over the previous record's head and this record.
     pub head: Digest,
 }
 
@@ -89,7 +89,7 @@ pub struct AuditQuery {
 /// A page cursor. The page has only records with lower numbers, because the newest records come first.
 pub type AuditCursor = u64;
 
-/// The progress of copying the replicated audit chain.
+/// How far the audit chain of the replicated state has been copied into this log.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct ProjectionProgress {
     /// The last revision that was copied completely.
@@ -111,7 +111,7 @@ pub trait AuditLog: Send + Sync {
         records: &[NewAuditRecord],
     ) -> Result<bool, IdentityError>;
 
-    /// The progress of copying the replicated chain.
+    /// How far the audit chain of the replicated state has been copied.
     async fn projected(&self) -> Result<ProjectionProgress, IdentityError>;
 
     /// The projects and environments that were created or deleted after a revision: one item per change, the oldest
@@ -126,10 +126,11 @@ pub trait AuditLog: Send + Sync {
         limit: u32,
     ) -> Result<Vec<AuditRecord>, IdentityError>;
 
-    /// The records from the number `from` on, in order, at most `limit`. For verification of the chain.
+    /// At most `limit` records in order, starting at the number `from`. Used to verify the chain.
     async fn chain(&self, from: u64, limit: u32) -> Result<ChainPage, IdentityError>;
 
-    /// Removes the oldest records up to `through` and stores the head of that record, so that the rest of the chain can
-    /// still be verified. Returns the number of removed records; 0 if the record does not exist.
+    /// Removes the oldest records up to `through`. Stores the head (hash) of the record `through`, so that the rest of
+    /// the chain can still be verified. Returns the number of removed records; 0 if the record `through` does not
+    /// exist.
     async fn prune(&self, through: ChainPosition) -> Result<u64, IdentityError>;
 }

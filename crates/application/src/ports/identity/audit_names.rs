@@ -1,7 +1,8 @@
 //! The names of actors and actions in audit records.
 //!
-//! They are text, because the audit chain hashes them exactly as written, and because an old record must stay readable
-//! after an action is removed. New records get their names from an [`Actor`] and an action.
+//! The names are plain text for two reasons. The audit chain hashes them exactly as written. Also, an old record must
+//! stay readable after its action is removed from the program. New records get their names from an [`Actor`] and an
+//! action.
 
 use domain::{Actor, UserId};
 use std::ops::Deref;

@@ -1,4 +1,4 @@
-//! Registration and invitations, and the outbox of epochs to raise.
+//! Registration and invitations, and the outbox (a queue in the database) of users whose epochs must be raised.
 //!
 //! A user's epoch is a counter in the replicated state. Raising it invalidates the user's access tokens on all nodes.
 
@@ -13,7 +13,7 @@ pub struct Invitation {
     pub token: Digest,
     /// The address of the invited user.
     pub email: Email,
-    /// The role that the user gets, and where.
+    /// The role that the user gets, and its scope.
     pub role: Option<(RoleName, RoleScope)>,
     /// The actor that sent the invitation.
     pub invited_by: Actor,
@@ -39,7 +39,7 @@ pub enum RegisterBy {
 /// Registers users. Each method is one transaction.
 #[async_trait]
 pub trait AdmissionStore: Send + Sync {
-    /// Creates a user, with the role that the invitation or the bootstrap gives.
+    /// Creates a user, with the role that the invitation or the bootstrap token grants.
     async fn register(&self, new: &NewUser, by: &RegisterBy) -> Result<User, IdentityError>;
 
     /// Whether there are no users yet.

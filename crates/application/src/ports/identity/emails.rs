@@ -1,4 +1,4 @@
-//! The e-mail addresses of many users in one read.
+//! Looks up the e-mail addresses of many users in one database read.
 
 use super::IdentityError;
 use async_trait::async_trait;
@@ -23,7 +23,7 @@ pub struct VisibleEmails {
 /// Reads e-mail addresses in bulk.
 #[async_trait]
 pub trait EmailStore: Send + Sync {
-    /// The addresses of the given users that exist and are visible.
+    /// The addresses of the given users. Omits users who do not exist, and users whose addresses are not visible.
     ///
     /// - `users` is at most one page of ids.
     /// - As in lists of members, only roles granted directly to a user count, not roles granted to the user's groups.

@@ -8,9 +8,9 @@ use secrecy::SecretString;
 /// The stored second factor of a user.
 #[derive(Clone, Debug)]
 pub struct SecondFactor {
-    /// The shared secret, sealed with the cluster key.
+    /// The shared secret, sealed (encrypted) with the cluster key.
     pub sealed: Vec<u8>,
-    /// Whether the user has confirmed it with a code.
+    /// Whether the user has confirmed the second factor with a code.
     pub confirmed: bool,
     /// The latest time step whose code was used. Codes of this and earlier steps are refused.
     pub last_step: Option<i64>,

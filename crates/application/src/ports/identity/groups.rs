@@ -14,7 +14,7 @@ pub struct Group {
     pub created_at: Timestamp,
 }
 
-/// The changes to a user's groups from a synchronisation with an identity provider.
+/// How a synchronisation with an identity provider changed a user's groups.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct GroupChanges {
     /// The groups that the user joined.
@@ -27,17 +27,17 @@ pub struct GroupChanges {
 /// invalidates their access tokens.
 #[async_trait]
 pub trait GroupStore: Send + Sync {
-    /// Creates or changes a group. Fails with `Missing(Group)` if the parent does not exist, with
-    /// `Nesting`, and with `Full` beyond [`crate::identity::GROUPS_MAX`].
+    /// Creates or changes a group. Fails with `Missing(Group)` if the parent does not exist, and with `Nesting` if
+    /// groups would form a cycle or be nested too deeply. Fails with `Full` beyond [`crate::identity::GROUPS_MAX`].
     async fn put(&self, group: &Group) -> Result<(), IdentityError>;
 
-    /// Deletes a group and its role bindings; its subgroups lose their parent. False if there was none.
+    /// Deletes a group and its role bindings; its subgroups lose their parent. False if the group did not exist.
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError>;
 
     /// The groups after `after`, by name, at most `limit`.
     async fn list(&self, after: Option<&GroupName>, limit: u32) -> Result<Vec<Group>, IdentityError>;
 
-    /// Adds a user to a group; harmless if already a member. Fails with `Missing(User | Group)`.
+    /// Adds a user to a group; does nothing if the user is already a member. Fails with `Missing(User | Group)`.
     async fn add(&self, name: &GroupName, user: &UserId) -> Result<(), IdentityError>;
 
     /// Removes a user from a group; false if the user was not a member.

@@ -52,7 +52,7 @@ use crate::{IdentityLimit, ResourceKind, UniqueField};
 /// The reason why an identity store failed.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    /// The database is unreachable or too slow. Nothing was changed, or the change may be retried.
+    /// The database is unreachable or too slow. Either nothing was changed, or the change is safe to retry.
     #[error("the identity database is not available")]
     Unavailable(#[source] Box<dyn std::error::Error + Send + Sync>),
     /// The value of a unique field is in use.
@@ -61,7 +61,7 @@ pub enum IdentityError {
     /// The target of the change, or something that it refers to, does not exist.
     #[error("the {0} does not exist")]
     Missing(ResourceKind),
-    /// The credentials that were checked have changed since.
+    /// The user's credentials changed after they were checked.
     #[error("the credentials have changed")]
     StaleCredentials,
     /// The change would leave the platform without an active administrator.

@@ -10,7 +10,7 @@ pub enum Observation {
     Throttled,
     /// A used refresh token was presented again.
     RefreshReused,
-    /// An address exceeded the number of failures that is considered suspicious.
+    /// A client address had so many failures that it is considered suspicious.
     Suspicious,
     /// Number of audit records that were lost because the queue was full.
     AuditDropped(u64),

@@ -62,8 +62,8 @@ pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
     async fn put(&self, organisation: &Organisation) -> Result<(), IdentityError>;
 
-    /// Deletes an organisation and the roles in it; its projects have no owner afterwards. False if there was
-    /// none.
+    /// Deletes an organisation and the roles in it; its projects have no owner afterwards. False if the organisation
+    /// did not exist.
     async fn delete(&self, name: &OrganisationName) -> Result<bool, IdentityError>;
 
     /// The organisations after `after`, by name, at most `limit`.
@@ -85,15 +85,15 @@ pub trait OrganisationStore: Send + Sync {
     /// The projects of an organisation, sorted by name.
     async fn projects(&self, name: &OrganisationName) -> Result<Vec<ProjectName>, IdentityError>;
 
-    /// The projects that have an owner, roles or invitations, each with its owner, sorted by name. Some of these
-    /// projects may no longer exist.
+    /// The projects that have an owner, roles or invitations, sorted by name. Each project is returned with its owner.
+    /// Some of these projects may no longer exist.
     async fn named_projects(&self) -> Result<Vec<(ProjectName, Option<OrganisationName>)>, IdentityError>;
 
     /// Removes all records of a deleted project or environment, so that they do not apply to a later resource of the
     /// same name.
     ///
-    /// - Project: its owner, and all roles and invitations in it.
-    /// - Environment: its name in the role bindings of its project. A binding that was limited to this one environment
-    ///   is deleted.
+    /// - For a project: removes its owner, and all roles and invitations in it.
+    /// - For an environment: removes its name from the role bindings of its project. A binding that was limited to this
+    ///   one environment is deleted.
     async fn forget(&self, gone: &DeletedResource) -> Result<(), IdentityError>;
 }

@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use secrecy::SecretString;
 use std::fmt;
 
-/// A stored password: scheme, cost, salt, digest and id of the pepper, in one text.
+/// A stored password hash. One string holds the scheme, cost, salt, digest and pepper id.
 #[derive(Clone, Eq, PartialEq)]
 pub struct PasswordHash(pub String);
 
@@ -19,7 +19,7 @@ impl fmt::Debug for PasswordHash {
 pub enum PasswordVerdict {
     /// The password is right, and its hash is up to date.
     Right,
-    /// The password is right, but its hash uses outdated parameters: hash it again.
+    /// The password is right, but its hash uses outdated parameters: hash the password again.
     RightButOld,
     /// The password is wrong.
     Wrong,
@@ -33,14 +33,14 @@ pub enum PasswordError {
     Busy,
 }
 
-/// Hashes and checks passwords. Deliberately slow, and limited to few threads.
+/// Hashes and checks passwords. Deliberately slow, and limited to a few threads.
 #[async_trait]
 pub trait PasswordHasher: Send + Sync {
     /// Hashes a password for storage.
     async fn hash(&self, password: &SecretString) -> Result<PasswordHash, PasswordError>;
 
-    /// Checks a password. Without a stored hash (unknown user, or no password) it takes equally long and
-    /// returns [`PasswordVerdict::Wrong`].
+    /// Checks a password. Without a stored hash (unknown user, or no password) the check takes just as long and returns
+    /// [`PasswordVerdict::Wrong`].
     async fn check(
         &self,
         password: &SecretString,
@@ -54,22 +54,20 @@ pub enum PasswordFault {
     /// The password has too few code points.
     #[error("the password must have at least {min} characters")]
     TooShort {
-        /// The smallest allowed number.
+        /// The minimum length, in code points.
         min: usize,
     },
     /// The password has too many code points.
     #[error("the password must have at most {max} characters")]
     TooLong {
-        /// The largest allowed number.
+        /// The maximum length, in code points.
         max: usize,
     },
     /// The password is in a list of common passwords.
     #[error("the password is common or easily guessed; combine several unrelated words")]
     Common,
     /// The password consists mostly of a name: the user's, the service's or a project's.
-    #[error(
-        "the password is mostly the name or address of the user, or the name of the service or a project"
-    )]
+    #[error("the password is too similar to the user's name or address, the service name or a project name")]
     Personal,
 }
 

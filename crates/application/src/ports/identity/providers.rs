@@ -5,11 +5,12 @@ use async_trait::async_trait;
 use domain::{Digest, Email, GroupName, ProviderName, Timestamp, UserId};
 use secrecy::SecretString;
 
-/// The identity of a user at a provider. The e-mail address is not used, because it may be reassigned.
+/// The identity of a user at a provider. The e-mail address is not part of the identity, because it may be reassigned
+/// to another user.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ExternalIdentity {
     pub issuer: String,
-    /// The subject at the issuer.
+    /// The user's id at the issuer (the claim `sub`).
     pub subject: String,
 }
 
@@ -25,7 +26,7 @@ pub struct ExternalProfile {
     pub groups: Vec<String>,
 }
 
-/// A sign-in that was redirected to a provider and has not returned.
+/// A sign-in that was redirected to a provider and is waiting for the provider's callback.
 #[derive(Clone, Debug)]
 pub struct PendingSignIn {
     /// The digest of the `state` parameter, which the provider sends back in its callback.
@@ -71,9 +72,9 @@ pub trait IdentityProviders: Send + Sync {
         at: Timestamp,
     ) -> Result<(String, PendingSignIn), ProviderError>;
 
-    /// Exchanges the returned `code` for the claims of the user. Each provider has its own redirect URL; the
-    /// caller has checked that the code came to the URL of the provider in `pending` (RFC 9700 section
-    /// 4.4.2.2).
+    /// Exchanges the returned `code` for the claims of the user. Each provider has its own redirect URL. The caller
+    /// must have checked that the code arrived at the redirect URL of the provider that `pending` names (RFC 9700
+    /// section 4.4.2.2).
     async fn finish(
         &self,
         pending: &PendingSignIn,

@@ -35,20 +35,20 @@ pub struct RoleBinding {
     /// `platform-admin` is allowed.
     pub role: RoleName,
     pub scope: RoleScope,
-    /// The environments in its scope; `None` means all.
+    /// The environments that the role applies to; `None` means all.
     pub environments: Option<BTreeSet<EnvironmentName>>,
-    /// The prefixes of config keys in its scope; `None` means all keys.
+    /// The prefixes of the config keys that the role applies to; `None` means all keys.
     pub key_prefixes: Option<BTreeSet<String>>,
     /// The actor that granted the role.
     pub granted_by: Actor,
-    /// The time at which it was granted.
+    /// The time at which the role was granted.
     pub granted_at: Timestamp,
 }
 
 /// A role that the platform's administrators defined.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct CustomRole {
-    /// The name, which must not be that of a built-in role.
+    /// The name; must differ from the names of the built-in roles.
     pub name: RoleName,
     pub description: String,
     pub permissions: BTreeSet<Permission>,
@@ -79,11 +79,11 @@ pub enum GrantHorizon {
 /// transaction. This invalidates their access tokens.
 #[async_trait]
 pub trait RoleStore: Send + Sync {
-    /// The grants of an active user, including those through groups and organisations, with custom roles resolved. In
-    /// order of project and role; empty for unknown and deactivated users.
+    /// The grants of an active user, including those through groups and organisations, with custom roles resolved.
+    /// Sorted by project and role; empty for unknown and deactivated users.
     async fn grants(&self, user: &UserId, reach: GrantHorizon) -> Result<Vec<Grant>, IdentityError>;
 
-    /// Grants a role. A subject has at most one role in a scope, so this replaces an earlier one. Fails with
+    /// Grants a role. A subject has at most one role in a scope, so the new role replaces an earlier role. Fails with
     /// `Missing(User | Group | Role | Organisation)` and `LastAdministrator`.
     async fn bind(&self, binding: &RoleBinding) -> Result<(), IdentityError>;
 

@@ -53,7 +53,7 @@ pub struct NewSession {
     pub credentials: PresentedCredentials,
     /// The digest of the first refresh token.
     pub refresh: Digest,
-    /// Maximum number of sessions of the user. The least recently used ones end to make room.
+    /// Maximum number of sessions of the user. The least recently used sessions are ended to make room.
     pub sessions_max: u32,
     /// The networks of this sign-in, to store for [`SessionStore::networks`].
     pub networks: Vec<String>,
@@ -64,7 +64,8 @@ pub struct NewSession {
 pub struct Rotate {
     /// The digest of the presented token.
     pub presented: Digest,
-    /// The digest of the next token. It depends only on the presented token, so a retry gets the same digest.
+    /// The digest of the next token. The next token depends only on the presented token, so a retry gets the same
+    /// digest.
     pub successor: Digest,
     /// The client that presents the token.
     pub client: ClientInfo,
@@ -83,7 +84,7 @@ pub enum Rotation {
     /// The token was valid and was replaced by its successor, or it was presented again within the grace period.
     Rotated {
         session: Session,
-        /// Whether the token was used before, within the grace period.
+        /// Whether this is a repeated use of the token within the grace period.
         repeated: bool,
     },
     /// The token was used before and may be stolen. The session was ended, and the user's access tokens were
@@ -113,7 +114,7 @@ pub trait SessionStore: Send + Sync {
     /// Ends a session of a user; false if there was none.
     async fn end(&self, user: &UserId, session: &SessionId) -> Result<bool, IdentityError>;
 
-    /// Ends all sessions of a user except `keep`. Returns the number.
+    /// Ends all sessions of a user except `keep`. Returns how many were ended.
     async fn end_all(&self, user: &UserId, keep: Option<&SessionId>) -> Result<u64, IdentityError>;
 
     /// Whether the session is live at the time `at`.
@@ -123,6 +124,6 @@ pub trait SessionStore: Send + Sync {
     /// recent ones.
     async fn networks(&self, user: &UserId, since: Timestamp) -> Result<Vec<String>, IdentityError>;
 
-    /// Deletes at most `limit` sessions that expired before `before`. Returns the number.
+    /// Deletes at most `limit` sessions that expired before `before`. Returns how many were deleted.
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError>;
 }

@@ -25,15 +25,14 @@ pub const PENDING_MS_MAX: i64 = 30_000;
 /// An attempt that is limited by one or more rules.
 #[derive(Clone, Debug)]
 pub struct ThrottledAttempt {
-    /// The counters of the attempt, each with its rule. A key is a digest of kind, name and network, never
-    /// the name itself.
+    /// The keys of the failure counters that apply to the attempt, each with its rule. A key is a digest of kind, name
+    /// and network, so it never reveals the name.
     pub keys: Vec<(String, ThrottleRule)>,
     /// The key whose failure count is reset if the attempt succeeds.
     pub reset_on_success: Option<String>,
     /// The time of the attempt.
     pub at: Timestamp,
-    /// Whether `succeed`, `fail` or `withdraw` will report the outcome. Otherwise the attempt counts as
-    /// failed.
+    /// Whether `succeed`, `fail` or `withdraw` will report the outcome. If `false`, the attempt counts as failed.
     pub pending: bool,
 }
 
@@ -42,10 +41,10 @@ pub struct ThrottledAttempt {
 pub trait ThrottleStore: Send + Sync {
     /// Begins an attempt. It counts as failed until its outcome is reported.
     ///
-    /// - Returns the remaining delay in milliseconds if a key is delayed; then nothing is counted.
+    /// - If a key is throttled, returns the remaining delay in milliseconds and does not count the attempt.
     /// - Runs in one transaction, so concurrent attempts are all counted.
-    /// - If a key is delayed only by pending attempts, waits for their outcome, up to a deadline. Otherwise concurrent
-    ///   sign-ins with correct credentials would throttle each other.
+    /// - If a key is throttled only because of pending attempts, waits for their outcome, up to a deadline. Without
+    ///   this wait, concurrent sign-ins with correct credentials would throttle each other.
     async fn begin(&self, attempt: &ThrottledAttempt) -> Result<Option<i64>, IdentityError>;
 
     /// Reports success: resets the key `reset_on_success`, and withdraws this attempt from the other keys.
@@ -57,7 +56,7 @@ pub trait ThrottleStore: Send + Sync {
     /// Withdraws an attempt that was not checked: it counts for none of its keys.
     async fn withdraw(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError>;
 
-    /// Deletes at most `limit` keys whose last attempt was before `before`. Returns the number. `before` must
-    /// be older than the longest window of all rules, which this port does not know.
+    /// Deletes at most `limit` keys whose last attempt was before `before`. Returns how many were deleted. The store
+    /// does not know the rules, so the caller must choose a `before` that is older than the longest window.
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError>;
 }

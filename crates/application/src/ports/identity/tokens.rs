@@ -69,7 +69,7 @@ pub enum TokenKind {
 pub struct OpaqueToken {
     /// The token, returned to the client once.
     pub secret: SecretString,
-    /// Its digest; only this is stored.
+    /// The digest of the token. Only the digest is stored.
     pub digest: Digest,
 }
 

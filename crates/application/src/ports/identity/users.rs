@@ -58,14 +58,15 @@ pub struct UserChange {
     /// The new status. Deactivating ends all sessions of the user, revokes the user's open invitations and
     /// raises the user's [`Epoch`](domain::Epoch), so rights that were resolved earlier are no longer accepted.
     pub status: Option<UserStatus>,
-    /// Whether this user must use a second factor. Requiring it raises the epoch.
+    /// Whether this user must use a second factor. Requiring a second factor raises the user's epoch, which invalidates
+    /// the user's access tokens.
     pub second_factor_required: Option<bool>,
 }
 
 /// The effect of storing a password on the user's sessions.
 #[derive(Clone, Copy, Debug)]
 pub enum SessionsOnPassword<'a> {
-    /// All sessions stay open: only the hash of the same password changes.
+    /// All sessions stay open, because the same password is only hashed again.
     Stay,
     /// All sessions end.
     End,
@@ -100,7 +101,7 @@ pub trait UserStore: Send + Sync {
     /// Replaces the stored password hash. `before` is the hash that the caller last read.
     ///
     /// - Returns false and changes nothing if the stored password is no longer `before`.
-    /// - Raises the epoch if it ends sessions.
+    /// - If sessions are ended, raises the user's epoch, which invalidates the user's access tokens.
     /// - Fails with `Missing(User)`.
     async fn set_password(
         &self,

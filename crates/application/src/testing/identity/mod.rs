@@ -27,7 +27,6 @@ pub struct TestIdentity {
     pub ports: IdentityPorts,
     /// All stores.
     pub store: Arc<MemoryIdentityStore>,
-    /// The password hasher.
     pub passwords: Arc<PlainPasswords>,
     pub provider: Arc<ScriptedProvider>,
     /// The recorded metrics.

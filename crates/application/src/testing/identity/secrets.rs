@@ -26,7 +26,7 @@ impl PlainPasswords {
         self.checks.load(Ordering::SeqCst)
     }
 
-    /// Refuses all calls as too busy, or stops doing so.
+    /// While `busy` is set, refuses all calls as too busy.
     pub fn set_busy(&self, busy: bool) {
         self.busy.store(busy, Ordering::SeqCst);
     }

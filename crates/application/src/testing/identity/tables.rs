@@ -82,7 +82,7 @@ pub(super) struct Tables {
 }
 
 impl MemoryIdentityStore {
-    /// Makes the database unavailable, or available again with its content.
+    /// Makes the database unavailable, or available again. Its content is kept.
     pub fn set_unavailable(&self, unavailable: bool) {
         self.inner().unavailable = unavailable;
     }
@@ -209,7 +209,7 @@ impl Tables {
         }
     }
 
-    /// The users who get a role from a role binding that `meant` accepts.
+    /// The users who have a role through any binding that matches the predicate `meant`.
     pub(super) fn users_by(&self, meant: impl Fn(&RoleBinding) -> bool) -> BTreeSet<UserId> {
         let bindings = self.bindings.values().filter(|binding| meant(binding));
         bindings.flat_map(|binding| self.users_of(&binding.subject)).collect()

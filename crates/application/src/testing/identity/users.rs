@@ -74,7 +74,8 @@ impl UserStore for MemoryIdentityStore {
                 tables.email_is_free(email, Some(id))?;
                 user.email = email.clone();
             }
-            // A second factor is now required, so invalidate the access tokens that were issued without it.
+            // A second factor is now required, so invalidate the access tokens that were issued before this
+            // requirement.
             if change.second_factor_required == Some(true) && !user.second_factor_required {
                 tables.raise([id.clone()]);
             }
@@ -139,7 +140,7 @@ impl AdmissionStore for MemoryIdentityStore {
                 }
                 RegisterBy::Bootstrap => {
                     let role = RoleName::parse(BuiltInRole::PlatformAdmin.as_str());
-                    (role.expect("a built-in name is one"), RoleScope::Platform, Actor::System)
+                    (role.expect("a built-in role has a valid name"), RoleScope::Platform, Actor::System)
                 }
                 RegisterBy::Invitation(token) => {
                     let found = tables.invitations.get(token).cloned();

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 const LAST: &str = "last administrator";
 
-/// Runs all checks of the guard.
+/// Runs all checks of this rule.
 pub async fn all(open: &impl AsyncFn() -> Stores) {
     check_deactivating(&open().await).await;
     check_unbinding(&open().await).await;
@@ -76,7 +76,7 @@ async fn check_limited_roles_do_not_count(stores: &Stores) {
     assert_eq!(
         refusal(stores.roles.bind(&narrow(&root)).await),
         LAST,
-        "nor can a limited role replace the unlimited one"
+        "a limited role cannot replace the unlimited role"
     );
 }
 

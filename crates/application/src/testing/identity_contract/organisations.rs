@@ -124,7 +124,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     stores.expect_raised("no change", &[]).await;
     put(true).await;
     stores
-        .expect_raised("requiring a second factor, of its members and those of its projects", &[&ada, &bob])
+        .expect_raised("requiring a second factor in an organisation and its projects", &[&ada, &bob])
         .await;
     put(true).await;
     stores.expect_raised("requiring a second factor again", &[]).await;
@@ -133,10 +133,10 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     put(true).await;
     stores.drain().await;
     stores.organisations.own(&project("yard"), None, Some(&acme)).await.expect("owned");
-    stores.expect_raised("moving a project into it", &[&ada, &cy]).await;
+    stores.expect_raised("moving a project into the organisation", &[&ada, &cy]).await;
     let lax = stores.organisation("lax", &[]).await;
     stores.organisations.own(&project("shop"), None, Some(&lax)).await.expect("owned");
-    stores.expect_raised("moving a project into one without the requirement", &[]).await;
+    stores.expect_raised("moving a project to an owner without the requirement", &[]).await;
 }
 
 async fn check_forgetting_projects(stores: &Stores) {

@@ -108,7 +108,7 @@ async fn check_custom_roles(stores: &Stores) {
     stores.roles.put_custom(&deployer).await.expect("a role of the same name");
     assert!(
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty(),
-        "no user has the new one"
+        "no user has the new role"
     );
     // An invitation with a deleted role must not grant a later role of the same name.
     let invited = super::admissions::invitation("t", "bob", Some(("deployer", in_project("shop"))));

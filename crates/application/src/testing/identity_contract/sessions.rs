@@ -172,7 +172,7 @@ async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores
         };
         let (changed, _) = futures::join!(changed, opened);
         assert!(changed.expect("changed"));
-        assert!(ids(stores, 2).await.is_empty(), "the session was opened before and ended, or not opened");
+        assert!(ids(stores, 2).await.is_empty(), "the session was either ended or never opened");
     }
 }
 

@@ -75,7 +75,7 @@ async fn check_each_key_is_counted(stores: &Stores) {
         assert_eq!(begin(stores, &["other"], ms).await, None, "refused attempts do not count");
     }
     assert_eq!(begin(stores, &["name", "fresh"], 3).await, Some(99), "the name must wait");
-    assert_eq!(begin(stores, &["name", "other"], 6).await, Some(100), "the longer wait of two");
+    assert_eq!(begin(stores, &["name", "other"], 6).await, Some(100), "the longer of two delays applies");
 }
 
 async fn check_success_resets_failures(stores: &Stores) {

@@ -9,7 +9,6 @@ const CONFLICTS_LISTED_MAX: usize = 100;
 /// Maximum size of a value that a refusal quotes, in bytes.
 const VALUE_BYTES_MAX: usize = 1024;
 
-/// Collects conflicts.
 #[derive(Debug, Default)]
 pub(super) struct ConflictList {
     total: u64,

@@ -15,7 +15,7 @@ use exact_json::{JsonNode, MergeSide, ThreeVersions, ThreeWayMerge, parse};
 /// Number of versions that are read at a time to find the last promotion.
 const VERSIONS_BATCH: usize = 32;
 
-/// A config in both environments.
+/// One config of a promotion, with its ids in the source and in the target environment.
 pub(super) struct PromotedLayer<'a> {
     pub(super) view: &'a View,
     pub(super) request: &'a Promote,
@@ -51,7 +51,7 @@ impl PromotedLayer<'_> {
         if is_deleted && prefer == Some(MergeSide::Ours) {
             return Ok(None);
         }
-        // If the target has no layer, it gets the whole content.
+        // If the target has no layer, it gets the whole content of the source's layer.
         let base = base.filter(|_| ours.is_some());
         let Some((mode, content)) = self.merged(base.as_ref(), &theirs, ours.as_ref(), prefer, conflicts)?
         else {
@@ -73,7 +73,8 @@ impl PromotedLayer<'_> {
                 None if source.binding.is_none() && is_based(self.view, &self.to.environment_id()) => {
                     BindingChange::Inherit
                 }
-                // Without a base, there is no binding to inherit.
+                // Copy the source's binding: either the source has its own, or the target has no base to inherit a
+                // binding from.
                 None => BindingChange::Set(state.stack(&self.from).binding().cloned()),
             },
             expected: Precondition::Version(expected),
@@ -89,8 +90,8 @@ impl PromotedLayer<'_> {
         self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)
     }
 
-    /// The source's layer before the changes: at the given revision, or at the last promotion. `None` if the layer did
-    /// not exist or was pruned. In that case the whole layer counts as a change.
+    /// The common ancestor for the three-way merge: the source's layer at the revision `since`, or at the last
+    /// promotion. `None` if the layer did not exist or was pruned. In that case the whole layer counts as a change.
     async fn base(&self) -> Result<Option<ConfigRevision>, Error> {
         if let Some(revision) = self.request.since {
             return match history::as_of(self.view, &self.from, Instant { revision, time: None }).await {
@@ -139,8 +140,9 @@ impl PromotedLayer<'_> {
         Ok(false)
     }
 
-    /// The operation that deletes a config that the source deleted since `base`. If the target's content differs from
-    /// `base`, this is a conflict, because the deletion would remove the target's own values.
+    /// The operation that deletes the target's config because the source deleted the config after `base`. If the
+    /// target's content differs from `base`, this is a conflict, because the deletion would remove the target's own
+    /// values.
     fn deletion(
         &self,
         base: Option<&ConfigRevision>,

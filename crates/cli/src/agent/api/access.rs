@@ -18,7 +18,7 @@ pub enum ListenerAccess {
     Machine,
     /// Clients with the token in this file. The file is read for each request, so the token can be replaced.
     Token(PathBuf),
-    /// No client may read configs. The listener has only probes and metrics.
+    /// No client may read configs. The listener serves only probes and metrics.
     Probes,
 }
 
@@ -28,12 +28,12 @@ impl ListenerAccess {
         let forbidden =
             |why: &str| Refusal::new(StatusCode::FORBIDDEN, "permission_denied", "Not permitted", why);
         if headers.contains_key(ORIGIN) {
-            return Err(forbidden("requests of websites are refused"));
+            return Err(forbidden("requests from websites are refused"));
         }
         match self {
             Self::Socket => return Ok(()),
             Self::Probes => {
-                return Err(Refusal::not_served("this address has only /livez, /readyz and /metrics"));
+                return Err(Refusal::not_served("this address serves only /livez, /readyz and /metrics"));
             }
             Self::Machine | Self::Token(_) => {}
         }

@@ -12,7 +12,6 @@ use uuid::Uuid;
 #[derive(Debug)]
 pub struct AgentResponse(Response<Full<Bytes>>);
 
-/// The refusal of a request.
 #[derive(Debug)]
 pub struct Refusal {
     status: StatusCode,
@@ -29,7 +28,7 @@ impl AgentResponse {
         Self(response)
     }
 
-    /// A plain text.
+    /// A plain-text response.
     pub fn text(text: &str) -> Self {
         Self::new(StatusCode::OK, "text/plain; charset=utf-8", text.to_owned())
     }
@@ -52,7 +51,6 @@ impl AgentResponse {
         Self(response)
     }
 
-    /// Sets a header.
     pub fn header(mut self, name: HeaderName, value: impl TryInto<HeaderValue>) -> Self {
         if let Ok(value) = value.try_into() {
             self.0.headers_mut().insert(name, value);
@@ -111,7 +109,7 @@ impl Refusal {
     }
 }
 
-/// The members that every problem document has.
+/// The fields that every problem document has.
 #[derive(Serialize)]
 struct Problem<'a> {
     r#type: String,

@@ -23,7 +23,7 @@ pub async fn answer(
     headers: &HeaderMap,
 ) -> Result<AgentResponse, Refusal> {
     let unknown =
-        || Refusal::not_served("the agent has only /status, and configs at the paths of Guardian's API");
+        || Refusal::not_served("the agent serves only /status and the config paths of Guardian's API");
     let segments = path.strip_prefix(ROOT).ok_or_else(unknown)?.split('/');
     let segments: Vec<_> = segments.map(|segment| percent_decode_str(segment).decode_utf8_lossy()).collect();
     let segments: Vec<&str> = segments.iter().map(AsRef::as_ref).collect();
@@ -79,8 +79,8 @@ async fn get(
     }
 }
 
-/// The entity tag: version and revision, because an inherited document changes without a new version. `"0"` stands for a
-/// missing config.
+/// The entity tag of a config. It contains the revision as well as the version, because an inherited document can
+/// change without a new version. `"0"` stands for a missing config.
 fn entity_tag(config: Option<&Arc<WatchPut>>) -> String {
     let tag = |config: &Arc<WatchPut>| format!("\"{}.{}\"", config.meta.version, config.meta.revision);
     config.map_or_else(|| "\"0\"".to_owned(), tag)

@@ -60,7 +60,7 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
     }
     if let Some(address) = settings.listen {
         if !address.ip().is_loopback() {
-            return invalid("`listen` must be an address of this machine alone, such as 127.0.0.1:8181");
+            return invalid("`listen` must be a loopback address, such as 127.0.0.1:8181");
         }
         let access = match (&settings.token_file, settings.unauthenticated) {
             (Some(file), false) => ListenerAccess::Token(private(&folder.join(file))?.to_owned()),
@@ -113,7 +113,7 @@ fn private(path: &Path) -> Result<&Path> {
     if mode.trailing_zeros() >= 6 {
         Ok(path)
     } else {
-        Err(failed(format!("others can use it (mode {mode:o}): chmod 600")))
+        Err(failed(format!("other users can access it (mode {mode:o}): run chmod 600")))
     }
 }
 
@@ -179,7 +179,7 @@ mod tests {
     async fn a_tcp_address_needs_a_token_or_an_explicit_exception() {
         let folder = tempfile::tempdir().expect("a folder");
         for (settings, reason) in [
-            ("listen = '0.0.0.0:0'\nunauthenticated = true", "an address of this machine alone"),
+            ("listen = '0.0.0.0:0'\nunauthenticated = true", "a loopback address"),
             ("listen = '127.0.0.1:0'", "either `token_file` or `unauthenticated = true`"),
             ("configs = ['a']", "`socket`, `listen` or `metrics_listen` is needed"),
         ] {

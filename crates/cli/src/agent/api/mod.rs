@@ -21,7 +21,7 @@ use std::time::Duration;
 pub use listen::{listeners, serve};
 pub use status::targets;
 
-/// The data of the local API.
+/// The data that the local API serves.
 #[derive(Debug)]
 pub struct Source {
     pub project: String,

@@ -45,8 +45,8 @@ impl Query {
                 ("include", "content") => query.with_content = true,
                 ("wait", text) => {
                     let wait = wait(text).filter(|wait| *wait <= WAIT_MAX);
-                    query.wait =
-                        wait.ok_or_else(|| Refusal::parameter(name, "must be such as 30s, at most 60s"))?;
+                    query.wait = wait
+                        .ok_or_else(|| Refusal::parameter(name, "must be a time such as 30s, at most 60s"))?;
                 }
                 ("consistency", "stale" | "linearizable-or-stale") => {}
                 ("consistency", _) => {
@@ -64,7 +64,7 @@ impl Query {
     }
 }
 
-/// A time such as `30s` or `500ms`.
+/// Parses a duration such as `30s` or `500ms`.
 fn wait(text: &str) -> Option<Duration> {
     match text.strip_suffix("ms") {
         Some(number) => number.parse().ok().map(Duration::from_millis),

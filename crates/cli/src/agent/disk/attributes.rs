@@ -55,7 +55,7 @@ impl Attributes {
     }
 }
 
-/// The id for a name or a number; `None` for an empty text.
+/// Resolves a user or group, given by name or number, to its id; `None` for an empty string.
 fn id(
     name: &str,
     kind: &str,

@@ -52,8 +52,8 @@ impl Drop for NewFile {
     }
 }
 
-/// Creates a file and flushes it to the disk. It is flushed before it gets its final name, so no file is empty after a
-/// power loss.
+/// Creates a file and flushes it to the disk. The flush happens before the rename, so that a power loss cannot leave an
+/// empty file.
 pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<()> {
     let create = || File::options().write(true).create_new(true).mode(0o600).open(path);
     let mut file = match create() {

@@ -23,7 +23,7 @@ pub enum PathContent {
     Tree(BTreeMap<PathBuf, Vec<u8>>),
 }
 
-/// New content at a temporary path. It is removed if it does not replace the old content.
+/// New content at a temporary path. It is removed on drop, unless it has replaced the old content.
 #[derive(Debug)]
 pub enum StagedContent {
     /// No file.
@@ -117,7 +117,7 @@ mod tests {
             staged.replace().expect("it can be replaced");
             assert!(content.is_at(&path, attributes("0640")), "{names:?}");
             let with_other_mode = content.is_at(&path, attributes("0600"));
-            assert_eq!(with_other_mode, names.is_empty(), "another mode is another content");
+            assert_eq!(with_other_mode, names.is_empty(), "a different mode counts as a change");
             assert!(
                 before.is_ok_and(|before| before.exists()) || names.len() == 2,
                 "readers may still use it"

@@ -1,4 +1,5 @@
-//! Atomic replacement of a folder. The path is a symbolic link, which can be replaced atomically.
+//! Atomic replacement of a folder. The target path is a symbolic link to the real folder, because a link can be
+//! replaced atomically.
 
 use super::file::{is_written as is_file_written, write};
 use super::{Attributes, absent, beside};
@@ -53,7 +54,7 @@ impl NewTree {
     pub fn replace(mut self) -> io::Result<()> {
         let link = beside(&self.link, None);
         absent(fs::remove_file(&link))?;
-        // A relative link also works if the parent folder has another path, as in a container.
+        // A relative link also works if the parent folder is mounted at another path, as in a container.
         symlink(self.folder.file_name().unwrap_or_default(), &link)?;
         if self.old.is_none() && self.link.is_dir() {
             fs::remove_dir(&self.link)?;

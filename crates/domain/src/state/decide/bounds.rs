@@ -18,7 +18,7 @@ struct Growth {
     bytes: i64,
     history_versions: i64,
     history_bytes: i64,
-    /// The number of newly inherited layers, counted once for each environment above.
+    /// The number of newly inherited layers, counted once for each environment that inherits them.
     inherited: i64,
     /// Whether the events write a document, rather than only delete documents.
     writes: bool,
@@ -129,8 +129,8 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Skips versions that are already pruned, and never prunes the newest version. An outdated plan is therefore
-    /// harmless.
+    /// Skips versions that are already pruned, and never prunes the newest version. An outdated list of ranges is
+    /// therefore harmless.
     pub(super) fn prune_history(&self, pruned: &[PruneRange]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let (mut events, mut count) = (Vec::new(), 0);

@@ -20,7 +20,8 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    /// Decides every operation on the state before the transaction, so no two operations may concern the same config.
+    /// Every operation sees the state as it was before the transaction, so two operations must not concern the same
+    /// config.
     pub(super) fn transact(
         &self,
         operations: &[Operation],
@@ -78,8 +79,8 @@ impl Decision<'_> {
             BindingChange::Inherit => (None, environment.base().is_some()),
         };
         let schema = self.state.effective_schema(id, binding.as_ref())?;
-        // Another request may be blocking layer changes. This applies even to an environment without layers, because
-        // that request may make the environment a base.
+        // Another request may be blocking config changes in the project. The block applies even to an environment that
+        // neither has nor is a base, because that request may turn the environment into a base.
         self.not_held(&id.project)?;
         let near = if self.is_layered(environment) {
             self.near_schemas(id, binding.as_ref())?

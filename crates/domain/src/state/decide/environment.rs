@@ -1,4 +1,4 @@
-//! Decisions on environments and their bases.
+//! Decisions on environments and their bases. An environment is *above* the base that it inherits from.
 
 use super::{Decision, within};
 use crate::access::{Permission, Resource};
@@ -30,7 +30,7 @@ impl Decision<'_> {
         within(Limit::EnvironmentsPerProject, rows, ENVIRONMENTS_PER_PROJECT_MAX)
     }
 
-    /// Changing the base, or making an abstract environment concrete, changes the effective documents of the
+    /// Changing the base, or making an abstract environment non-abstract, changes the effective documents of the
     /// environment and of the environments above it. The change must have been checked, and nothing in the tree may
     /// have changed since.
     pub(super) fn define_environment(&self, new: &EnvironmentDefinition) -> Result<Vec<Event>, Rejection> {
@@ -67,8 +67,8 @@ impl Decision<'_> {
         })])
     }
 
-    /// Rejects the base if it would form a cycle, exceed a limit or a quota, or if the principal may not read it. Read
-    /// permission is required because inheriting a document reveals it.
+    /// Rejects the base if it would form a cycle, if it would exceed a limit or a quota, or if the principal may not
+    /// read it. Read permission is required because inheriting a document reveals it.
     fn may_have_base(&self, id: &EnvironmentId, base: Option<&EnvironmentName>) -> Result<(), Rejection> {
         let Some(base) = base.map(|base| id.sibling(base)) else {
             let needing = self.state.needs_base(id);
@@ -138,7 +138,8 @@ impl Decision<'_> {
         Ok(narrowed.chain([Event::EnvironmentDeleted { id: id.clone() }]).collect())
     }
 
-    /// Every caller that may change a document of the project may block layer changes by other requests.
+    /// Blocks or unblocks config changes by other requests. The permission to write documents or environments anywhere
+    /// in the project is enough.
     pub(super) fn hold_layers(&self, project: &ProjectName, hold: bool) -> Result<Vec<Event>, Rejection> {
         let writes = [Permission::DocumentWrite, Permission::EnvironmentWrite];
         let (who, at) = (self.proposal.principal(), self.proposal.at);

@@ -1,4 +1,4 @@
-//! Decisions on configs in environments with a base, and in their bases.
+//! Decisions on configs in environments that have a base or are a base. An environment is *above* its base.
 
 use super::Decision;
 use crate::{
@@ -47,7 +47,8 @@ impl Decision<'_> {
     }
 
     /// Rejects a write that would hide a config that the base does not have. Transactions skip this rule, because they
-    /// may create that config. Copied layers skip it too, because the config may have been deleted from the base since.
+    /// may create that config. A write that copies an existing layer skips it too, because the config may have been
+    /// deleted from the base after that layer was written.
     pub(super) fn has_something_to_hide(&self, id: &ConfigId) -> Result<(), Rejection> {
         let environment = self.state.environment(&id.environment_id());
         let Some(base) = environment.and_then(Environment::base) else { return Ok(()) };
@@ -64,9 +65,9 @@ impl Decision<'_> {
         }
     }
 
-    /// The schemas that the config's key may follow after the change, in its environment and in the environments above
-    /// and below. Rejects the change if it was not checked. Also rejects it if one of these schemas, or the key's layer
-    /// or the base in one of these environments, changed since the check.
+    /// Returns the schemas that configs with this key may follow after the change, in this environment and in the
+    /// environments above and below. Rejects the change if it was not checked, or if an input of the check has changed
+    /// since. The inputs are these schemas, the bases of these environments, and their layers for this key.
     pub(super) fn near_schemas(
         &self,
         id: &ConfigId,

@@ -81,7 +81,7 @@ impl Decision<'_> {
             .map_err(Rejection::Denied)
     }
 
-    /// Raises each user's epoch once, in order, so that duplicates in the command have no effect.
+    /// Raises each user's epoch once, even if the command lists the user several times.
     fn raise_epochs(&self, users: &[UserId]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let users: BTreeSet<&UserId> = users.iter().collect();

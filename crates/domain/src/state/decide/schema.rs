@@ -34,8 +34,9 @@ impl Decision<'_> {
         })])
     }
 
-    /// Rejects the version if a document that follows the schema was written, or a base changed, after the revision
-    /// `checked`. This does not apply under [`SchemaMode::Ratchet`], which allows failing documents.
+    /// Rejects the version if its check is outdated: after the revision `checked`, a document that follows the schema
+    /// was written, or an environment's base changed. This does not apply under [`SchemaMode::Ratchet`], which allows
+    /// failing documents.
     pub(super) fn update_schema(&self, update: &SchemaUpdate) -> Result<Vec<Event>, Rejection> {
         let SchemaUpdate { id, schema, dialect, mode, expected, checked, uses } = update;
         self.require(Permission::SchemaWrite, Resource::Project(&id.project))?;

@@ -111,7 +111,7 @@ fn only_the_system_actor_prunes_and_the_newest_version_stays() {
     };
     let revision = accept(&mut state, prune(3));
     assert_eq!(state.oldest_retained(&id("a")), Version(3));
-    // An outdated plan changes nothing.
+    // Pruning versions that are already pruned changes nothing.
     assert_eq!(reject(&mut state, prune(2)), Rejection::NothingToPrune);
     accept(&mut state, prune(99));
     assert_eq!(state.oldest_retained(&id("a")), Version(5));

@@ -271,7 +271,7 @@ fn a_quota_limits_inherited_documents() {
     refuses_tree(&mut state, defined("more", 0, Some("default")), &quota(3));
 }
 
-/// The layers of the key `a`, from the environment down, resolved step by step.
+/// A simple reference implementation: the layers of a config, from its environment down through the bases.
 fn naive(state: &State, id: &ConfigId) -> Vec<ConfigId> {
     let Some(environment) = state.environment(&id.environment_id()) else { return Vec::new() };
     let below = || {

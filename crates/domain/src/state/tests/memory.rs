@@ -3,7 +3,7 @@
 use super::*;
 use crate::{Binding, Config};
 
-/// Whether two configs share the memory of all names but their keys.
+/// Whether two configs share the allocations of all their names, except their keys.
 fn share_names(a: &Config, b: &Config) -> bool {
     let schema = |config: &Config| config.binding.as_ref().expect("a binding").schema.as_str().as_ptr();
     a.id.project.as_str().as_ptr() == b.id.project.as_str().as_ptr()

@@ -192,7 +192,7 @@ proptest! {
         }
     }
 
-    /// A secret is valid from its creation until it is revoked, rotated out, or its project is deleted.
+    /// A secret is valid from its creation until it is revoked or rotated out, or until its project is deleted.
     #[test]
     fn secrets_are_valid_from_creation_until_revocation(steps in steps()) {
         let mut alive: BTreeMap<Digest, (KeyRef, Option<Timestamp>)> = BTreeMap::new();
@@ -205,7 +205,7 @@ proptest! {
                     }
                     Event::ApiKeyRevoked { key } => alive.retain(|_, (known, _)| known != key),
                     Event::ApiKeyRotated(NewKeySecret { key, hash, previous_until, .. }) => {
-                        // Only the most recent previous secret can stay valid during the overlap.
+                        // Only the secret that this rotation replaces can stay valid. Older secrets become invalid.
                         let goes_on = |ends: &Option<Timestamp>| ends.is_none() && previous_until.is_some();
                         alive.retain(|_, (known, ends)| known != key || goes_on(ends));
                         let before = alive.values_mut().filter(|(known, _)| known == key);

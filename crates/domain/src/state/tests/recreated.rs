@@ -17,7 +17,8 @@ fn ann() -> Actor {
     Actor::User(UserId::parse("ann").expect("an id"))
 }
 
-/// An administrator of the project `p` in the given environments, or in all, as resolved at a revision.
+/// The rights of an administrator of the project `p`, resolved at the revision `as_of`. They cover the given
+/// environments, or all environments if `None`.
 fn admin(as_of: Option<Revision>, environments: Option<&[&EnvironmentId]>) -> UserRights {
     let grant = Grant {
         role: RoleName::parse("admin").expect("a name"),
@@ -128,7 +129,7 @@ fn a_key_for_a_deleted_environment_does_not_reach_a_later_one() {
     };
     assert!(
         reaches(&state, "both", &dev) && reaches(&state, "dev", &dev),
-        "the scope named it before it existed"
+        "an API key's scope may name an environment that is created later"
     );
     accept(&mut state, Command::DeleteEnvironment { id: dev.clone() });
     accept(&mut state, Command::CreateEnvironment { id: dev.clone() });

@@ -191,7 +191,7 @@ fn a_merged_document_that_breaks_its_schema_is_hidden_with_all_that_is_made_from
     let version = state.environment(&environment("p", "eu")).expect("it exists").version;
     assert!(
         version.0 > u64::try_from(RESTORED_AT).expect("positive"),
-        "version 2 may have been another change"
+        "version 2 may belong to a lost change"
     );
 }
 

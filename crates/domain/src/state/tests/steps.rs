@@ -96,7 +96,7 @@ impl CommandRecipe {
         }
     }
 
-    /// Advances the time slightly, or occasionally by a day.
+    /// How far the time advances: usually a little, occasionally a day.
     fn stride(&self) -> i64 {
         if self.detail == 7 && self.binding == 2 { RECEIPT_LIFETIME_MS } else { 10 }
     }

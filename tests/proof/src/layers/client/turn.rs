@@ -1,4 +1,4 @@
-//! Turns: clients that take the same turn at the same time change the layers of the same key.
+//! The clients act in synchronised turns. Within a turn, they change the layers of the same key.
 //!
 //! Random changes rarely conflict. In a *race*, two clients make changes that are valid alone and invalid together. If
 //! the cluster commits the second change without considering the first, the result is an invalid document.
@@ -13,8 +13,8 @@ const TURNS: u64 = 5;
 /// Number of clients in a race: one prepares the layers, two change them.
 const PARTS: u64 = 3;
 /// Number of rounds in a cycle. The first `RACES_PER_CYCLE` rounds begin with a race. The next round changes a layer in
-/// a base environment, and the rest of the cycle is idle. If a watcher misses that change, no later change hides the
-/// miss.
+/// a base environment, and the rest of the cycle is idle. So if a watcher misses that change, no later event can mask
+/// the gap.
 const CYCLE: u64 = 10;
 const RACES_PER_CYCLE: u64 = 8;
 
@@ -37,12 +37,12 @@ struct Race {
 }
 
 const RACES: [Race; 4] = [
-    // `prod` has the member in its own layer and in that of its base.
+    // `prod` has the member in its own layer and in the layer of its base.
     Race {
         complete: ["staging", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("staging")],
     },
-    // `prod` has the member in its own layer and in that of `common`, two levels below.
+    // `prod` has the member in its own layer and in the layer of `common`, two levels below.
     Race {
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("common")],
@@ -52,7 +52,7 @@ const RACES: [Race; 4] = [
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Hide("staging")],
     },
-    // `moving` has the member in its own layer and in that of `prod`, but not in that of `common`.
+    // `moving` has the member in its own layer and in the layer of `prod`, but not in the layer of `common`.
     Race {
         complete: ["staging", "prod", "moving"],
         changes: [LayerChange::Drop("moving"), LayerChange::Move("common")],
@@ -79,7 +79,7 @@ impl<C: Caller> LayerClient<C> {
         }
     }
 
-    /// Writes all layers of a key. Those of the given environments have the required member.
+    /// Writes all layers of a key. The layers of the environments in `complete` have the required member.
     async fn prepare(&mut self, key: &str, complete: &[&str]) -> Step {
         let layers = TREE.map(|name| {
             let mode = if name == "common" { "replace" } else { "merge" };

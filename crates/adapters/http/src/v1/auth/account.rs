@@ -113,7 +113,7 @@ async fn change_password(
 
 /// Set a password with a reset token
 ///
-/// The token, from an administrator, works once. Revokes all sessions of the user.
+/// An administrator issues the token; it works once. Revokes all sessions of the user.
 #[utoipa::path(post, path = "/api/v1/auth/password/reset", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = PasswordResetBody,
     responses((status = 204, description = "The password is set"), ResetRefusals))]

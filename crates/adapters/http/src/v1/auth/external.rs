@@ -17,7 +17,7 @@ use secrecy::ExposeSecret;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Prefixes of the state cookie: for a sign-in that ends with session cookies, and for one that does not.
+/// Prefixes of the state cookie's value: `BROWSER` if the session will use cookies, otherwise `PLAIN`.
 const BROWSER: &str = "cookie.";
 const PLAIN: &str = "plain.";
 

@@ -170,8 +170,8 @@ async fn refresh(
 
 /// Sign out
 ///
-/// Revokes the caller's session, immediately and on every node. A browser session with an expired access token is found by
-/// its refresh cookie. The cookies are removed in any case.
+/// Revokes the caller's session, immediately and on every node. If a browser's access token has expired, its refresh
+/// cookie identifies the session. The cookies are removed in any case.
 #[utoipa::path(post, path = "/api/v1/auth/logout", tag = "auth",
     responses((status = 204, description = "The session has ended"), LogoutRefusals))]
 async fn logout(
@@ -196,7 +196,7 @@ async fn logout(
     };
     match out {
         Ok(()) => Ok(signed_out(Reply::empty(StatusCode::NO_CONTENT).done())),
-        // Keep the cookies: another site must not sign a user out, and a rate-limited request was never checked.
+        // Keep the cookies: another site must not sign a user out, and a rate-limited sign-out revoked nothing.
         Err(problem) if matches!(problem.code(), Code::CsrfFailed | Code::RateLimited) => Err(problem),
         Err(problem) if refresh.is_some() => Ok(signed_out(problem.into_response())),
         Err(problem) => Err(problem),

@@ -38,7 +38,7 @@ async fn list_invitations(State(api): State<Api>, Caller(ctx): Caller) -> Result
 
 /// Create an invitation
 ///
-/// For the platform, or with a role in a project or an organisation. Only this response contains the token.
+/// It can grant a role in a project or an organisation. Only this response contains the token.
 #[utoipa::path(post, path = "/api/v1/invitations", tag = "users",
     request_body = NewInvitationBody,
     responses((status = 201, description = "The invitation with its token", body = CreatedInvitationBody),

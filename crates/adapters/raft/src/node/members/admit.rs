@@ -12,7 +12,8 @@ use openraft::ChangeMembers;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl MembershipChange<'_> {
-    /// Changes nothing unless the node can join and the replaced member can leave.
+    /// Adds the node, and removes the member that it replaces. Checks that both steps are possible before it changes
+    /// anything.
     pub(super) async fn admit(
         &self,
         admission: &Admission,
@@ -32,15 +33,15 @@ impl MembershipChange<'_> {
         check_free(membership, id, &info, leaving)?;
         let (known, votes) = (membership.get_node(&id).is_some(), is_voter(membership, id));
         if votes && (admission.learner || leaving.is_some()) {
-            return Err(refused(MemberFault::Exists, format!("member {id} already has a vote")));
+            return Err(refused(MemberFault::Exists, format!("member {id} is already a voter")));
         }
-        // The node is already a voter, so there is nothing to do. A retired voter continues to `decide`, which refuses
-        // it.
+        // The node is already a voter, so there is nothing to do. The exception is a voter that is being removed:
+        // `decide` refuses its admission below.
         if votes && !state.is_retired_member(admission.member.id) {
             let (revision, index) = (state.revision().0, stored.log_id().as_ref().map_or(0, |log| log.index));
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
-        // The state records only one admission.
+        // The replicated state records only one admission at a time, so an unfinished admission blocks the next.
         let other = to_add(&state.header().member_changes, membership).map(|other| other.member.id.get());
         if let Some(other) = other.filter(|other| *other != id && Some(*other) != leaving) {
             let detail = format!("member {other} is still being added: wait for it, or remove it");
@@ -66,16 +67,16 @@ impl MembershipChange<'_> {
         let unfit = |why: &str| Err(refused(MemberFault::NotJoining, format!("member {id} {why}")));
         match (status.takes_part, known, status.joining) {
             (true, ..) => Ok(true),
-            (false, true, _) => {
-                unfit("is in the cluster, but its disk is new: remove it, and add the machine under a new id")
-            }
+            (false, true, _) => unfit(
+                "is in the cluster, but has lost its data: remove it, and add the machine under a new id",
+            ),
             (false, false, true) => Ok(false),
-            (false, false, false) => unfit("runs, but does not wait to join: set cluster.join on it"),
+            (false, false, false) => unfit("is running, but is not waiting to join: set cluster.join on it"),
         }
     }
 
-    /// Takes the steps that an admitted node still needs: it joins, becomes a learner, and gets a vote. Returns the
-    /// index of the last membership entry.
+    /// Runs the remaining steps of an admission: the node joins, becomes a learner, and then a voter if requested.
+    /// Returns the index of the last membership entry.
     pub(super) async fn add(
         &self,
         id: NodeId,
@@ -105,7 +106,7 @@ impl MembershipChange<'_> {
 }
 
 /// Fails if another member has the same name or address, if the id belongs to a member with a different name or
-/// address, or if the cluster is full. The member `leaving` does not count.
+/// address, or if the cluster is full. Ignores the member `leaving`.
 pub(super) fn check_free(
     membership: &RaftMembership,
     id: NodeId,
@@ -121,7 +122,7 @@ pub(super) fn check_free(
         ];
         if let Some((field, _)) = fields.into_iter().find(|(_, same)| *same != (*other == id)) {
             let detail = if *other == id {
-                format!("member {id} already exists with another {field}")
+                format!("member {id} already exists with a different {field}")
             } else {
                 format!("member {other} has the same {field}")
             };

@@ -1,5 +1,5 @@
-//! Finishes changes that the replicated state has accepted, but that the membership still lacks. The request may have
-//! timed out, or its leader may have failed.
+//! Finishes interrupted membership changes: the replicated state has recorded the change, but the Raft membership does
+//! not reflect it yet. This happens if the request timed out or the leader failed.
 
 use super::admit::check_free;
 use super::{MembershipChange, is_voter, peer_info};
@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// Time limit of one attempt. Shorter than the time that a membership request waits for a running change.
+/// Time limit of one attempt. A membership request waits longer than this for a running change.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Minimum time between two log lines about failed attempts.
 const LOG_INTERVAL: Duration = Duration::from_mins(1);
@@ -50,12 +50,12 @@ fn is_unfinished(shared: &NodeState) -> bool {
         || to_add(changes, membership).is_some()
 }
 
-/// The retired member, if it is still in the membership.
+/// The member whose removal was recorded, if it is still in the Raft membership.
 pub(super) fn to_remove(changes: &MemberChanges, membership: &RaftMembership) -> Option<NodeId> {
     changes.retired.map(MemberId::get).filter(|id| membership.get_node(id).is_some())
 }
 
-/// The admitted node, if it is not in the membership or lacks its vote.
+/// The node whose admission was recorded, if it is not in the Raft membership or has yet to become a voter.
 pub(super) fn to_add<'a>(changes: &'a MemberChanges, membership: &RaftMembership) -> Option<&'a Admission> {
     changes.admitted.as_ref().filter(|Admission { member, learner }| {
         let id = member.id.get();
@@ -67,7 +67,8 @@ impl MembershipChange<'_> {
     async fn finish(&self) -> Result<(), ChangeError> {
         self.confirm().await?;
         self.settle().await?;
-        // A removal may lack a quorum until the new member has its vote.
+        // Finish the admission even if the removal fails: the removal may lack a quorum until the new member is a
+        // voter.
         let removed = self.finish_removal().await;
         self.finish_admission().await.and(removed)
     }

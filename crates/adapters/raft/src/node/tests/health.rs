@@ -14,7 +14,8 @@ async fn the_lag_includes_entries_that_a_follower_has_not_received() {
     let follower = trio.node((trio.leader().await + 1) % 3);
     let raft = &follower.shared.raft;
     let deadline = Instant::now() + DEADLINE;
-    // Fake a heartbeat from a leader that is far ahead. Send it in a loop, because an election makes its vote outdated.
+    // Fake a heartbeat from a leader that is far ahead. Send it in a loop, because an election invalidates the vote in
+    // the heartbeat.
     while follower.health().lag <= READY_LAG_ENTRIES_MAX {
         assert!(Instant::now() < deadline, "the lag is {}", follower.health().lag);
         let metrics = raft.metrics().borrow_watched().clone();

@@ -34,7 +34,7 @@ async fn data_without_its_state_file_is_refused() {
     let entry = |index| LogEntry { log_id: log_id(index), payload: EntryPayload::Blank };
     log.blocking_append((0..6).map(entry).collect::<Vec<_>>()).await.expect("appended");
     log.purge(log_id(3)).await.expect("purged");
-    // Also waits for the purge.
+    // This append also waits until the purge is complete.
     log.blocking_append([entry(6)]).await.expect("appended");
     drop(log);
     let refused = Survivor::open(config).await.expect_err("the state is lost");
@@ -49,8 +49,8 @@ async fn the_data_of_one_member_becomes_a_cluster() {
         trio.start(n).await;
     }
     trio.ready().await;
-    // Make sure that this node is not the leader. Otherwise an election would follow the copying of its log, and the
-    // recovery from that copy would reuse the term of this election.
+    // Make sure that this node is not the leader. Otherwise the other nodes would hold an election after its log was
+    // copied, and the recovery from the copy would reuse the term of that election.
     trio.node(2).hand_over().await;
     until("another leader", || !trio.node(2).shared.raft.is_leader()).await;
     trio.stop(2).await;

@@ -1,6 +1,7 @@
 //! Blocks: neighbouring rows of one table under one checksum. A segment is a sequence of blocks.
 //!
-//! A block is a frame of records as in snapshots and backups. A block with several rows is compressed with zstd.
+//! A block is a frame of records, in the same format as in snapshots and backups. A block with several rows is
+//! compressed with zstd.
 
 use crate::store::engine::Table;
 use crate::store::frames::{KIND_RECORDS, push_record, split_record, write_frame};

@@ -1,4 +1,5 @@
-//! Finds the live blocks in a sparse segment. The segment file is deleted after all live blocks have been moved.
+//! Finds the blocks that are still in use (live) in a sparse segment: a history file that is at least half unused. The
+//! segment file is deleted after all live blocks have been moved.
 
 use super::block::Block;
 use super::folder::SegmentFile;

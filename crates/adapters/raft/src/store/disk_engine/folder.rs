@@ -1,4 +1,4 @@
-//! The files of segments: on this machine, or on a simulated disk.
+//! The segment files, which hold the history: on this machine, or on a simulated disk.
 
 use super::file::DataFile;
 use redb::StorageBackend;

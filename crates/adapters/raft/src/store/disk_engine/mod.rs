@@ -100,7 +100,7 @@ impl DiskEngine {
         Ok(Self { view: ArcSwap::from_pointee(view), database, writes_segments, writing, compacted })
     }
 
-    /// Runs `work` in a transaction, commits it durably, and deletes the segments that it emptied.
+    /// Runs `work` in a transaction, commits it durably, and deletes the segments that the transaction emptied.
     fn transact(&self, work: impl FnOnce(&mut DiskTransaction) -> io::Result<()>) -> io::Result<()> {
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let mut transaction = DiskTransaction::begin(&self.database, self.view.load().segments.clone())?;
@@ -111,8 +111,9 @@ impl DiskEngine {
         view.segments.delete_other_files()
     }
 
-    /// Deletes the segments of a transaction that failed, such as the installation of a snapshot. This cleanup does not
-    /// run when the engine opens: if the state file were missing, the cleanup would delete the whole history.
+    /// Deletes the segments that a failed transaction left behind, for example a failed snapshot installation. This
+    /// cleanup does not run when the engine opens: if the state file were missing, the cleanup would delete the whole
+    /// history.
     fn delete_leftovers(&self) -> io::Result<()> {
         let _no_transaction = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         self.view.load().segments.delete_other_files()

@@ -1,5 +1,5 @@
-//! The segments at one commit. Each segment contains blocks of one table, and tracks how many of its bytes are still in
-//! use.
+//! The segments (append-only history files) at one commit. Each segment contains blocks of one table, and tracks how
+//! many of its bytes are still in use.
 
 use super::block::Block;
 use super::folder::{SegmentFile, SegmentFolder};
@@ -63,11 +63,11 @@ impl Segments {
         Ok(segments)
     }
 
-    /// Reads the block that the index has under `key`.
+    /// Reads the block at `at`, which the index stores under `key`.
     pub(super) fn read(&self, key: &[u8], at: BlockLocation) -> io::Result<Block> {
         let block = self.block(at.segment, at.offset.into(), at.bytes.into())?;
         if block.last_key() != key {
-            return Err(self.damaged(at.segment, at.offset.into(), "a block has another key than the index"));
+            return Err(self.damaged(at.segment, at.offset.into(), "a block's key does not match the index"));
         }
         Ok(block)
     }

@@ -164,7 +164,7 @@ fn compaction_frees_the_space_of_removed_rows_if_it_has_room() {
     assert_eq!(segment_bytes(dir.path()), full);
     let backup = engine.view().expect("a view");
     engine.compact(&|_| true).expect("writes");
-    engine.compact(&|_| panic!("a second copy, although the first freed nothing")).expect("does nothing");
+    engine.compact(&|_| panic!("the first compaction has not freed its space yet")).expect("does nothing");
     drop(backup);
     for _ in 0..=full / SMALL_SEGMENT_BYTES {
         engine.compact(&|_| true).expect("writes");

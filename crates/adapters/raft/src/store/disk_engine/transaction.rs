@@ -89,7 +89,7 @@ struct TableWriter<'a> {
 }
 
 impl TableWriter<'_> {
-    /// Changes a table whose blocks have many rows. Each affected block is written again, once.
+    /// Changes a table whose blocks have many rows. Each affected block is rewritten only once.
     fn change_blocks(&mut self, changes: &[RowChange]) -> io::Result<()> {
         let mut sorted: Vec<&RowChange> = changes.iter().collect();
         sorted.sort_by_key(|(_, key, _)| key);

@@ -9,7 +9,7 @@ fn layered(command: Command) -> Command {
     Command::Layered { checked: Revision(u64::MAX), command: Box::new(command) }
 }
 
-/// A put of a layer that hides the config in the environment `up`, which is above the config's own environment.
+/// A command that hides the config in the environment `up`, which inherits from the config's own environment.
 fn hide(key: u8) -> Command {
     Command::PutConfig {
         write: ConfigWrite {

@@ -119,7 +119,7 @@ fn a_snapshot_contains_the_changes() {
     target.install(&file).expect("installs");
     assert_eq!(read(&target, 2), Some(expected(2, 20)));
     let kept = target.engine.view().expect("a view").get(Table::Changes, &second).expect("reads");
-    assert!(kept.is_some(), "the snapshot has the table itself");
+    assert!(kept.is_some(), "the snapshot contains the table of changes");
     assert_eq!(signal.newest(), Revision(22), "a watcher is notified of an installed snapshot");
     assert_eq!(futures::FutureExt::now_or_never(target.wake_followers()), Some(()));
     assert_eq!(futures::FutureExt::now_or_never(signal.changed()), Some(true));
@@ -228,7 +228,7 @@ fn notifies(command: Command) -> bool {
     assert!(matches!(outcomes[..], [Some(Outcome::Accepted { .. })]), "{outcomes:?}");
     let woken = futures::FutureExt::now_or_never(store.wake_followers()).is_some();
     let notified = futures::FutureExt::now_or_never(signal.changed()) == Some(true);
-    assert_eq!(woken, notified, "a watcher is notified if and only if there are watchers to notify");
+    assert_eq!(woken, notified, "the notifying task wakes only if the watcher is notified");
     notified
 }
 

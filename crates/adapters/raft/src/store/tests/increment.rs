@@ -163,5 +163,5 @@ fn increments_that_do_not_continue_the_backup_are_refused() {
     let data_dir = history.dir.path().join("other.redb");
     let mut replay = Replay::begin(&history.backup(), &data_dir, RestoreTarget::Newest).expect("begun");
     let refused = replay.add(&history.file("other", &other)).expect_err("another state");
-    assert!(refused.to_string().contains("another state"), "{refused}");
+    assert!(refused.to_string().contains("do not produce"), "{refused}");
 }
