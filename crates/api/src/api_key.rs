@@ -77,7 +77,7 @@ pub struct NewApiKeyBody {
 /// An API key, without its secret.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
-    "id": "0198c0de", "project": "demo", "name": "checkout", "prefix": "gdn_key_01234",
+    "id": "0198c0de", "project": "demo", "name": "checkout", "prefix": "gdn_sk_01234",
     "permissions": ["config:document:read"], "environments": ["production"], "key_prefixes": null,
     "expires_at": null, "created_at": "2026-11-20T08:00:00.000Z", "created_by": "system", "previous_secret_expires_at": null,
     "revision": 1039
@@ -127,7 +127,7 @@ pub struct CreatedApiKeyBody {
     #[serde(flatten)]
     pub item: ApiKeyBody,
     /// The secret. Only this response contains it.
-    #[cfg_attr(feature = "openapi", schema(value_type = String, example = "gdn_key_0123456789abcdefghijABCDEFGHIJxyzXYZ"))]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, example = "gdn_sk_0123456789abcdefghijABCDEFGHIJxyzXYZ"))]
     pub key: Secret,
 }
 

@@ -132,8 +132,8 @@ impl<'de> Deserialize<'de> for ExpectedVersion {
 fn expected_version() -> Schema {
     let number = ObjectBuilder::new().schema_type(Type::Integer).minimum(Some(0));
     let any = ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["any"]));
-    let description = "The version that the config must have. 0: it must not exist. `\"any\"`: no precondition, \
-                       for `put` and `delete` only.";
+    let description = "The version that the config must have. 0: it must not exist, or exist only by \
+                       inheritance. `\"any\"`: no precondition, for `put` and `delete` only.";
     let one = OneOfBuilder::new().item(number.maximum(Some(i64::MAX)).build()).item(any.build());
     Schema::OneOf(one.description(Some(description)).build())
 }

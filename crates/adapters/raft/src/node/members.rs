@@ -356,7 +356,7 @@ impl MembershipChange<'_> {
         }
         let lag = behind.map_or("an unknown number of".to_owned(), |lag| lag.to_string());
         let detail = format!(
-            "member {id} is {lag} log entries behind, at most {READY_LAG_ENTRIES_MAX} are allowed; repeat the request"
+            "member {id} is {lag} log entries behind, at most {READY_LAG_ENTRIES_MAX} are allowed"
         );
         Err(refused(otherwise, detail))
     }
