@@ -72,8 +72,9 @@ const INSIDE: &[(&str, &[&str])] = &[
     // Only lists features; see its manifest.
     ("unify", &["application"]),
     // The load generator, and probes of single parts of the write path.
-    ("bench", &["adapter-telemetry", "guardian-api"]),
-    // The fuzzer is independent of the fuzzed code; its targets are tests.
+    ("bench", &["adapter-telemetry", "guardian-api", "testkit"]),
+    // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
+    // dependencies are not restricted.
     ("fuzz", &[]),
 ];
 

@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 use clap::ValueEnum;
 use serde::Serialize;
 use tokio::net::TcpStream;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::timeout;
 
 use crate::settings::Endpoints;
 
@@ -78,18 +78,13 @@ pub trait Cluster {
 
     /// Waits until every node is ready.
     async fn wait_ready(&self) -> Result<()> {
-        let deadline = Instant::now() + READY_WITHIN;
         for node in 0..self.nodes() {
-            loop {
-                let answer = timeout(Duration::from_secs(2), self.check_ready(node)).await;
-                match answer.context("no response within 2 s").flatten() {
-                    Ok(()) => break,
-                    Err(error) if Instant::now() > deadline => {
-                        return Err(error.context(format!("{:?} node {node} is not ready", self.system())));
-                    }
-                    Err(_) => sleep(Duration::from_millis(100)).await,
-                }
-            }
+            let check = || async move {
+                let response = timeout(Duration::from_secs(2), self.check_ready(node)).await;
+                response.context("no response within 2 s").flatten()
+            };
+            let ready = testkit::until_ok(READY_WITHIN, Duration::from_millis(100), check).await;
+            ready.with_context(|| format!("{:?} node {node} is not ready", self.system()))?;
         }
         Ok(())
     }

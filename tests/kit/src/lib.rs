@@ -39,7 +39,7 @@ pub use print::print;
 pub use project::{Project, fresh_name};
 pub use provider::RealProvider;
 pub use rustix::process::Signal;
-pub use wait::{try_until, until, within};
+pub use wait::{try_until, until, until_ok, within};
 
 use std::path::Path;
 

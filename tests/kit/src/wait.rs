@@ -33,3 +33,18 @@ pub async fn within<T>(deadline: Duration, mut check: impl AsyncFnMut() -> Optio
         tokio::time::sleep(PAUSE).await;
     }
 }
+
+/// Repeats `attempt` after each `pause` until it succeeds. After the deadline, returns its last error.
+pub async fn until_ok<T, F: Future<Output = anyhow::Result<T>>>(
+    deadline: Duration,
+    pause: Duration,
+    mut attempt: impl FnMut() -> F,
+) -> anyhow::Result<T> {
+    let since = Instant::now();
+    loop {
+        match attempt().await {
+            Err(_) if since.elapsed() < deadline => tokio::time::sleep(pause).await,
+            result => return result,
+        }
+    }
+}

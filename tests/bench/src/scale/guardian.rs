@@ -9,7 +9,6 @@ use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
 use http::{Method, StatusCode, Uri};
 use serde_json::{Value, json};
-use tokio::time::sleep;
 
 use super::document::{BYTES, SCHEMA, key_name, schema, write};
 use super::server::{End, Server};
@@ -45,12 +44,8 @@ impl GuardianNode {
         let arguments = arguments.iter().map(Into::into).chain([folder.clone().into()]).collect();
         let mut dev = Server::start(program, arguments, log.clone())?;
         let record = folder.join("dev.json");
-        let formed = async {
-            while !record.exists() {
-                sleep(Duration::from_millis(50)).await;
-            }
-        };
-        tokio::time::timeout(FORMED_WITHIN, formed).await.context("`guardian dev` wrote no dev.json")?;
+        let formed = async || record.exists().then_some(());
+        testkit::try_until("`guardian dev` writes dev.json", FORMED_WITHIN, formed).await?;
         let guardian = Guardian::open(&record)?;
         dev.end(End::Stop).await?;
         let settings = folder.join("node1/guardian.toml");

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::server::{End, Server, disk_bytes};
 use crate::cluster::{Client, System};
@@ -66,13 +66,6 @@ pub struct Restart {
 }
 
 /// Repeats `attempt` until it succeeds.
-pub async fn until<F: Future<Output = Result<()>>>(mut attempt: impl FnMut() -> F) -> Result<()> {
-    let deadline = Instant::now() + ANSWERS_WITHIN;
-    loop {
-        match attempt().await {
-            Ok(()) => return Ok(()),
-            Err(error) if Instant::now() > deadline => return Err(error),
-            Err(_) => sleep(PAUSE).await,
-        }
-    }
+pub async fn until<F: Future<Output = Result<()>>>(attempt: impl FnMut() -> F) -> Result<()> {
+    testkit::until_ok(ANSWERS_WITHIN, PAUSE, attempt).await
 }

@@ -355,9 +355,8 @@ impl MembershipChange<'_> {
             return done;
         }
         let lag = behind.map_or("an unknown number of".to_owned(), |lag| lag.to_string());
-        let detail = format!(
-            "member {id} is {lag} log entries behind, at most {READY_LAG_ENTRIES_MAX} are allowed"
-        );
+        let detail =
+            format!("member {id} is {lag} log entries behind, at most {READY_LAG_ENTRIES_MAX} are allowed");
         Err(refused(otherwise, detail))
     }
 }
