@@ -12,7 +12,7 @@ const TOKEN: &str = "once-and-never-again-0123456789";
 pub const PASSWORD: &str = "seven quiet otters by the river";
 /// The first administrator.
 pub const ROOT: &str = "root@example.org";
-/// A member that restarts during an attack must be ready within this time.
+/// How long to wait for a restarted member to become ready before giving up.
 const READY_WITHIN: Duration = Duration::from_secs(90);
 /// The number of documents in the attacker's large list; `LARGE_BYTES` is the size of each.
 const LARGE: usize = 200;

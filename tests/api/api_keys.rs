@@ -11,7 +11,7 @@ async fn reads(client: &TestClient, path: &str) -> (u16, String) {
     (answer.status, answer.code())
 }
 
-/// The RFC 3339 time this many seconds from now, computed without a calendar library: a day has 86,400 s.
+/// The time `seconds` from now, in RFC 3339 format. Computed without a calendar library.
 fn in_seconds(seconds: u64) -> String {
     let now =
         SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is after 1970").as_secs() + seconds;

@@ -55,7 +55,7 @@ async fn writes_beyond_the_quotas_are_refused() {
     assert_eq!((&read["usage"]["documents"], &read["usage"]["bytes"]), (&json!(1), &json!(2)));
 }
 
-/// History counts towards the quota: one key, written repeatedly.
+/// Writing one config repeatedly fills the history until its quota is reached.
 #[tokio::test]
 async fn the_history_stays_within_its_quota() {
     let project = project().await;

@@ -22,7 +22,7 @@ impl Drop for Prometheus {
     }
 }
 
-/// The queries of all panels, for all nodes, and the queries in the runbooks.
+/// The queries of all panels and of the runbooks, with Grafana's variables filled in to select all nodes.
 fn queries() -> Vec<String> {
     let text = fs::read_to_string(workspace().join(DASHBOARD)).expect("the dashboard exists");
     let dashboard: Value = serde_json::from_str(&text).expect("JSON");

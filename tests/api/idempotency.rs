@@ -19,7 +19,7 @@ async fn a_retry_changes_nothing_and_gets_the_first_response() {
     };
     let first = put(&project.client, 1).await.is(201);
     assert_eq!(first.header("idempotent-replayed"), None);
-    // The config has changed since; without the idempotency key the request would be refused.
+    // Change the config before the retries. They must still get the first response instead of being refused.
     let change = project.client.put(&path).if_match(1).json(&json!({ "content": 5 }));
     change.send().await.is(200);
     for client in everywhere().await {

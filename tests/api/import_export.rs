@@ -9,7 +9,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 
 pub const NDJSON: &str = "application/x-ndjson";
-/// Number of documents of the large round trip; `GUARDIAN_IMPORT_DOCUMENTS=10000` is the long variant.
+/// Number of documents in the large export and import. Set `GUARDIAN_IMPORT_DOCUMENTS=10000` for a longer test.
 const DOCUMENTS: usize = 1000;
 
 /// The first line of an import file for this project.

@@ -82,7 +82,8 @@ async fn a_referenced_schema_cannot_be_deleted() {
     project.client.delete(&port).send().await.is(204);
 }
 
-/// Covers a schema that sorts before the schema it references, and references to an old and to the newest version.
+/// Some schemas refer to an old version of `z-port`, and one to its newest version. Their names sort before `z-port`,
+/// but the import needs `z-port` first.
 #[tokio::test]
 async fn references_survive_an_export_and_an_import() {
     let source = project().await;

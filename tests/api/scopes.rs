@@ -112,7 +112,7 @@ async fn a_key_of_another_project_is_refused() {
     assert_eq!(names.iter().map(|one| &one["name"]).collect::<Vec<_>>(), [&json!(own.name)]);
 }
 
-/// Creates an API key, authenticated with an API key that may create keys; asserts the status.
+/// Creates a parent API key with the `extra` fields, and uses it to request the key `asked`. Asserts the status.
 async fn check_grant(extra: Value, asked: Value, status: u16) {
     let mut parent =
         json!({ "name": "parent", "permissions": ["project:key:write", "config:document:read"] });

@@ -62,7 +62,7 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
     ed.get(&other.path("")).send().await.refused(403, "forbidden");
     let path = project.path(&format!("/members/{id}"));
     root.put(&path).json(&json!({ "role": "viewer" })).send().await.is(200);
-    // The role change returned only after the cluster had applied it, so every node refuses the old token.
+    // The role change is committed, so each node refuses the old token as soon as it has applied the change.
     for node in everywhere().await {
         let old = node.with_key(ed.key().expect("a token"));
         let read = || old.get(&project.config("a")).send();

@@ -89,7 +89,8 @@ fn fits(printed: &str, expected: &str) -> bool {
     rest.ends_with(last)
 }
 
-/// Removes the lines with requests from a text. The remaining lines are the output that a user sees.
+/// Removes the lines that `GUARDIAN_VERBOSE` prints for each request, and adds their operations to
+/// `operations`. Returns the remaining lines, which are the output that a user normally sees.
 fn split(text: &str, operations: &mut BTreeSet<(String, String)>) -> String {
     let mut shown = Vec::new();
     for line in text.lines() {

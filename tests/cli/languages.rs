@@ -92,7 +92,7 @@ async fn every_program_reads_a_config() {
     for (folder, child) in &mut running {
         if folder.ends_with("direct") {
             has(folder, "30").await;
-            // `go run` is the parent of the program.
+            // `go run` starts the program as a child process, which must be stopped too.
             let _ = Command::new("pkill").args(["-P", &child.id().to_string()]).status();
             let _ = child.kill();
         }

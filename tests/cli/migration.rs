@@ -124,7 +124,8 @@ async fn configs_are_imported_from_folders() {
     assert_eq!(shell.run(&["get", "my-shop", "-e", "prod"]).ok(), r#"{"b":2}"#);
     assert_eq!(shell.run(&["get", "my-shop"]).ok(), r#"{"b":1}"#);
 
-    // A document in the last transaction breaks its schema, and the server lacks an environment: no config is created.
+    // This import needs a new environment, `qa`, and more than one transaction. A document in the last
+    // transaction breaks its schema. The configs of the earlier transactions must not be created either.
     shell.run(&["schema", "set", "shop", r#"{"properties": {"b": {"type": "number"}}}"#]).ok();
     shell.run(&["schema", "bind", "shop", "--key", "my-shop", "-e", "prod"]).ok();
     shell.write("spring/my-shop-prod.yml", "b: x\n");

@@ -88,7 +88,7 @@ async fn no_change_is_missed_while_each_node_is_killed_once() {
     })
     .await;
     assert_eq!(fs::read_to_string(shell.path("count.json")).expect("the file stays"), "3\n");
-    // These processes also terminate the commands that they started.
+    // Send SIGTERM, not SIGKILL, so that `watch` and `run` also stop the commands that they started.
     for child in [&mut watch, &mut run, &mut agent].into_iter().chain(&mut restarted) {
         signal("TERM", child.id());
         child.wait().expect("it exits");

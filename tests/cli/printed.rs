@@ -3,7 +3,8 @@
 
 use crate::shell::Shell;
 
-/// Replacements for text that differs from run to run. They keep the length where columns depend on it.
+/// Replacements for text that differs from run to run. In tables, a replacement is as long as the original
+/// text, so that the columns stay aligned.
 const FILTERS: &[(&str, &str)] = &[
     (
         r"[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}",

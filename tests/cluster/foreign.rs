@@ -112,7 +112,8 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     .await;
     let project = Project::create(majority.clone()).await;
     works(&project, "a").await;
-    // The request waits for a leader until its timeout. An accepted node would have joined by then.
+    // This request waits for a leader until it times out. If the members accepted the outsider's certificate,
+    // the outsider would find the leader within that time.
     outsider.get("/api/v1/projects").send().await.refused(503, "no_leader");
     let asked = outsider.get(&project.config("a?consistency=stale")).send().await;
     assert!(matches!(asked.status, 404 | 503), "the write was replicated to the outsider");

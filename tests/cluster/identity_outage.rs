@@ -54,7 +54,8 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
     let root = sign_in(&nodes[0]).await.expect("signs in");
     let project = Project::create(nodes[1].clone()).await;
     project.create_config("a", &json!(0)).await;
-    // No node has cached anything; the token contains all that is needed.
+    // The user's reads below must work without the database. They do not rely on a cache: the access token
+    // contains all that a node needs to authorize them.
     database.stop();
     let (began, mut written) = (Instant::now(), 0_u64);
     while began.elapsed() < OUTAGE {

@@ -62,7 +62,8 @@ struct Writer {
 }
 
 impl Writer {
-    /// A document whose value is usually small, so that a change to the lower limit can succeed.
+    /// A random document. Its value is usually within the smaller of the `LIMITS`, so that a schema change
+    /// that lowers the maximum has a chance to succeed.
     fn document(&mut self) -> Value {
         let wide = self.random.random_bool(0.15);
         json!({ "n": if wide { self.random.random_range(51..=100) } else { self.random.random_range(0..=50) } })

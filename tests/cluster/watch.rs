@@ -14,7 +14,7 @@ const PACE: Duration = Duration::from_millis(20);
 /// Maximum time until all watchers have received the last event.
 const DEADLINE: Duration = Duration::from_mins(3);
 
-/// Writes one config through the given nodes until stopped; returns the last revision.
+/// Writes seven configs in turn through the given nodes until stopped. Counts acknowledged writes in `acked`.
 async fn write(project: Project, clients: Vec<TestClient>, acked: Arc<AtomicU64>, stop: Arc<AtomicBool>) {
     for n in 0_usize.. {
         if stop.load(Ordering::SeqCst) {
@@ -156,7 +156,7 @@ async fn a_watcher_that_never_reads_uses_little_memory_and_delays_no_other() {
     let project = Project::create(cluster.client(0)).await;
     let start = project.create_config("a", &json!(null)).await.revision();
     let path = project.watched(&format!("?after_revision={start}"));
-    // Each watcher has its own connection, which no other request reads from.
+    // Each watcher gets its own connection. On a shared connection, other requests would drain its socket.
     let mut slow = Vec::new();
     for _ in 0..SLOW {
         slow.push(cluster.client(0).get(&path).watch().await);

@@ -62,7 +62,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "application",
             "domain",
             "guardian",
-            // This crate is part of the `guardian` program.
+            // `sim` depends on this crate only through `guardian`.
             "guardian-cli",
             "planted",
             "proof",

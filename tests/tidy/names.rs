@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 
 /// Names that every crate may use.
 const IDIOMATIC: &[&str] = &["Error", "Result"];
-/// Macros declare many types of the domain. Their names are read from the exports in this file.
+/// The file that exports the domain's types. Macros declare many of them, so the test reads their names from the
+/// exports.
 const DOMAIN_EXPORTS: &str = "crates/domain/src/lib.rs";
 /// The folders of a crate that contain sources.
 const SOURCE_FOLDERS: &[&str] = &["benches", "examples", "src", "tests"];

@@ -48,8 +48,8 @@ const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/identity/external.rs", "https"),
 ];
 
-/// The line without its comment. A `//` in a string ends the code too early, as in `"https://…"`; the text before it is
-/// still examined.
+/// The line without its comment. A `//` inside a string, as in `"https://…"`, is mistaken for the start of a
+/// comment, so only the text before it is checked.
 fn code(line: &str) -> &str {
     line.split_once("//").map_or(line, |(code, _)| code)
 }

@@ -65,7 +65,7 @@ pub struct UserCallerBody {
 pub struct ApiKeyCallerBody {
     /// The API key.
     pub api_key: ApiKeyBody,
-    /// When the secret of this request stops working, due to rotation or key expiry; `null` for never.
+    /// When the presented secret stops working, due to rotation or key expiry; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub secret_expires_at: Option<String>,
 }

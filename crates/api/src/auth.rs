@@ -117,7 +117,7 @@ pub struct SignInBody {
     pub token_type: String,
     /// The lifetime of the access token, in seconds.
     pub expires_in: u64,
-    /// Whether the user must set up a second factor first, and then refresh.
+    /// Whether the user must first set up a second factor and refresh the session.
     pub second_factor_enrolment_required: bool,
     /// The id of the session.
     pub session: String,
@@ -171,7 +171,7 @@ pub struct SecondFactorCodeBody {
     pub code: Secret,
 }
 
-/// A proof of identity for a new second factor.
+/// Proof of identity, to set up a second factor.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"password": "seven quiet otters by the river"})))]
 #[serde(deny_unknown_fields)]

@@ -96,7 +96,7 @@ pub enum RaftRoleBody {
 })))]
 #[serde(deny_unknown_fields)]
 pub struct NewMemberBody {
-    /// The `node.id`: a decimal number from 1 to 2^63 - 1 as a string, never used before.
+    /// The `node.id`, as a decimal string from 1 to 2^63 - 1. Ids cannot be reused.
     #[cfg_attr(feature = "openapi", schema(max_length = 19, pattern = "member id"))]
     pub id: String,
     /// The `node.name` of the member, which its certificate contains.

@@ -13,7 +13,7 @@ macro_rules! codes {
         }
 
         impl Code {
-            /// All codes, ordered by status.
+            /// All codes, roughly by status.
             pub const ALL: &'static [Self] = &[$(Self::$name,)*];
 
             /// The code in responses.

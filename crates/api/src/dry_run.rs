@@ -28,7 +28,7 @@ impl<'de, B: DeserializeOwned> Deserialize<'de> for DryRunAnswer<B> {
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct NoBody {}
 
-/// Extra fields in the response to a change, mainly a dry run.
+/// Extra response fields of a change, mostly for dry runs.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"dry_run": true, "effects": [{
     "action": "update", "kind": "config", "name": "demo/default/checkout.limits", "from_version": 3,

@@ -75,7 +75,7 @@ pub struct QuotasChange {
 }
 
 /// The retention of the history of each config. The newest version is always retained; a version beyond either limit is
-/// pruned within a minute. Without limits, each config keeps 1000 versions, or fewer once 75 % of the history quota is
+/// pruned within a minute. By default, each config keeps 1000 versions, or fewer once 75 % of the history quota is
 /// used.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(as = RetentionBody))]

@@ -95,7 +95,7 @@ pub struct PromotionBody {
     /// A prefix of the keys of configs to promote; an empty prefix selects all.
     #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "key prefix"))]
     pub prefix: Option<String>,
-    /// Promote only changes made after this revision. Default: each config's last promotion from `from` to `to`. If a
+    /// Promote only changes made after this revision. Default: each config's last promotion from source to target. If a
     /// config was never promoted, its whole content counts as a change.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 9_223_372_036_854_775_807_i64))]
     pub after_revision: Option<u64>,

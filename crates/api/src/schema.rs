@@ -93,7 +93,7 @@ pub struct SchemaUseBody {
     pub name: String,
     /// The referenced version, which does not change later.
     pub version: u64,
-    /// Whether the reference names no version and was resolved to the newest version at the time.
+    /// `true` if the reference names no version. It resolved to the newest one at that time.
     pub newest: bool,
 }
 

@@ -154,8 +154,8 @@ pub struct ImportCountsBody {
     pub created: u64,
     /// Existing items that were changed; for schemas: versions that were added to an existing schema.
     pub updated: u64,
-    /// Existing items that were identical. Includes old schema versions that were skipped because the schema has a
-    /// different history here.
+    /// Existing items that were identical. Includes old schema versions skipped because the project's schema has a
+    /// different history.
     pub unchanged: u64,
     /// Existing items that were not in the file.
     pub deleted: u64,

@@ -89,7 +89,7 @@ pub struct UserApiKeysBody {
 pub struct UpdatedUserBody {
     #[serde(flatten)]
     pub user: UserBody,
-    /// After a deactivation: the API keys that the user created and that stay valid.
+    /// After a deactivation: the still valid API keys that the user created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub api_keys: Option<UserApiKeysBody>,
 }

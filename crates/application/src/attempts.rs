@@ -15,8 +15,8 @@ use domain::{Command, ConfigId, EnvironmentId, ProjectName, Receipt, Rejection};
 
 /// Maximum number of attempts at a change. Concurrent changes can make an attempt outdated.
 const ATTEMPTS_MAX: usize = 16;
-/// Number of outdated checks after which a change takes a hold, which blocks concurrent changes. The change takes the
-/// hold again at every multiple of this number.
+/// After this many outdated attempts, a change takes a hold to block concurrent changes. It takes the hold again each
+/// time that this many more attempts were outdated.
 const HOLD_AFTER_ATTEMPTS: usize = 4;
 
 /// The attempts at one change.
@@ -108,8 +108,9 @@ impl Attempts {
         }
     }
 
-    /// Handles the result of the commit. Returns `None` if the preparation was outdated: a document check is outdated,
-    /// or `is_outdated` returns true for the rejection. Waits while a hold blocks writes.
+    /// Handles the result of the commit. Returns `None` if the caller must try again because the preparation was
+    /// outdated. A rejection counts as outdated if the checked schema or layers have changed, or if `is_outdated`
+    /// returns true for it. Waits while a hold blocks writes.
     pub(crate) async fn committed<T>(
         &mut self,
         result: Result<T, Error>,
@@ -162,7 +163,7 @@ impl Attempts {
     }
 }
 
-/// Whether the error might not occur on another view.
+/// Whether a stale view could have caused the error.
 fn depends_on_view(error: &Error) -> bool {
     !matches!(
         error,

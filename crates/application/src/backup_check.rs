@@ -112,8 +112,9 @@ impl BackupCheck {
             let tree = state.subtree(&root.environment_id()).into_iter();
             let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
             for id in configs.filter(|id| state.stack(id).exists()) {
-                // Skip an effective document that follows a schema in ratchet mode. Such a document may legitimately be
-                // invalid: a change to its base is accepted if the document was already failing.
+                // `required` returns `None` for an unpinned binding to a schema in ratchet mode, so such an effective
+                // document is skipped. It may legitimately be invalid: a change to its base is accepted if the document
+                // was already failing.
                 if let Some(schema) = required(state, &id, None) {
                     let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
                     bound.entry(schema).or_default().push((id, version));

@@ -37,8 +37,8 @@ pub(crate) async fn check_document(
 }
 
 /// Whether a put of an unchanged document may skip creating a version. True only if the caller may read the document.
-/// Otherwise the caller could guess the content and confirm the guess by the unchanged version number. Rollbacks and
-/// promotions always create a version.
+/// Without this rule, a caller without read permission could write a guess of the content, and learn from the unchanged
+/// version number that the guess was right. Rollbacks and promotions always create a version.
 pub(crate) fn keeps_same(
     ctx: &RequestContext,
     view: &View,

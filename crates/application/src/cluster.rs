@@ -78,10 +78,10 @@ impl Cluster {
         Ok((self.members.status().await, view))
     }
 
-    /// Adds a node that is waiting to join the cluster. With `learner`, the node gets no vote. Otherwise the node
-    /// becomes a voter once it has caught up, even if it is already a learner. If `replaces` names a member, that
-    /// member is removed first. If the request is interrupted, the leader finishes the addition itself. A retry is
-    /// safe.
+    /// Adds a node that is waiting to join the cluster. With `learner`, the node gets no vote. Without `learner`, the
+    /// node becomes a voter once it has caught up. This also promotes an existing learner. If `replaces` names a
+    /// member, that member is removed first. If the request is interrupted, the leader finishes the addition itself. A
+    /// retry is safe.
     pub async fn add_member(
         &self,
         ctx: &RequestContext,
@@ -196,8 +196,8 @@ impl Cluster {
         Ok((self.backups.backup(self.core.env.clock.now()).await?, view.stale_for_ms))
     }
 
-    /// Checks that the caller may still read a backup: the API key, the session and the rights still exist. The expiry
-    /// of the access token does not end a backup. Must be called regularly.
+    /// Checks that the caller may continue to download a backup: the API key or session is still valid, and the caller
+    /// still has the permissions. An expired access token is accepted. Must be called regularly during the download.
     pub async fn may_still_back_up(&self, ctx: &RequestContext) -> Result<(), Error> {
         let ctx = RequestContext { expires_at: None, ..ctx.clone() };
         self.require_all_reads(&ctx, &self.core.state.view(Freshness::STALE).await?)

@@ -195,8 +195,8 @@ impl Configs {
         self.core.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await.map(drop)
     }
 
-    /// Checks the read permission when a write that changed nothing is replayed. The result of such a write contains a
-    /// document that another request wrote.
+    /// Requires the read permission for the replay of a write that changed nothing, because its result contains a
+    /// version that another request wrote.
     async fn may_see_unchanged(
         &self,
         ctx: &RequestContext,

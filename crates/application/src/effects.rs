@@ -66,8 +66,9 @@ pub(crate) struct LayerEffects {
 /// Whether the caller has a permission on a resource.
 pub(crate) type MayRead<'a> = dyn Fn(Permission, Resource<'_>) -> bool + Sync + 'a;
 
-/// The changes that the events would make, limited to what the caller may read. An unreadable entity is left out,
-/// unless the request names it. In that case it is listed without stored values.
+/// The changes that the events would make, limited to what the caller may read. If the caller may not read an entity
+/// that the request names, the entity is listed without stored values. Other entities that the caller may not read are
+/// left out.
 pub(crate) fn effects(
     view: &View,
     command: &Command,

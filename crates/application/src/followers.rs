@@ -81,8 +81,8 @@ impl Survey<'_> {
     ) -> Box<dyn Iterator<Item = Follower> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
-        // If a base changed or an environment stopped being abstract, all keys must be checked, even if no environment
-        // has a base any more.
+        // Checking only the changed keys is not enough if a base was set or removed after `since`, or if an environment
+        // stopped being abstract. This also applies if the project has no bases now.
         let keys_since = since.filter(|since| !state.is_relinked(&self.schema.project, *since));
         if !self.is_layered() {
             return match keys_since {
@@ -107,8 +107,8 @@ impl Survey<'_> {
         Box::new(found.into_iter().map(move |id| (id.clone(), version(&id))))
     }
 
-    /// The keys whose layers changed after the revision. Writes may be blocked while the schema is checked again, so
-    /// the check must not scan all documents.
+    /// The keys whose layers changed after the revision. A repeated check visits only these keys. It must be fast,
+    /// because writes may be blocked while it runs.
     async fn keys_changed_after(&self, since: Revision) -> BTreeSet<ConfigKey> {
         let (state, project) = (&*self.view.state, &self.schema.project);
         let mut keys = BTreeSet::new();

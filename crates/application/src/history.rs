@@ -32,8 +32,8 @@ impl PageCost {
 /// Number of versions that are read at a time.
 const VERSIONS_BATCH: usize = 32;
 
-/// Number of extra versions that a read by timestamp examines. This is needed because older releases could record an
-/// earlier time for a later version.
+/// Number of later versions that a read by timestamp examines after its binary search. Older releases could record
+/// times out of order, so the search alone may miss the right version.
 const SKEWED_VERSIONS_MAX: u64 = 16;
 
 /// A resolved moment of a read.
@@ -173,9 +173,10 @@ pub(crate) async fn list_at(
     Ok(page)
 }
 
-/// The configs that may be in the list, in order, at most `max`. Candidates are the live configs and the configs
-/// deleted after the instant's revision. A config deleted earlier is skipped without a read. If the instant is a time,
-/// every config is a candidate. A list of deleted configs applies the same rules with live and deleted swapped.
+/// The configs that may be in the list, in order, at most `max`. For a list of live configs, the candidates are the
+/// configs that exist now or were deleted after the instant's revision. A config deleted earlier is skipped without a
+/// read. If the instant is a time, every config is a candidate. For a list of deleted configs, the candidates are the
+/// configs that are deleted now or were written after the instant's revision.
 pub(crate) fn candidates(
     view: &View,
     environment: &EnvironmentId,
@@ -252,8 +253,9 @@ fn walk<'a>(
 /// Version numbers have gaps after a restore, so the search runs over ranks. The rank of a version is its position when
 /// the gaps are left out.
 ///
-/// Versions are ordered by revision and by recorded time. A missing version counts as older than the instant. If the
-/// search ends at a missing version, that version was pruned, perhaps after the view was taken.
+/// Versions are ordered by revision and by recorded time. A version that is missing from the archive was pruned,
+/// perhaps after the view was taken. Pruning removes the oldest versions, so the search treats a missing version as
+/// older than the instant. If the search ends at such a version, the result is `HistoryPruned`.
 async fn version_at(
     view: &View,
     id: &ConfigId,

@@ -36,8 +36,8 @@ impl Housekeeping {
     }
 
     /// Prunes versions according to each project's retention. If a project sets no retention and has nearly used up its
-    /// history quota, prunes more than the default. Returns the approximate number of pruned versions. Must be called
-    /// regularly on the leader; harmless on other nodes and at any time.
+    /// history quota, prunes more than the default. Returns the approximate number of pruned versions. The leader must
+    /// call this regularly. It is safe to call it on any node, at any time.
     pub async fn prune(&self) -> Result<u64, Error> {
         let view = self.core.state.view(Freshness::STALE).await?;
         let now = self.core.env.clock.now();

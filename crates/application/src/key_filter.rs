@@ -55,7 +55,8 @@ impl KeyFilter {
         }
         let mut ranges: Vec<KeyRange> = Vec::new();
         for prefix in &self.prefixes {
-            // Keys with a prefix sort directly after the prefix.
+            // Skip a prefix that a shorter prefix covers. The prefixes are sorted, so that shorter prefix can only be
+            // the last range.
             if ranges.last().is_none_or(|last| !prefix.starts_with(&last.text)) {
                 ranges.push(KeyRange { text: prefix.clone(), exact: false });
             }

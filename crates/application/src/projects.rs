@@ -109,8 +109,8 @@ impl Projects {
     ) -> Result<Page<Project, ProjectName>, Error> {
         let (permission, now) = (Permission::ProjectRead, self.core.env.clock.now());
         let view = match &ctx.actor {
-            // A user gets the projects that the user's roles permit, possibly none. An API key is refused unless it has
-            // the permission to read projects.
+            // A user is never refused for lack of permission: the list is only filtered, and may be empty. An API key
+            // is refused unless it has the permission to read projects.
             Actor::User(_) => {
                 let view = self.core.state.view(freshness).await?;
                 ctx.check_credential(&view, now)?;

@@ -184,7 +184,8 @@ impl Schemas {
                 dialect: offered.dialect,
                 mode,
                 expected,
-                // A dry run commits nothing, so its check is never outdated.
+                // A dry run commits nothing, so it need not be retried if documents change. The highest revision makes
+                // its check count as current.
                 checked: if ctx.dry_run { Revision(u64::MAX) } else { checked.unwrap_or_default() },
                 uses: offered.uses.clone(),
             });

@@ -246,7 +246,8 @@ impl Transactions {
         self.layers.check(ctx, &view, command, None).await
     }
 
-    /// Checks a document of an environment without layers. The documents of layered environments are checked together.
+    /// Checks one document against its schema. Skips layered environments, because `LayerChecks` later checks their
+    /// documents for the whole transaction at once.
     async fn checked(
         &self,
         ctx: &RequestContext,
@@ -270,8 +271,8 @@ fn is_hidden(view: &View, id: &ConfigId) -> bool {
     view.state.config(id).is_some_and(|layer| layer.mode == LayerMode::Hide)
 }
 
-/// Adapts a precondition to the environment. An expected version of 0 means that the environment has no layer of its
-/// own. In an environment without a base, version 0 is converted to `Absent`.
+/// Converts an expected version of 0 to `Absent` if the environment has no base. Version 0 requires that the
+/// environment has no layer of its own. Without a base, this means that the config does not exist.
 fn own_version(view: &View, id: &ConfigId, expected: Precondition) -> Precondition {
     match expected {
         Precondition::Version(Version(0)) if !is_based(view, &id.environment_id()) => Precondition::Absent,

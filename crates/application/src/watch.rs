@@ -105,7 +105,7 @@ impl Watches {
                 Err(error) => return Err(error),
             }
         };
-        // Changes to an earlier project or environment of the same name do not count.
+        // If the project or environment was recreated since `after`, the watch cannot resume and starts with a reset.
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
@@ -190,8 +190,9 @@ impl ActiveWatch {
         })))
     }
 
-    /// The revision after which a new watch can resume without a gap. `None` in the middle of a reset or of a
-    /// revision's changes. In that case the watcher resumes after the last revision that it received.
+    /// The revision after which a new watch can resume without a gap. `None` during a reset, or while changes that were
+    /// already read, or the rest of a revision, are still to be sent. In that case the watcher resumes after the last
+    /// revision that it received.
     pub fn resume_point(&self) -> Option<Revision> {
         match &self.stage {
             Stage::Following(place) if place.is_end() && self.pending.is_empty() => Some(place.revision),

@@ -16,7 +16,8 @@ use tokio::io::AsyncWriteExt as _;
 
 /// Number of parts of a large file that are sent at the same time, 10 MiB each.
 const PARTS_AT_ONCE: usize = 2;
-/// Size of the parts in which an object is read, in bytes. One request, with all its retries, may take three minutes.
+/// Size of the parts in which an object is read, in bytes. Reading in parts keeps each request short: a request and all
+/// its retries must finish within three minutes.
 const READ_BYTES: u64 = 8 * 1024 * 1024;
 /// The prefix of a bucket URL.
 pub(crate) const SCHEME: &str = "s3://";

@@ -24,7 +24,7 @@ const TAG_BYTES: usize = 16;
 /// Maximum size of a header, in bytes. Enough for hundreds of keys.
 const HEADER_BYTES_MAX: u64 = 64 * 1024;
 
-/// 16 random bytes: a file key, or the salt of the file's content.
+/// 16 random bytes. Used for the file key, and for the salt with which the content's key is derived from it.
 type FileKey = [u8; 16];
 
 /// Whether a file that begins with these bytes is encrypted.

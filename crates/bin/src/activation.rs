@@ -34,9 +34,9 @@ pub(crate) async fn run(node: Arc<RaftNode>, cluster: Cluster, soak: Option<Dura
 struct UpgradeTime(Option<Instant>);
 
 impl UpgradeTime {
-    /// Whether all members have supported the version for the time `soak`. `now` says whether all members support it in
-    /// the latest check. `now` is `None` if a member did not respond, for example during a restart. `None` does not
-    /// reset the timer.
+    /// Whether all members have supported the version for the time `soak`. `now` is the result of the latest check:
+    /// `Some(false)` resets the timer. `None` means that a member did not respond, for example during a restart, and
+    /// leaves the timer running.
     fn lasts(&mut self, now: Option<bool>, soak: Duration) -> bool {
         if now == Some(false) {
             self.0 = None;

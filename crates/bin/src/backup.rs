@@ -113,8 +113,8 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
 /// disk. Restoring a backup would then form a second cluster with the same id.
 fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
     if settings.named_members.is_empty() {
-        // Member ids are configured, so there is no need to ask the other members. With configured ids, a second
-        // cluster could form only if the other members' data folders were new too.
+        // If the member ids are configured, a restore on this node alone cannot form a second cluster: the other
+        // members would need new data folders too. So there is no need to ask them.
         return Ok(false);
     }
     terminal::print("Asking the other members whether the cluster exists.");

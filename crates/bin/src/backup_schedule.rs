@@ -23,8 +23,8 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_mins(1);
 /// Pause after a failure to read the folder.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// While the last increment is smaller than this, in bytes, it is rewritten to include new changes. This avoids many
-/// small files.
+/// Size limit for extending an increment, in bytes. If the last increment is smaller, it is rewritten to include the
+/// new changes. This avoids many small files.
 const EXTENDED_BYTES_MAX: u64 = 256 * 1024;
 
 /// The schedule in `[backup]`.
@@ -47,8 +47,8 @@ pub struct BackupSchedule {
 struct Progress {
     /// The time of the newest backup.
     newest: Timestamp,
-    /// The log position at which the last increment ends. Without an increment, the position of the backup. `None` if
-    /// that position is not in this cluster's log.
+    /// The log position after which the next increment starts: the end of the last increment, or else of the backup.
+    /// `None` if there is no such position in this cluster's log; increments then need a new backup.
     end: Option<LogPosition>,
     /// Whether the full backup on which the increments build is completely written.
     is_based: bool,

@@ -24,8 +24,8 @@ impl BackupTimes {
             || self.interval_seconds(now).is_some_and(|interval| newest.0 > now.0 + interval * 1000)
     }
 
-    /// The longer of the current and the previous interval, in seconds. The two can differ, for example if the schedule
-    /// skips weekends.
+    /// The time between two scheduled backups, in seconds. It can vary, for example if the schedule skips weekends, so
+    /// this is the longer of two intervals: the one that contains `now`, and the one before it.
     pub fn interval_seconds(&self, now: Timestamp) -> Option<i64> {
         let next = self.after(now)?;
         let last = self.before(next)?;

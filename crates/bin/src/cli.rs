@@ -323,8 +323,8 @@ fn cluster_id(text: &str) -> Result<ClusterId, String> {
 fn time(text: &str) -> Result<Timestamp, String> {
     let time = OffsetDateTime::parse(text, &Rfc3339);
     let time = time.map_err(|_| "expected a time such as 2027-01-31T12:00:00Z".to_owned())?;
-    // A time without fractional seconds means the end of that second, because `guardian backup verify` prints whole
-    // seconds.
+    // A time without fractional seconds means the end of that second. `guardian backup verify` prints only whole
+    // seconds, and a restore to a printed time must include the changes made within that second.
     let rest = if text.contains('.') { 0 } else { 999 };
     let ms = time.unix_timestamp_nanos() / 1_000_000 + rest;
     i64::try_from(ms).map(Timestamp).map_err(|error| error.to_string())

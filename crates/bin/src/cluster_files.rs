@@ -197,7 +197,7 @@ pub fn add(dir: &Path, planned: &MemberPlan) -> anyhow::Result<u64> {
     Ok(id)
 }
 
-/// The settings and the folder of the first member in `dir`, by name.
+/// The settings and the folder of one member in `dir`: the member whose name sorts first.
 pub(crate) fn existing_settings(dir: &Path) -> anyhow::Result<(Settings, PathBuf)> {
     let entries = fs::read_dir(dir).with_context(|| format!("{} cannot be read", dir.display()))?;
     let mut files: Vec<PathBuf> = entries

@@ -214,7 +214,7 @@ impl RunningServer {
     }
 }
 
-/// Replaces a member that lost its disk, once it has not responded for `after_minutes`. 0 disables the replacement.
+/// Replaces members that lost their disks, once they have not responded for `after_minutes`. The value 0 disables this.
 async fn replace_lost_members(node: Arc<RaftNode>, after_minutes: u64) {
     if after_minutes > 0 {
         node.replace_lost_members(Duration::from_secs(after_minutes * 60)).await;
@@ -240,7 +240,7 @@ pub(crate) fn admin_key(hash: Digest) -> anyhow::Result<NewApiKey> {
         id: ApiKeyId::parse("admin")?,
         name: KeyLabel::parse("first administrator")?,
         hash,
-        // The secret is not known here.
+        // The prefix is the start of the secret, but the settings contain only the secret's hash.
         prefix: String::new(),
         permissions: Permission::ALL.iter().copied().collect(),
         environments: None,

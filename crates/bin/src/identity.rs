@@ -32,7 +32,8 @@ const TIDY_INTERVAL: Duration = Duration::from_mins(1);
 const FOLLOWER_EVERY: u64 = 5;
 /// Maximum time that a stopping node waits for pending audit records to be written.
 const FLUSHED_WITHIN: Duration = Duration::from_secs(2);
-/// Maximum number of audit batches per round, so that other work continues while a node catches up.
+/// Maximum number of batches of changes that one round copies to the audit log, so that a large backlog does not delay
+/// the other background work.
 const PROJECTED_AT_ONCE: usize = 50;
 
 /// The identity services and their database.

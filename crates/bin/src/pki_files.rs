@@ -99,8 +99,9 @@ impl PkiFiles {
         for member in &self.members {
             replace(&self.dir.join(member).join("tls/ca.pem"), &cert_pem)?;
         }
-        // Write the certificate last, so that an interrupted run repeats the same step. In the opposite order, an
-        // interruption would leave a new certificate without its key, and the next run could not repair that.
+        // The next step is derived from `ca/ca.pem`. Write that file last, so that an interrupted run repeats the same
+        // step. In the opposite order, an interruption would leave a new certificate without its key, and the next run
+        // could not repair that.
         replace(&self.dir.join("ca/ca.key"), &key_pem)?;
         replace(&self.dir.join("ca/ca.pem"), &cert_pem)?;
         Ok(step)

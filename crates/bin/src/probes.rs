@@ -56,7 +56,8 @@ fn readiness(health: &NodeHealth, identity: Option<bool>, traffic: Traffic) -> R
     } else {
         format!("the cluster is not formed yet{missing}")
     };
-    // List the missing members only once the cluster is formed. Before that, the check `formed` lists them.
+    // The check `leader` names the missing members only after the cluster is formed. Before that, the check `formed`
+    // already names them.
     let leaderless = format!("no leader is known{}", if health.bootstrapped { missing.as_str() } else { "" });
     let mut checks = vec![
         check("running", health.running, "the replicated state runs", "the replicated state has stopped"),
@@ -157,8 +158,8 @@ mod tests {
         (health, true)
     }
 
-    /// Formats the probe result as in the table in `docs/operations.md`: the status, and the name of the failed check
-    /// that explains it.
+    /// Formats the probe result as in the table in `docs/operations.md`: the status, plus `degraded` if the node is
+    /// ready although a check failed.
     fn shown(readiness: &Readiness) -> String {
         let degraded = readiness.checks.iter().any(|(_, passed, _)| !passed);
         match (readiness.ready, degraded) {

@@ -76,7 +76,8 @@ fn a_restore_can_run_before_each_start_of_every_member() {
     }
 }
 
-/// Also covers commands that no test executes, such as those in `docs/alerts.md`.
+/// Parses the commands in the documentation without running them. This also covers commands that no other test
+/// executes, such as those in `docs/alerts.md`.
 #[test]
 fn the_commands_in_the_documentation_exist() {
     let mut program = guardian::cli::program();

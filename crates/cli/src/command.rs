@@ -207,7 +207,8 @@ pub fn command_names() -> Vec<String> {
     names
 }
 
-/// A client command with its common options. The program flattens it into its own commands.
+/// A client command with its common options. The `guardian` program lists the client commands at the same level as its
+/// own commands.
 #[derive(Debug)]
 pub struct ClientCommand {
     options: Options,

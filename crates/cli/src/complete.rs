@@ -124,7 +124,7 @@ fn typed_options(words: impl Iterator<Item = String>) -> Options {
             _ => {}
         }
     }
-    // Read the environment variables of the options, because clap does not parse this line.
+    // Fall back to environment variables. clap normally does this, but it does not parse the line being completed.
     options.project = options.project.or_else(|| std::env::var("GUARDIAN_PROJECT").ok());
     options.environment = options.environment.or_else(|| std::env::var("GUARDIAN_ENVIRONMENT").ok());
     options.context = options.context.or_else(|| std::env::var("GUARDIAN_CONTEXT").ok());

@@ -35,7 +35,7 @@ impl Invocation {
         self.target.environment()
     }
 
-    /// An operation of the API, such as `["users"]`.
+    /// Builds an API call. `segments` is the path below `/api/v1`, such as `["users"]`.
     pub fn call(&self, method: Method, segments: &[&str]) -> Result<Call> {
         Ok(self.client()?.call(method, segments))
     }

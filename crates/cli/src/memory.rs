@@ -11,8 +11,8 @@ use tokio::process::{Child, Command};
 /// Whether this process has disabled huge pages for itself.
 static SMALL_PAGES: AtomicBool = AtomicBool::new(false);
 
-/// Disables transparent huge pages for this process. With them, each used part of the heap takes 2 MB, which triples
-/// the heap of an agent.
+/// Disables transparent huge pages for this process. With huge pages, touching a single byte allocates a whole 2 MB
+/// page, which triples the heap of an agent.
 pub fn use_small_pages() {
     // If this fails, the process just uses more memory.
     let is_new = transparent_huge_pages_are_disabled().is_ok_and(|disabled| !disabled)

@@ -52,7 +52,7 @@ pub fn confirm(question: &str, yes: bool) -> Result {
         let missing = Failure::usage("cannot ask for confirmation without a terminal");
         return Err(missing.advise("check what the command does, then add --yes"));
     }
-    // The prompt of `dialoguer` hides the cursor, and Ctrl-C would leave it hidden.
+    // `dialoguer` is not used here: its prompt hides the cursor, and Ctrl-C would leave the cursor hidden.
     let unanswered = |error| Failure::io("the question was not answered", &error);
     write!(io::stderr(), "{question} [y/N] ").map_err(unanswered)?;
     let mut answer = String::new();

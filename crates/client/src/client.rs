@@ -32,8 +32,8 @@ impl Client {
         EnvironmentClient::new(self.0.clone(), project.into(), name.into())
     }
 
-    /// An operation of the API, such as `["projects", "shop"]` for `/api/v1/projects/shop`. Each element is one path
-    /// segment, and is percent-encoded automatically.
+    /// Builds an API call from path segments, such as `["projects", "shop"]` for `/api/v1/projects/shop`. Each element
+    /// is one path segment, and is percent-encoded automatically.
     pub fn call(&self, method: Method, segments: &[&str]) -> Call {
         Call::new(self.0.clone(), method, operation::path(segments))
     }

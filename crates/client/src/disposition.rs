@@ -17,7 +17,7 @@ pub(crate) enum Failure {
     /// The response is not from Guardian. It may be from a proxy.
     Foreign {
         status: u16,
-        /// The beginning of the body or, for a redirect, advice about its target.
+        /// The beginning of the body. For a redirect, this is instead a hint to use the address in `Location`.
         detail: String,
     },
     /// There is no response, or only a part of it.

@@ -36,7 +36,7 @@ impl EnvironmentClient {
         &self.name
     }
 
-    /// An operation below the environment, such as `["configs"]`.
+    /// Builds an API call. `segments` is the path relative to the environment, such as `["configs"]`.
     pub fn call(&self, method: Method, segments: &[&str]) -> Call {
         let mut path = vec!["projects", self.project.as_str(), "environments", self.name.as_str()];
         path.extend(segments);

@@ -10,9 +10,9 @@
 //!
 //! If the cluster is not available, a call is retried on the next node with backoff and jitter, and never earlier than
 //! the server requests. Each change carries an `Idempotency-Key`, so that a retried change takes effect once. Changes
-//! to users and cluster members have no such key. Those that use `PUT` are idempotent and are retried too. The others
-//! are retried only if they were certainly not applied; if that is unknown, the call ends with
-//! [`Error::OutcomeUnknown`].
+//! to users and cluster members are an exception: they have no such key. They are still retried if they use `PUT`,
+//! which is idempotent. With any other method, they are retried only if they were certainly not applied; if that is
+//! unknown, the call ends with [`Error::OutcomeUnknown`].
 //!
 //! # Example
 //!

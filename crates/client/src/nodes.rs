@@ -1,4 +1,4 @@
-//! Connections to the nodes: single attempts of calls.
+//! Sends a request to one node, once. Retries are handled elsewhere.
 
 use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};

@@ -30,7 +30,7 @@ impl ProjectClient {
         EnvironmentClient::new(self.transport.clone(), self.name.clone(), name.into())
     }
 
-    /// An operation below the project, such as `["schemas", "web"]`.
+    /// Builds an API call. `segments` is the path relative to the project, such as `["schemas", "web"]`.
     pub fn call(&self, method: Method, segments: &[&str]) -> Call {
         let path: Vec<&str> = ["projects", &self.name].into_iter().chain(segments.iter().copied()).collect();
         Call::new(self.transport.clone(), method, operation::path(&path))

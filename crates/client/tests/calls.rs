@@ -241,7 +241,7 @@ async fn a_watch_restarts_when_another_cluster_responds() {
 
 #[tokio::test]
 async fn a_watch_restarts_when_no_node_has_its_position() {
-    // The client retries for 3 s, but gives up immediately if the server asks for a longer pause.
+    // `Retry-After: 60` exceeds the client's timeout of 3 s, so the client stops retrying the resume immediately.
     let (status, _, body) = refusal(Code::Behind);
     let answers = [(200, None, snapshot(1, 4)), (status, Some(60), body), (200, None, snapshot(9, 4))];
     let (seen, points) = watched(answers, &[]).await;

@@ -203,7 +203,8 @@ impl UserRights {
         }
     }
 
-    /// The grants that apply in this state. Grants for projects and environments created after `as_of` are omitted.
+    /// The grants that apply in this state. A project or environment that was created after `as_of` is left out: the
+    /// grant was meant for an earlier one of the same name.
     pub fn holding<'a>(&'a self, state: &'a State) -> impl Iterator<Item = Cow<'a, Grant>> {
         let later = move |created: Revision| self.as_of.is_some_and(|as_of| created > as_of);
         self.grants.iter().filter_map(move |grant| {

@@ -244,7 +244,7 @@ pub struct PruneRange {
     pub id: ConfigId,
     /// The oldest version that stays.
     pub oldest: Version,
-    /// The config's oldest version at the time when `bytes` was computed.
+    /// The first version that `bytes` counts. If this is no longer the config's oldest version, `bytes` is ignored.
     #[serde(default, skip_serializing_if = "is_unknown")]
     pub from: Version,
     /// The size of the pruned documents, in bytes; `None` if it was not computed.
@@ -299,8 +299,8 @@ pub enum Command {
     /// Registers a new version of a schema. The proposer has validated all documents that follow the schema against the
     /// new version, at the revision `checked`.
     UpdateSchema(SchemaUpdate),
-    /// Blocks or unblocks writes of documents that follow a schema. A schema change blocks these writes briefly if they
-    /// keep changing the documents that it has just validated.
+    /// Blocks or unblocks writes of documents that follow a schema. A schema change must validate these documents, and
+    /// must start over if one of them is written meanwhile. If that keeps happening, it blocks the writes briefly.
     HoldSchema { id: SchemaId, hold: bool },
     /// Deletes a schema that no config is bound to and no other schema refers to.
     DeleteSchema { id: SchemaId, expected: Option<SchemaVersion> },
@@ -319,8 +319,8 @@ pub enum Command {
     RevokeApiKey { key: KeyRef },
     /// Replaces the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
     RotateApiKey(KeyRotation),
-    /// Invalidates the access tokens of these users, and the grants that were looked up for them earlier. System actor
-    /// only.
+    /// Raises the epochs of these users. This invalidates their access tokens and any grants that were already looked
+    /// up. System actor only.
     RaiseEpochs { users: Vec<UserId> },
     /// Sets the audit anchor: the start and the end of the audit log in the database. System actor only.
     AnchorAudit { cut: AuditPosition, end: AuditPosition },
@@ -333,8 +333,9 @@ pub enum Command {
     /// Wraps a command that changes an environment that has a base or is a base. The proposer has validated all
     /// affected effective documents at the revision `checked`.
     Layered { checked: Revision, command: Box<Command> },
-    /// Blocks or unblocks config changes by other requests in a project. A change that involves bases blocks other
-    /// requests briefly if they keep changing the documents that it has just validated.
+    /// Blocks or unblocks config changes by other requests in a project. A change that involves bases must validate the
+    /// affected documents, and must start over if another request writes one of them meanwhile. If that keeps
+    /// happening, it blocks the other requests briefly.
     HoldLayers { project: ProjectName, hold: bool },
     /// Makes the cluster read-only for maintenance, or writable again. A read-only cluster accepts only upkeep.
     SetReadOnly { on: bool },

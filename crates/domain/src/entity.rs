@@ -127,13 +127,14 @@ pub struct Schema {
     pub created_by: Actor,
     /// The revision that registered the newest version.
     pub revision: Revision,
-    /// The revision of the last write to a document that follows this schema (is bound to it without a pinned version).
-    /// A validation of these documents is still current if it ran at this revision or later.
+    /// The revision of the last write to a document that follows this schema. A document *follows* a schema if it is
+    /// bound to the schema without a pinned version. A validation of these documents is still current if it ran at this
+    /// revision or later.
     pub bound_changed: Revision,
     /// The schemas that any version of this schema refers to.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub uses: BTreeSet<SchemaName>,
-    /// The time since which writes of documents that follow the schema are blocked; `None` if they are not.
+    /// When a block began on writes of the documents that follow the schema; `None` without such a block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_at: Option<Timestamp>,
     /// The size of all versions, in bytes. Versions registered by older releases are not counted.

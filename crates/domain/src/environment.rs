@@ -76,8 +76,8 @@ impl Environment {
         self.links.last().map_or(self.revision, |link| link.revision)
     }
 
-    /// The link that was valid at a revision, and at a time if `time` is given. `None` if the environment had no link
-    /// yet.
+    /// The newest link that was set at or before `revision`. If `time` is given, the link must also have been set at or
+    /// before that time. `None` if there is no such link.
     pub fn link_at(&self, revision: Revision, time: Option<Timestamp>) -> Option<&BaseLink> {
         let held = |link: &&BaseLink| link.revision <= revision && time.is_none_or(|time| link.at <= time);
         self.links.iter().rev().find(held)

@@ -157,7 +157,7 @@ pub struct ConfigTombstone {
     pub near: BTreeSet<SchemaName>,
 }
 
-/// The versions of a config from `from` (inclusive) to `oldest` (exclusive).
+/// The pruned versions of a config. `from` is the first pruned version, and `oldest` is the first version that is kept.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct PrunedVersions {
     pub id: ConfigId,

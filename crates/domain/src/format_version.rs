@@ -48,7 +48,8 @@ impl Command {
                 quotas.is_some_and(|Quotas { effective_documents, .. }| effective_documents.is_some())
             }
             Self::AdmitMember(AdmissionRequest { learner, replaces, .. }) => *learner || replaces.is_some(),
-            // An activation is proposed only after all members support the version that it activates.
+            // `ActivateVersion` must be allowed while version 1 is still active. This is safe: it is proposed only
+            // after all members support the version that it activates.
             Self::Bootstrap(_)
             | Self::ActivateVersion { .. }
             | Self::CreateProject { .. }

@@ -98,8 +98,9 @@ pub const EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT: u64 = 1_000_000;
 pub const SCHEMAS_PER_PROJECT_MAX: usize = 10_000;
 /// Maximum length of an address of a member, in bytes.
 pub const MEMBER_ADDRESS_BYTES_MAX: usize = 255;
-/// Number of extra revisions that a restore skips, beyond those that a client may have seen. A node retains the changes
-/// of fewer revisions than this, so no watch can resume across a restore.
+/// Number of extra revisions that a restore skips, beyond those that a client may have seen. A watch can resume only
+/// within the recent revisions that a node retains. The jump is larger than that window, so no watch can resume across
+/// a restore.
 pub const RESTORED_REVISIONS_SKIPPED: u64 = 1 << 24;
 /// Maximum number of members of a cluster, including those without a vote.
 pub const MEMBERS_MAX: usize = 7;

@@ -236,9 +236,9 @@ impl ConfigKey {
         text.len() <= CONFIG_KEY_BYTES_MAX && text.bytes().all(allowed)
     }
 
-    /// The smallest key that starts with `prefix`; `None` if there is none. A prefix that is not a key
-    /// itself, such as `app.`, is padded with `+` (the smallest character), and then `0` (the smallest letter or digit)
-    /// is appended.
+    /// The smallest key that starts with `prefix`; `None` if there is none. A prefix such as `app.` is not a key
+    /// itself. Its smallest key is `app.++…+0`, of maximum length: `+` is the smallest character, and a key must end
+    /// with a letter or digit, of which `0` is the smallest.
     pub fn least_with(prefix: &str) -> Option<Self> {
         let filled = || Self::parse(&format!("{prefix:+<width$}0", width = CONFIG_KEY_BYTES_MAX - 1));
         Self::parse(prefix).or_else(|_| filled()).or_else(|_| Self::parse(&format!("{prefix}0"))).ok()

@@ -10,7 +10,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 
 /// A write of a whole document, alone or in a transaction. The proposer has validated the document against the schema
-/// version `checked`. The binding resolved to that version at the time of the validation.
+/// version `checked`. That is the version that the binding referred to at the time of the validation.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ConfigWrite {
     pub id: ConfigId,

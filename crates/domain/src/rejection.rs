@@ -292,10 +292,12 @@ pub enum Rejection {
     /// The config is inherited, so this environment has no layer to delete.
     #[error("config {0} is inherited from the base; hide it instead")]
     Inherited(ConfigId),
-    /// A layer with the config's key, a base or a schema changed after the check. The caller checks again and retries.
+    /// An input of the check has changed since: a base, a schema, or a layer with the config's key. The caller checks
+    /// again and retries.
     #[error("a layer, base or schema that affects {0} changed during the check")]
     LayersChanged(ConfigId),
-    /// A layer, a base or a schema changed after the base change was checked. The caller checks again and retries.
+    /// A change to an environment's base was checked, but a layer, a base or a schema has changed since. The caller
+    /// checks again and retries.
     #[error("a layer, base or schema related to environment {} changed during the check", .0.name)]
     TreeChanged(EnvironmentId),
     /// Another request is changing layers or bases, and blocks config changes in the project. The caller waits and

@@ -88,8 +88,8 @@ impl Diff {
     }
 
     /// Compares arrays item by item. If their lengths differ, common items at the start and the end are skipped, so
-    /// that an insertion in the middle is one operation. For arrays of equal length, this search for common items is
-    /// omitted: it would not change the result, and would compare nested arrays again at each level.
+    /// that an insertion in the middle is one operation. If the lengths are equal, nothing is skipped: the result would
+    /// be the same, and looking for common items would compare deeply nested values once for every enclosing array.
     fn items(
         &mut self,
         from: &[JsonNode<'_>],

@@ -60,8 +60,9 @@ pub fn merge_patch<'a>(from: &JsonNode<'a>, to: &JsonNode<'a>) -> Option<JsonNod
 
 /// The merge patch that has the effect of `first` followed by `second` on every target.
 ///
-/// `None` if no such merge patch exists. This happens if `second` has an object where `first` has a non-object value:
-/// `first` replaces the target's member, but a combined patch would merge the object into that member.
+/// `None` if no such merge patch exists. This happens if `first` sets a member to a non-object value and `second` sets
+/// the same member to an object. Applied in turn, they discard the member's old content. A single patch with that
+/// object would merge it into the old content instead.
 pub fn compose<'a>(first: JsonNode<'a>, second: JsonNode<'a>) -> Option<JsonNode<'a>> {
     let changes = match second {
         JsonNode::Object(changes) => changes,

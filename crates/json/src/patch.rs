@@ -271,7 +271,7 @@ impl<'a> PatchedDocument<'a> {
         }
     }
 
-    /// Adds the size of a value that is about to be inserted; fails if it would be nested too deeply.
+    /// Prepares to insert `value`: fails if it would be nested too deeply, otherwise adds its size to `bytes_at_most`.
     fn fits(&mut self, path: &Pointer, value: &JsonNode<'_>) -> Result<(), PatchFault> {
         if path.tokens().len() + value.depth() > self.limits.nesting_max {
             return Err(PatchFault::TooDeep);

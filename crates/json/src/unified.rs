@@ -5,8 +5,8 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// A minimal diff is computed only if both documents together have at most this many lines. Above this limit,
-/// everything between the common prefix and the common suffix counts as changed.
+/// Maximum number of lines for a minimal diff, counted over both documents without their common prefix and suffix. If
+/// there are more lines, all of them count as changed.
 const LINES_COMPARED_MAX: usize = 4000;
 /// Maximum length of a diff, in bytes. A longer diff is truncated at the end of a line.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;

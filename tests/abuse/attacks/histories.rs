@@ -10,11 +10,11 @@ const WORKERS: u64 = 8;
 /// The quota of the history, in bytes.
 const QUOTA_BYTES: u64 = 2_000_000;
 const DOCUMENT_BYTES: usize = 900_000;
-/// Maximum additional disk use of one project on all nodes together: three copies, each in log, state and
-/// snapshot.
+/// Maximum disk space that one project may add, summed over all nodes. Each of the three nodes may hold the data in its
+/// log, its state and a snapshot.
 const KEPT_BYTES_MAX: u64 = 400_000_000;
 const SCHEMA_BYTES: usize = 30_000;
-/// The quota of schema versions, in bytes. The default of 256 MiB exceeds the allowed growth of the disks.
+/// The quota of schema versions, in bytes. With the default of 256 MiB, the nodes could exceed `KEPT_BYTES_MAX`.
 const SCHEMA_QUOTA_BYTES: u64 = 20_000_000;
 
 fn grown(bed: &TestBed, before: u64) -> Vec<String> {

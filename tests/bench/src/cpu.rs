@@ -45,8 +45,8 @@ fn seconds(process: &str) -> Result<f64> {
     parse(&stat).with_context(|| format!("{path}: {stat}"))
 }
 
-/// Fields 14 and 15 (`proc_pid_stat(5)`), counted from the end of the command's name, which may contain any
-/// character.
+/// The user and system time in seconds, from fields 14 and 15 (`proc_pid_stat(5)`). The command's name may contain
+/// spaces and parentheses, so splitting starts after the last `)`.
 fn parse(stat: &str) -> Option<f64> {
     let (_, rest) = stat.rsplit_once(')')?;
     let mut fields = rest.split_ascii_whitespace().skip(11);

@@ -1,8 +1,8 @@
 //! How much snapshots slow down writes, at growing numbers of revisions.
 //!
-//! Writes without snapshots alternate with writes during which every node makes one snapshot after the other. With
-//! `--behind`, a member is then stopped until it is so far behind that it needs a snapshot of the whole state. Writes
-//! are measured while it catches up.
+//! Two phases of writes alternate: in one, no snapshots are requested; in the other, every node makes
+//! snapshots continuously. With `--behind`, a member is then stopped until it is so far behind that it needs
+//! a snapshot of the whole state. Writes are measured while it catches up.
 
 use std::path::PathBuf;
 use std::time::Duration;

@@ -23,8 +23,9 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// A machine with a new project. Adds a context and a socket to the settings. The link runs on the threads of the
-    /// test, so a test that waits for an agent with [`Shell::run`] needs two threads.
+    /// A machine with a new project. Adds a context and a socket to the settings. The link runs on the test's
+    /// runtime, and [`Shell::run`] blocks its thread. A test that runs an agent with it therefore needs a
+    /// second thread for the link.
     pub async fn new(settings: &str) -> Self {
         let (shell, link) = (Shell::new().await, Link::to(cluster().await.url(0)).await);
         let project = shell.variable("GUARDIAN_PROJECT");

@@ -21,7 +21,7 @@ async fn an_agent_without_a_node_uses_its_last_known_good_state() {
     let copy = machine.copy();
     machine.has_copy("web.json").await;
 
-    // The connection breaks, then the machine restarts and loses its in-memory files.
+    // The connection breaks, then the machine restarts and loses the target file, as it would on a tmpfs.
     machine.link.set(Network::BlackHole);
     assert_eq!(machine.config("/web/content").await.expect("an answer").2, "1");
     machine.kill();

@@ -82,7 +82,8 @@ impl Disk {
         Ok(writer.await?)
     }
 
-    /// Frees the space that `fill` used, without waiting for the next journal write.
+    /// Frees the space that `fill` used. Syncs the file system, because the freed blocks become usable only
+    /// when its journal is written.
     pub async fn relieve(&self) -> anyhow::Result<()> {
         fs::remove_file(self.mount.join(BALLAST)).context("cannot remove the ballast")?;
         run("sync", &["-f", text(&self.mount)?]).await.map(drop)

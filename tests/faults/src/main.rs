@@ -93,7 +93,7 @@ fn main() -> anyhow::Result<ExitCode> {
     runtime.block_on(async {
         let (mut terminate, mut interrupt) =
             (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
-        // A dropped run cleans up after itself.
+        // A signal drops the future of `play`, which stops the nodes and removes their disks and namespaces.
         tokio::select! {
             done = play(&cli, &chosen) => done,
             _ = terminate.recv() => Ok(ExitCode::from(EXIT_BROKEN_OFF)),

@@ -16,7 +16,7 @@ pub fn run_now(program: &str, args: &[&str]) -> anyhow::Result<String> {
 
 /// As [`run_now`], ignoring errors.
 pub fn try_now(program: &str, args: &[&str]) {
-    // The next run cleans up the rest.
+    // If a clean-up command fails, the next run removes what it left behind.
     let _ = run_now(program, args);
 }
 

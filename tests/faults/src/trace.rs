@@ -35,7 +35,8 @@ impl Fault {
     }
 }
 
-/// The command prefix that starts a command with a fault. Process id and parent stay the same.
+/// The command prefix that starts a command with a fault. With `strace -D`, the spawned process is the
+/// command itself, not strace.
 pub fn under(fault: Fault) -> Vec<String> {
     let own = ["strace", "-D", "--seccomp-bpf"].map(str::to_owned);
     own.into_iter().chain(fault.arguments()).chain(["--".to_owned()]).collect()

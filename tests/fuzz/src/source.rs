@@ -36,7 +36,7 @@ impl<'a> Source<'a> {
         number % limit
     }
 
-    /// True once in `times`; false after the last byte.
+    /// True with a probability of about 1 in `times`. Always false once the bytes are used up.
     pub fn once_in(&mut self, times: u8) -> bool {
         self.byte() % times == times - 1
     }

@@ -81,7 +81,8 @@ fn check(bytes: &[u8]) {
     apply(&mut state, &command);
     apply(&mut twin, &command);
     assert_eq!(rows(&state), rows(&twin), "equal commands give equal states");
-    // Applies the command again, now that the entity exists or is deleted.
+    // Applies the command a second time, to cover cases such as creating what exists or deleting what is
+    // gone.
     apply(&mut state, &command);
 }
 

@@ -79,7 +79,8 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
     let trimmed = text.map(str::trim);
     match kind {
         0 => {
-            // The config does not exist, so a valid precondition is refused later for another reason.
+            // The config does not exist, so nothing is deleted. A valid precondition therefore gets an error
+            // too, but not `invalid_precondition`.
             let Some(answer) = header(world, "DELETE", &format!("{CONFIGS}/none"), "if-match", value) else {
                 return;
             };

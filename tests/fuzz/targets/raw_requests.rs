@@ -7,7 +7,7 @@ use fuzz::Target;
 /// Maximum number of requests in one input.
 const REQUESTS_MAX: usize = 8;
 
-/// The bytes before and after the first `end`; without an `end`, all bytes and none.
+/// Splits `bytes` at the first occurrence of `end`. If `end` does not occur, the second part is empty.
 fn split<'a>(bytes: &'a [u8], end: &[u8]) -> (&'a [u8], &'a [u8]) {
     match bytes.windows(end.len()).position(|window| window == end) {
         Some(at) => (&bytes[..at], &bytes[at + end.len()..]),

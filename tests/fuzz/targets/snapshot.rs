@@ -161,7 +161,7 @@ fn composed(source: &mut Source<'_>, rows: &[Row]) -> Vec<u8> {
         file.extend_from_slice(&crc32fast::hash(&whole).to_le_bytes());
         file.extend_from_slice(&whole);
     };
-    // The marker of a node that never applied an entry, with an empty membership.
+    // The first frame is the snapshot's `Marker` in protobuf: no applied entry, and an empty membership.
     frame(0, &[0x12, 0x02, 0x12, 0x00]);
     frame(1, &records);
     frame(2, &Digest::of(&[&hashed]).0);

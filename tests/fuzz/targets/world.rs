@@ -161,7 +161,8 @@ impl World {
         let mut sent = http::Request::new(Body::from(request.body.clone()));
         *sent.method_mut() = Method::from_bytes(request.method.as_bytes()).ok()?;
         let target: Uri = request.target.parse().ok()?;
-        // Requests from hyper have a path, except those to a proxy.
+        // Skips a target that does not begin with a slash. Such a target is meant for a proxy, not for a
+        // server.
         *sent.uri_mut() = target.path().starts_with('/').then_some(target)?;
         for (name, value) in &request.headers {
             let name = HeaderName::from_bytes(name.as_bytes()).ok()?;

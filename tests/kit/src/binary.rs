@@ -33,7 +33,8 @@ fn build() -> PathBuf {
     folder.join("guardian")
 }
 
-/// `target/<profile>`; test programs are in its folder `deps`, others directly in it.
+/// The folder `target/<profile>`, derived from the path of this program. A test program is in
+/// `target/<profile>/deps`; any other program is directly in `target/<profile>`.
 fn profile_dir() -> PathBuf {
     let own = std::env::current_exe().expect("the path of this program");
     let folder = own.parent().expect("a program is in a folder");

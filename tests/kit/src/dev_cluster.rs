@@ -85,7 +85,8 @@ fn start(dir: &Path, port: u16, nodes: usize, options: &[&str]) -> Child {
     let mut command = Command::new(guardian());
     command.arg("dev").arg("--data-dir").arg(dir).args(["--nodes", &nodes.to_string()]).args(options);
     command.args(["--port", &port.to_string(), "--die-with-parent", &std::process::id().to_string()]);
-    // The nodes inherit this variable. Test passwords need no protection.
+    // A low bcrypt cost makes sign-ins fast, and test passwords need no protection. The nodes inherit this
+    // variable.
     command.env("GUARDIAN__IDENTITY__BCRYPT_COST", "10");
     command.stdin(Stdio::null()).stdout(log.try_clone().expect("a second handle")).stderr(log);
     spawner::spawn(command).expect("guardian can be started")

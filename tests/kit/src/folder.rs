@@ -38,7 +38,7 @@ impl Default for RunFolder {
 impl Drop for RunFolder {
     fn drop(&mut self) {
         if !std::thread::panicking() {
-            // A later run removes the rest.
+            // If this fails, `sweep` removes the folder in a later run.
             let _ = fs::remove_dir_all(&self.0);
         }
     }

@@ -145,8 +145,9 @@ impl Contract {
         }
     }
 
-    /// Checks that every JSON body of a request or of a successful response has an example, and that all examples are
-    /// valid. Panics otherwise. An example belongs to the schema of the body or of a part of it.
+    /// Checks that every JSON body of a request or of a successful response has an example, and that all
+    /// examples are valid. Panics otherwise. A body counts as having an example if its own schema has one, or
+    /// a nested schema such as that of its list items.
     #[track_caller]
     pub fn check_examples(&self) {
         let mut missing = Vec::new();
@@ -163,7 +164,8 @@ impl Contract {
         }
         assert!(missing.is_empty(), "without an example: {missing:?}");
         for (name, schema) in self.document["components"]["schemas"].as_object().expect("there are schemas") {
-            // The example of a watch is a stream of events.
+            // The example of `WatchEvent` is the text of a whole stream, so it cannot satisfy the schema of
+            // one event.
             if let Some(example) = schema.get("example").filter(|_| name != "WatchEvent") {
                 let reference = json!({ "$ref": format!("#/components/schemas/{name}") });
                 let valid = self.body(name, &reference, example);
@@ -297,8 +299,8 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
     for name in documented_headers(response) {
         let expected = match name.as_str() {
             "retry-after" => answer.status == 503,
-            // A server may have no limits, and a request that is refused before authentication is not
-            // counted.
+            // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
+            // refuses the request before authentication.
             "idempotent-replayed" | "guardian-dry-run" | "ratelimit" | "ratelimit-policy" => false,
             // Only traced requests have it.
             "traceresponse" => false,

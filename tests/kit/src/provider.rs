@@ -15,7 +15,7 @@ const PACKAGE: &str = "oidc-provider@9.13.3";
 #[derive(Debug)]
 pub struct RealProvider {
     process: Child,
-    /// The process exits when its output is closed.
+    /// Held open, because the process exits when its standard output is closed.
     _output: BufReader<ChildStdout>,
     pub issuer: String,
     redirect: String,

@@ -12,7 +12,8 @@ use serde_json::Value;
 const NOTHING_CHANGED: [&str; 6] =
     ["no_leader", "overloaded", "behind", "not_ready", "not_started", "not_live"];
 
-/// The outcome of an operation with a single request. For a list, this covers only refusals.
+/// The outcome of an operation with a single request. A list may need several requests: its successful
+/// responses go to [`page`], and only its failures come here.
 pub(crate) fn outcome(operation: &Operation, result: Result<Response, CallError>) -> Outcome {
     let answer = match result {
         Ok(answer) => answer,

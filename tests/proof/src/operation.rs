@@ -218,7 +218,7 @@ impl Operation {
         }
     }
 
-    /// The serial number; single deletions and reads have none.
+    /// The serial number. Reads have none, and neither has a deletion outside a transaction.
     pub fn serial(&self) -> Option<u64> {
         match self {
             Self::Put { document, .. } => Some(document.serial),

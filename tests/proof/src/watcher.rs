@@ -80,7 +80,8 @@ impl Watcher {
         self.resume
     }
 
-    /// Discards the events; the next watch starts with the current state.
+    /// Discards the resume position, so that the next watch starts with the current state. The records are
+    /// kept.
     pub fn forget(&mut self) {
         self.resume = None;
     }

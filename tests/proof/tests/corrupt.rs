@@ -1,5 +1,5 @@
-//! Modifying a correct history in one place must violate the expected rule. Permitted unknown outcomes must violate no
-//! rule.
+//! Modifying a correct history in one place must violate the expected rule. Replacing an acknowledgement with
+//! an unknown outcome must violate no rule.
 
 use crate::run::{Run, run};
 use proof::{Event, Freshness, Operation, Outcome, Precondition, Rule};
@@ -23,7 +23,7 @@ fn last(run: &mut Run, is_so: impl Fn(&Event) -> bool) -> &mut Event {
 
 fn acknowledged_put(event: &Event) -> bool {
     let put = matches!(event.operation, Operation::Put { .. }) && event.outcome.is_acknowledged();
-    // Without an idempotency key, so that no other attempt explains it.
+    // Only puts without an idempotency key: with one, the checker could assign the change to another attempt.
     put && event.token.is_none()
 }
 
@@ -191,7 +191,7 @@ fn an_acknowledged_schema_version_must_be_in_the_history() {
 #[test]
 fn a_refusal_needs_a_state_that_explains_it() {
     for (status, code) in [(401, "unauthenticated"), (400, "invalid_json"), (409, "contended"), (413, "x")] {
-        // The last operation can observe only one state.
+        // Move the refusal after all other operations, so that only the final state could explain it.
         let rules = spoilt(|run| {
             let event = last(run, |event| matches!(event.outcome, Outcome::Unknown { .. }));
             event.outcome = refused(status, code, None, None);

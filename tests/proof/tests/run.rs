@@ -12,7 +12,7 @@ const CLIENTS: usize = 6;
 pub struct Run {
     pub events: Vec<Event>,
     pub truth: Truth,
-    /// The audit entries that completed the truth.
+    /// The model's audit entries. They were used to add the pruned versions to `truth`.
     pub records: Vec<String>,
 }
 

@@ -1,4 +1,5 @@
-//! A client of one node. Each request has its own connection. If the connection fails, nothing was sent.
+//! A client of one node. Each request has its own connection. So if connecting fails, the request was
+//! certainly not sent.
 
 use crate::node::HTTP_PORT;
 use http_body_util::{BodyExt as _, Full};

@@ -57,9 +57,10 @@ impl Invariants {
     /// All nodes have applied the same entry at an index. A replaced leader commits no further entries: a later entry
     /// never comes from an earlier leadership.
     ///
-    /// The time at which a node *claims* leadership proves nothing. The network or a slow disk may delay the last vote
-    /// for it, while a node with a higher id wins the same term (seed 5211). The delayed node commits nothing, because
-    /// a majority has accepted the later vote.
+    /// The time at which a node *claims* leadership proves nothing. The last vote that a candidate needs may
+    /// be delayed by the network or a slow disk. Meanwhile, a node with a higher id can win the same term
+    /// (seed 5211). When the vote arrives, the first candidate claims leadership too, but it commits nothing,
+    /// because a majority has since voted for the other node.
     fn check_applied(
         &mut self,
         machines: &[Arc<Machine>],

@@ -34,8 +34,9 @@ use turmoil::net::{TcpListener, TcpStream};
 /// The port for clients.
 pub const HTTP_PORT: u16 = 8080;
 const PEER_PORT: u16 = 9090;
-/// The creation time of the certificates, in milliseconds after 1970. For TLS, every simulation starts at
-/// this time.
+/// The creation time of the certificates, in milliseconds after 1970. Certificates are valid from one hour
+/// before their creation, so these are valid from time 0, where the simulated system clock that TLS reads
+/// starts.
 const CERTIFICATES_MS: i64 = 3_600_000;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// The log size that triggers a snapshot. It is small, so that even a short simulation reaches it.

@@ -50,8 +50,8 @@ pub(crate) fn is_forwarded(headers: &HeaderMap) -> bool {
     headers.contains_key(&FORWARDED_FOR)
 }
 
-/// The entry at this 1-based position from the right, across all headers with this name. Invalid entries are counted
-/// too, so that client input cannot shift the entries of proxies.
+/// Entry number `place` from the right (1 is the last), across all `name` headers. Invalid entries count too, so a
+/// client cannot shift the entries of proxies.
 fn from_right<'a>(headers: &'a HeaderMap, name: &HeaderName, place: usize) -> Option<&'a str> {
     let lines = headers.get_all(name).iter().map(HeaderValue::as_bytes);
     let entries: Vec<&[u8]> = lines.flat_map(|line| line.split(|byte| *byte == b',')).collect();

@@ -47,7 +47,7 @@ impl Listing {
         Self { digest }
     }
 
-    /// The page request and the required freshness: a later page never shows an older state than the first.
+    /// The page request and its freshness. Later pages need at least the revision of the first page.
     pub(crate) fn request<K>(
         &self,
         query: &PageQuery,

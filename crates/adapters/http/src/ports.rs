@@ -140,8 +140,8 @@ pub struct EdgeRules {
     pub cors_origins: Vec<String>,
     /// Rate limits.
     pub limits: LimitRules,
-    /// Maximum number of requests in progress, without watches, waiting reads and imports; 0 means unlimited. Stale
-    /// reads count separately, with the same maximum.
+    /// Maximum number of requests in progress in each `Pool`; 0 means unlimited. Watches, waiting reads and imports do
+    /// not count.
     pub requests_max: usize,
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,

@@ -75,8 +75,8 @@ impl RequestInfo {
         *self.slot.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
     }
 
-    /// Releases the slot. Waiting for the drop would hold the slot too long: the access log keeps this struct until the
-    /// client has read the response.
+    /// Releases the slot now. `self` is dropped too late: the access log keeps it until the client has read the
+    /// response.
     pub(crate) fn release_slot(&self) {
         drop(self.slot.lock().unwrap_or_else(PoisonError::into_inner).take());
     }

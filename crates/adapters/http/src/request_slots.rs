@@ -1,14 +1,14 @@
 //! Bounds the requests in progress. An overloaded node refuses excess requests early, so its queues stay short.
 //!
 //! A request in progress holds a slot. A busy tenant never gets the last slots, so that other tenants need not wait. A
-//! tenant may hold up to [`SHARE`] times as many slots as are free: one busy tenant gets 80 % of all slots, two get 44
-//! % each.
+//! tenant's limit is [`SHARE`] times the number of free slots. So one busy tenant gets 80 % of all slots, and two get
+//! 44 % each.
 //!
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
 //! tenant. Refusals are delayed, so that clients that retry immediately cannot saturate the CPUs.
 //!
-//! There are three [pools](Pool) of the same size. Requests that wait for an election or a revision thus cannot block
-//! requests that need no wait.
+//! Each of three [pools](Pool) has its own slots, so requests that wait for an election or a revision cannot block
+//! those that never wait.
 
 use crate::problem::{Code, Problem};
 use application::ports::{Consistency, Freshness};
@@ -19,11 +19,11 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep_until, timeout};
 
-/// Maximum number of slots that a tenant may use per free slot.
+/// A tenant's limit, as a multiple of the number of free slots.
 const SHARE: usize = 4;
-/// A tenant may run one concurrent request per this many slots of the node.
+/// A tenant may run `max / SLOTS_PER_TURN` requests at a time.
 const SLOTS_PER_TURN: usize = 8;
-/// Maximum time that a request waits for its turn, or for its refusal. At most half of the request timeout.
+/// Maximum wait for a turn, and maximum delay of a refusal. Capped at half of the request timeout.
 const DELAY_MAX: Duration = Duration::from_secs(4);
 /// The time between two refusals of a tenant.
 const REFUSAL_INTERVAL: Duration = Duration::from_millis(5);

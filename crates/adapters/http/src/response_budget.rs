@@ -92,7 +92,7 @@ impl ResponseBudget {
     fn try_reserve(&self, actor: &Actor, bytes: usize) -> Result<ReservedBytes, Problem> {
         let accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
         let own = accounts.principals.get(actor).copied().unwrap_or_default();
-        // A principal without unread responses may have one response of any size.
+        // If the principal has no unread responses, admit the response even if it alone exceeds the limit.
         if own > 0 && own.saturating_add(bytes) > self.rules.per_principal_bytes {
             let detail = format!(
                 "{own} bytes of your responses are unread; at most {} are allowed. Read them first",

@@ -64,7 +64,7 @@ pub fn openapi_yaml() -> String {
     openapi::to_yaml(&document)
 }
 
-/// The document as JSON without references to headers, parameters and responses.
+/// The document as JSON, with headers, parameters and responses inline.
 pub fn openapi_json() -> String {
     let mut document = documented().into_openapi();
     openapi::complete(&mut document);

@@ -1,5 +1,5 @@
-//! Strict JSON deserialization: a struct must be a JSON object. A derived `Deserialize` also accepts an array of the
-//! fields in order, and `{"put": null}` for a unit variant. The API contract permits neither form.
+//! Strict JSON deserialization: a struct must be a JSON object. Serde also accepts an array for a struct, and `{"put":
+//! null}` for `"put"`. The API contract permits neither form.
 
 use serde::de::{
     self, Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error as _, IntoDeserializer, MapAccess,

@@ -29,7 +29,7 @@ pub(crate) enum NotATime {
 /// Parses an RFC 3339 time with any offset, truncated to milliseconds.
 pub(crate) fn from_rfc3339(text: &str) -> Result<Timestamp, NotATime> {
     let time = OffsetDateTime::parse(text, &Rfc3339).map_err(|_| NotATime::Form)?;
-    // Responses use UTC, and RFC 3339 ends with the year 9999. Refuse a time that is later in UTC.
+    // Refuse a time that is after the year 9999 in UTC. Responses use UTC, and RFC 3339 cannot express such a year.
     let utc = time.checked_to_offset(UtcOffset::UTC).ok_or(NotATime::Range)?;
     let ms = utc.unix_timestamp_nanos().div_euclid(1_000_000);
     i64::try_from(ms).map(Timestamp).map_err(|_| NotATime::Range)

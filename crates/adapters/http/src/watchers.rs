@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
-/// Lower bound of the per-principal watcher limit on a node. Applies only if the project's limit is high enough.
+/// A principal may always have this many watchers on a node, if its project's limit allows.
 const WATCHERS_OF_ONE_MIN: usize = 8;
 /// Maximum number of cached encoded events.
 const TEXTS_MAX: usize = 64;

@@ -16,8 +16,8 @@ use url::Url;
 
 /// Maximum age of cached metadata and keys.
 const CACHE_LIFETIME: Duration = Duration::from_hours(1);
-/// Minimum interval between key fetches. A token with an unknown key triggers a fetch, and any client can send such a
-/// token.
+/// Minimum interval between key fetches. A token with an unknown key triggers a fetch, so without this interval any
+/// client could flood the provider with fetches.
 pub(crate) const KEYS_AGAIN: Duration = Duration::from_mins(1);
 
 /// The fields of the provider metadata (OpenID Connect Discovery section 3) that Guardian uses.
@@ -94,7 +94,8 @@ impl Discovery {
         known.current.clone().ok_or_else(|| unavailable("the latest request for its metadata failed"))
     }
 
-    /// Metadata with keys newer than `seen`; `None` if keys were fetched less than [`KEYS_AGAIN`] ago.
+    /// Returns the provider with newer keys than those in `seen`, from the cache or by a new fetch. Returns `None` if
+    /// the cache has no newer keys and the last fetch was less than [`KEYS_AGAIN`] ago.
     pub(crate) async fn newer_keys(
         &self,
         seen: &DiscoveredProvider,

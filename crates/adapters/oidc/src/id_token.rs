@@ -179,7 +179,7 @@ fn is_same(a: &str, b: &str) -> bool {
     Digest::of(&[a.as_bytes()]) == Digest::of(&[b.as_bytes()])
 }
 
-/// `at_hash`: the left half of the access token's hash, with the hash function of the signature algorithm.
+/// Computes `at_hash`: hashes the access token with the hash function of `algorithm`, and encodes the left half.
 fn half_hash(algorithm: Algorithm, access_token: &str) -> String {
     let hash = match algorithm {
         Algorithm::RS256 | Algorithm::PS256 | Algorithm::ES256 => Sha256::digest(access_token).to_vec(),

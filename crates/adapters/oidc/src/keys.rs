@@ -30,8 +30,8 @@ impl KeySet {
         Ok(Self(body.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect()))
     }
 
-    /// Finds the one key that fits the algorithm and has the id `kid`, if the token names an id. The token's algorithm
-    /// is untrusted, so it is accepted only if it fits the type of the key.
+    /// Finds the only key that fits the algorithm. If `kid` is given, the key must also have this id. The token's
+    /// algorithm is untrusted, so it is accepted only if it fits the type of the key.
     pub(crate) fn find(&self, kid: Option<&str>, algorithm: Algorithm) -> Result<DecodingKey, KeyFault> {
         let named = |key: &&Jwk| kid.is_none() || key.common.key_id.as_deref() == kid;
         let mut fitting = self.0.iter().filter(named).filter(|key| fits(key, algorithm));

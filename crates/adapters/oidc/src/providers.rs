@@ -20,7 +20,8 @@ impl OidcProviders {
     pub fn new(settings: OidcSettings) -> Result<Self, SettingsFault> {
         settings.check()?;
         let mut by_name = BTreeMap::new();
-        // Do not build an HTTP client: it needs the system's root certificates, which a small container may lack.
+        // Without providers, do not build an HTTP client: it needs the system's root certificates, which a small
+        // container may lack.
         if settings.providers.is_empty() {
             return Ok(Self { by_name });
         }

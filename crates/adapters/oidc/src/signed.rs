@@ -8,8 +8,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::str::FromStr as _;
 
-/// Accepted signature algorithms: asymmetric only. With HMAC, anyone with the client secret could sign tokens. So could
-/// anyone with the public key, if that key were used as the HMAC secret.
+/// Accepted signature algorithms: asymmetric only. With HMAC, anyone with the client secret could sign tokens. An
+/// attacker could also sign a token with the public key as the HMAC secret (algorithm confusion).
 const ALGORITHMS: [Algorithm; 9] = [
     Algorithm::RS256,
     Algorithm::RS384,
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    /// A valid signature by a key of 1024 bits, made with `openssl`.
+    /// The token's signature is valid, but its key has only 1024 bits. Both were made with `openssl`.
     #[test]
     fn short_rsa_keys_are_refused() {
         let modulus = "zmf1m8-hQ8c0k4L1mWoj9YEez4gxzFmyTICpE1hJaiEhyBkDVPG56SQ2SLVTFCVtWkiZG-Mfifh-xWW9bi-0ZnuleS0\

@@ -58,7 +58,8 @@ pub(crate) fn altered(state: &State, mut command: Proposal<Command>) -> Proposal
     command
 }
 
-/// Whether a planted fault hides all the changes that were made after a layer or a base was checked.
+/// Whether a planted fault makes the state overlook every conflicting change since the revision `checked`, at which the
+/// command was validated.
 fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     let changed: Vec<&ConfigId> = match command {
         Command::DefineEnvironment(_) => return is(Fault::BaseUnchecked),
@@ -81,7 +82,7 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
     !is_relinked && !newer.is_empty() && newer.iter().all(|(own, near)| is_overlooked(state, own, near))
 }
 
-/// Whether the planted fault hides a change to the layer `near` when a layer in the environment `own` is checked.
+/// Whether the planted fault makes a write in the environment `own` overlook a conflicting change to the layer `near`.
 fn is_overlooked(state: &State, own: &EnvironmentId, near: &ConfigId) -> bool {
     let place = |from: &EnvironmentId, to: &EnvironmentId| state.chain(from).iter().position(|id| id == to);
     let environment = near.environment_id();

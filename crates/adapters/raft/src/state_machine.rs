@@ -60,8 +60,8 @@ pub struct StateMachine {
     covered: Arc<Mutex<Option<LogId>>>,
     /// The log index of the last snapshot that this process built.
     built: watch::Sender<u64>,
-    /// Held while a snapshot file is written. Contains the last space shortage for each kind of file: full snapshots
-    /// and deltas.
+    /// Held while a snapshot file is written. Records whether the last full snapshot (index 0) and the last delta
+    /// (index 1) failed for lack of disk space.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
     /// The transfers of snapshots to other members.
     transfers: TaskTracker,
@@ -186,9 +186,9 @@ impl StateMachine {
         RaftSnapshot { meta: described(marker), snapshot }
     }
 
-    /// Whether a member is receiving a snapshot and will need the log entries that follow. If a newer snapshot purged
-    /// these entries, the member would have to start over, and would never catch up under load. The retained entries
-    /// are limited, because the transfer may never succeed.
+    /// Whether to keep the log for a member that is receiving a snapshot and will need the entries after it. If a newer
+    /// snapshot purged these entries, the member would have to start over, and would never catch up under load. Returns
+    /// `false` once too many entries have accumulated, because the transfer may never succeed.
     fn keeps_log(&self) -> bool {
         let within = |(sum, max): (&AtomicU64, u64)| sum.load(Ordering::Relaxed) < max;
         !self.transfers.is_empty()
@@ -325,8 +325,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         Ok(())
     }
 
-    /// The last snapshot file, if it is at least as new as the last snapshot. Otherwise, a snapshot of the state on
-    /// disk.
+    /// Returns the existing snapshot file if it reaches `covered`, the position up to which the log may be purged.
+    /// Otherwise returns a snapshot of the state on disk, whose file is written on demand.
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let work = move |store: &Store| -> io::Result<Option<RaftSnapshot>> {
@@ -338,7 +338,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                         let snapshot = machine.unless_delta(SnapshotFile::borrowed(path, found.bytes, file));
                         return Ok(Some(RaftSnapshot { meta: described(found.marker), snapshot }));
                     }
-                    // This file is the only copy of the restored state.
+                    // With no state on disk, the unreadable file is the only copy of a restored backup, so fail.
                     Err(error) if covered.is_none() => return Err(error),
                     _ => {}
                 }

@@ -22,7 +22,7 @@ pub const IN_PLACE_DEPTH_MAX: usize = 32;
 /// Maximum number of steps of the cost computation.
 const STEPS_MAX: usize = 400_000;
 
-/// The sub-schemas that apply to members and elements of a value, with the number of applications of each.
+/// For each member or element of a value: the sub-schemas that apply to it, and how often each is applied.
 type Inner = BTreeMap<ValuePart, BTreeMap<usize, u64>>;
 
 /// Refuses a schema whose checks could take too many evaluations or too much stack.
@@ -36,7 +36,8 @@ struct Costs<'a> {
     program: &'a Program,
     /// For each sub-schema: which other sub-schemas it applies to the same value. Meta-schemas are left out.
     in_place: Vec<Vec<usize>>,
-    /// For each sub-schema, how often it evaluates the value itself.
+    /// For each sub-schema: the number of evaluations of the value that it applies to, not counting members and
+    /// elements.
     here: Vec<u64>,
     depth: Vec<usize>,
     inner: Vec<Inner>,

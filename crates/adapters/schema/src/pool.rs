@@ -23,7 +23,8 @@ const THREADS: (usize, usize) = (2, 8);
 /// Stack of each thread, in bytes: enough for the deepest accepted check.
 const STACK_BYTES: usize = 16 * 1024 * 1024;
 
-/// Lowers the priority of the threads, so that long checks do not delay requests and replication on busy cores.
+/// The `nice` value of the threads. It lowers their priority, so that long checks do not delay requests and replication
+/// on busy cores.
 #[cfg(target_os = "linux")]
 const NICENESS: i32 = 5;
 

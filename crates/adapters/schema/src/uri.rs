@@ -11,8 +11,8 @@ pub(crate) fn document() -> String {
     NO_ID.to_owned()
 }
 
-/// The URI of another schema of the project. No reference resolves to this URI by accident, because the URI contains
-/// `@`, which schema names cannot contain.
+/// The URI of another schema of the project. It contains `@`, which schema names cannot contain, so a plain name in
+/// `$ref` never resolves to it by accident.
 pub(crate) fn of(name: &SchemaName, version: SchemaVersion) -> String {
     format!("{NO_ID}{name}@{version}/")
 }

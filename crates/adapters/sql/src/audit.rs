@@ -13,7 +13,7 @@ use application::ports::identity::{
 use async_trait::async_trait;
 use domain::{Digest, Revision};
 
-/// The end of the chain, and the revision up to which changes have been written to the audit log.
+/// The end of the chain. `projected` is the revision up to which the cluster's changes are in the audit log.
 struct Chain {
     number: u64,
     head: Digest,

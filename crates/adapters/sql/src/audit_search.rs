@@ -124,8 +124,8 @@ pub(crate) async fn created_or_deleted(
     Ok(resources)
 }
 
-/// Selects each record with the start and end of the chain. If there are no records, returns one row with only the
-/// start and end.
+/// Selects a page of records. Every row also has the start and end positions of the chain. If there are no records, the
+/// result is one row with only these positions.
 const CHAIN: &str = "SELECT c.pruned_number, c.pruned_head, c.number AS end_number, c.head AS end_head,
         a.number, a.at, a.actor, a.address, a.user_agent, a.action, a.resource, a.project, a.outcome,
         a.request_id, a.trace_id, a.revision, a.revision_index, a.detail, a.head

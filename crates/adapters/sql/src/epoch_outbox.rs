@@ -1,8 +1,8 @@
 //! The users affected by a change of rights, and the check for the last administrator.
 //!
 //! Raising a user's epoch in the cluster invalidates the rights that were resolved earlier. The epoch outbox queues the
-//! users for whom this must be done. Users are added to the outbox in the same transaction as the change: before the
-//! change if it revokes rights, and after the change if it grants rights.
+//! users for whom this must be done. Users are added to the outbox in the same transaction as the change. If the change
+//! deletes the rows through which the affected users are found, the users are added first.
 
 use crate::connection::Connection;
 use crate::error::SqlError;
@@ -10,7 +10,8 @@ use crate::statement::values;
 use application::ports::identity::{IdentityError, RoleScope, Subject};
 use domain::{OrganisationName, ProjectName, RoleName, UserId};
 
-/// Adds to the outbox the users in `touched`, and the members of the groups in `touched` and of their subgroups.
+/// Builds a statement that adds users to the outbox. `$touched` is a query that selects users and groups. A group
+/// stands for its members and the members of its subgroups.
 macro_rules! raise_touched {
     ($touched:literal) => {
         concat!(

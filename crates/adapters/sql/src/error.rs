@@ -35,8 +35,8 @@ impl SqlError {
 /// SQLSTATE classes of temporary errors: connection exceptions, insufficient resources, operator intervention
 /// (including cancelled statements), serialization failures and deadlocks, unavailable locks.
 const NOT_NOW: &[&str] = &["08", "53", "57", "40", "55"];
-/// SQLSTATE codes of temporary errors: an idle transaction was ended; a server was read-only, after a
-/// fail-over.
+/// Single SQLSTATE codes of temporary errors: the server ended an idle transaction (`25P03`), or the server is
+/// read-only, as after a fail-over (`25006`).
 const NOT_NOW_EXACT: &[&str] = &["25P03", "25006"];
 /// SQLSTATE codes of a closed connection: by an administrator, a crash, a shutdown.
 const ENDED: &[&str] = &["57P01", "57P02", "57P03"];

@@ -1,5 +1,5 @@
-//! The grants of a user, from the roles of the user, the user's groups and their parent groups. Roles apply in
-//! projects, in organisations and on the platform.
+//! The grants of a user. They come from the roles given to the user, to the user's groups, or to the ancestors of those
+//! groups. Roles apply in projects, in organisations and on the platform.
 
 use crate::Database;
 use crate::error::SqlError;

@@ -1,4 +1,5 @@
-//! Stores a subject or a scope in two columns, and an actor in one. Also checks that roles and organisations exist.
+//! Converts subjects, scopes and actors to and from columns. A subject or a scope takes two columns (kind and name),
+//! and an actor takes one. Also checks that roles and organisations exist.
 
 use crate::connection::Connection;
 use crate::error::SqlError;

@@ -35,7 +35,7 @@ pub(crate) fn set<T: Ord>(
     all.map(Some).ok_or_else(|| SqlError::corrupt(column))
 }
 
-/// Reads the scope of a role binding: environments and key prefixes.
+/// Reads the environments and key prefixes to which a role binding is limited.
 #[expect(clippy::type_complexity, reason = "the same field types as in a role binding and a grant")]
 pub(crate) fn limits(
     row: &Row,

@@ -1,7 +1,7 @@
 //! Rotation of refresh tokens (RFC 9700 section 4.14.2).
 //!
-//! All mutable state is in the row of the session, which is locked for the decision. A token only identifies
-//! its session.
+//! All mutable state is in the row of the session. That row is locked while the presented token is checked and
+//! replaced. A token only identifies its session.
 
 use crate::Database;
 use crate::connection::Connection;

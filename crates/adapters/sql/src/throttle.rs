@@ -31,8 +31,8 @@ async fn hold(transaction: &mut Connection, key: &str, at: Timestamp) -> Result<
     Ok(())
 }
 
-/// The remaining delays of a key, in milliseconds. `failed` counts only failures; `pending` also counts pending
-/// attempts.
+/// The remaining delays of a key, in milliseconds. `failed` is the delay caused by failures alone. `pending` is the
+/// delay if the pending attempts are counted as failures too.
 #[derive(Clone, Copy, Default)]
 struct Waits {
     failed: i64,

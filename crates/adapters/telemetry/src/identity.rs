@@ -24,7 +24,8 @@ pub(crate) struct IdentityMetrics {
     audit_dropped: IntCounter,
     audit_lag: IntGauge,
     epochs_pending: IntGauge,
-    /// Has no labels. It is a vector, so that a node without an identity database has no such series.
+    /// A vector without labels: unlike a plain gauge, it has no series until it is set. So a node without an identity
+    /// database does not export this metric.
     available: IntGaugeVec,
     hashes: IntGaugeVec,
 }

@@ -10,8 +10,8 @@ const CONTINUED_PER_SECOND_MAX: u64 = 50;
 /// The burst allowance, in milliseconds: one second's worth of traces may begin at once.
 const ADVANCE_MS: u64 = 1000;
 
-/// Rate-limits request traces. Clients need no credential to continue a trace, so continued traces have a separate
-/// limit.
+/// Rate-limits request traces. Any client, even an anonymous one, can ask for a trace by sending a `traceparent`. These
+/// continued traces have a separate limit, so that they cannot crowd out the traces that the node begins.
 #[derive(Debug, Default)]
 pub(crate) struct RequestTraces {
     new: TraceBudget<NEW_PER_SECOND_MAX>,
@@ -33,7 +33,8 @@ impl RequestTraces {
 /// Counts traces of one kind.
 #[derive(Debug, Default)]
 struct TraceBudget<const PER_SECOND_MAX: u64> {
-    /// The time up to which the budget is consumed, in milliseconds since 1970.
+    /// A time in milliseconds since 1970, which each admitted trace advances by `1000 / PER_SECOND_MAX`. A trace is
+    /// refused if it would advance this time to more than `ADVANCE_MS` in the future.
     used_until_ms: AtomicU64,
 }
 

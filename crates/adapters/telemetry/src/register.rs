@@ -81,8 +81,8 @@ fn names(labels: &[MetricLabel]) -> Vec<&'static str> {
     labels.iter().map(|(name, _)| *name).collect()
 }
 
-/// Creates the series of all combinations of fixed values, at zero. Otherwise, the first event would create a series
-/// that starts at 1, and no alert would notice the increase.
+/// Creates a series with the value 0 for each combination of the declared label values. Otherwise, the first event
+/// would create a series that starts at 1, and no alert would notice the increase.
 fn begin<T: MetricVecBuilder>(metrics: &MetricVec<T>, labels: &[MetricLabel]) {
     let mut rows: Vec<Vec<&str>> = vec![Vec::new()];
     for (_, values) in labels {

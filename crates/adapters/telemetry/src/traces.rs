@@ -211,7 +211,8 @@ fn milliseconds(time: SystemTime) -> u64 {
 
 fn continue_trace(span: &Span, traceparent: &str) {
     if !span.is_disabled() {
-        // Fails if trace export is off and only the log level enables the span.
+        // This fails if trace export is off and the span exists only because the log filter enables it. Then there is
+        // no trace to continue, so the error is ignored.
         let _ = span.set_parent(remote_context(traceparent));
     }
 }

@@ -94,7 +94,8 @@ impl Configs {
             let to =
                 list_resolved(&view, &request.to, &listed, &wanted, instant, BATCH_COST, &self.core.merged)
                     .await?;
-            // Compare only up to the last key that both batches have reached. Later keys need the next batch.
+            // The two batches may end at different keys. Compare only up to the smaller of these keys; the next batches
+            // start there.
             let end = from.next.iter().chain(&to.next).min().cloned();
             for config in paired(from.items, to.items) {
                 if end.as_ref().is_some_and(|end| config.key > *end) {

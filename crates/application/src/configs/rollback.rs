@@ -80,8 +80,8 @@ impl Configs {
     }
 }
 
-/// The change to the binding when an earlier version is restored. A live config keeps its binding. A config that was
-/// deleted or hidden follows the newest version of its earlier schema.
+/// The change to the binding when an earlier version is restored. A live config keeps its binding. A config that is now
+/// deleted or hidden is bound to the schema of the restored version, without a pin.
 pub(super) fn restored_binding(current: Option<&Config>, earlier: Option<&ConfigRevision>) -> BindingChange {
     if current.is_some_and(|layer| layer.mode != LayerMode::Hide) {
         return BindingChange::Keep;

@@ -62,8 +62,8 @@ impl AccessTokenIssuer {
         if let Some(token) = self.access.sign(&claims) {
             return Ok(IssuedAccess { token, expires_in_s, must_enrol });
         }
-        // There are too many grants for a token. Issue the token without grants and mark its rights as outdated, which
-        // forces a lookup.
+        // There are too many grants for a token. Issue the token without grants and mark its rights as outdated, so
+        // that `authenticate` looks them up in the cache or the database.
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));
         self.cache.put(user.clone(), claims.user_rights, now, since);
         claims.user_rights = Arc::new(UserRights { epoch, ..UserRights::default() });
@@ -84,8 +84,8 @@ impl AccessTokenIssuer {
         } else if let Some(user_rights) = self.cache.get(&claims.user, claims.user_rights.epoch, since) {
             user_rights
         } else {
-            // The looked-up rights keep the token's epoch, so the epoch check refuses the token if the user loses
-            // rights later.
+            // Label the new rights with the token's epoch, not with the user's current epoch. The epoch check must
+            // still refuse the token once the user's epoch is raised.
             let resolved = self.rights.resolve(&claims.user, claims.user_rights.epoch).await?;
             let user_rights = Arc::new(resolved.rights);
             self.cache.put(claims.user.clone(), user_rights.clone(), now, since);

@@ -119,8 +119,8 @@ impl Callers {
         self.check_holds(caller, &Permission::ALL.iter().copied().collect(), EVERYWHERE)
     }
 
-    /// Checks that the caller has all rights of the user. This includes the rights that the user would gain if the
-    /// user's organisations owned more projects. For a deactivated user the caller needs all permissions, because the
+    /// Checks that the caller has all rights of the user. A role in an organisation counts for all projects, because
+    /// the organisation may own any project later. For a deactivated user the caller needs all permissions, because the
     /// rights that the user would regain are unknown.
     pub(super) async fn check_holds_rights_of(
         &self,

@@ -116,8 +116,8 @@ pub async fn verify_audit(
     }
 }
 
-/// Compares the start of the log with the anchor. Returns the number of the first record that was pruned too early, or
-/// whose head differs from the anchor.
+/// Compares `forgotten`, the last pruned record, with the anchor. If more records were pruned than the anchor allows,
+/// returns the number of the first of them. If the head of `forgotten` differs from the anchor, returns its number.
 fn missing(anchor: &AuditAnchor, forgotten: ChainPosition) -> Option<u64> {
     if forgotten.number > anchor.cut.number {
         return Some(anchor.cut.number + 1);

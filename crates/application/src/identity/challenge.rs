@@ -1,10 +1,10 @@
 //! Challenges: encrypted (sealed) tokens for sign-ins that wait for the second factor. The server does not store
 //! challenges.
 //!
-//! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains a digest of
-//! the password hash, the time step of the last used code, and the number of unused recovery codes. A successful second
-//! step changes either the time step or the number of recovery codes, so each challenge is single-use. Any password
-//! change invalidates the challenge.
+//! Challenges are sealed with the cluster key, so any node can process the next step. A challenge contains one digest
+//! over three values: the password hash, the time step of the last used code, and the number of unused recovery codes.
+//! It is valid only while these values are unchanged. A successful second step changes the time step or the number of
+//! recovery codes, so each challenge is single-use. Any password change invalidates the challenge.
 
 use super::debug_by_name;
 use super::durations::later;

@@ -10,7 +10,8 @@ use domain::limits::EPOCHS_RAISED_MAX;
 use domain::{Actor, Command, UserId};
 use std::sync::Arc;
 
-/// Number of outbox batches that a change tries to process before it returns. Housekeeping processes the rest.
+/// Maximum number of outbox batches that are processed during the request that changed the rights. Housekeeping
+/// processes the rest.
 const FLUSH_BATCHES_MAX: usize = 2;
 
 /// Raises the epochs of users whose rights changed.

@@ -88,8 +88,8 @@ impl Factors {
         Ok(RecoveryCodes { recovery_codes: codes })
     }
 
-    /// Removes the caller's second factor. Requires the password. The password must meet the minimum length for
-    /// accounts without a second factor.
+    /// Removes the caller's second factor. Requires the password. Accounts without a second factor need a longer
+    /// password, so this fails if the current password is too short.
     pub async fn remove(&self, ctx: &RequestContext, password: &SecretString) -> Result<(), Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
         self.reauthentication

@@ -79,8 +79,8 @@ impl KeyUses {
 
     /// The last use of each of these keys, in the same order.
     ///
-    /// - `None` for a key without a use within [`super::KEY_USE_RETENTION_DAYS`], and for all keys while the
-    ///   identity database is unavailable.
+    /// - An item is `None` if the key was not used within [`super::KEY_USE_RETENTION_DAYS`]. All items are `None` while
+    ///   the identity database is unavailable.
     /// - The keys must be sorted by id, and must all belong to one project or all to the platform. This method does not
     ///   check the permission to read them.
     pub async fn last(&self, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {

@@ -115,8 +115,8 @@ impl Passwords {
         }
     }
 
-    /// Returns the stored hash if it matches the password. This detects that a concurrent sign-in has already rehashed
-    /// the password.
+    /// Called when the stored hash changed during a rehash. Returns the new stored hash if it still matches the
+    /// password, which means that a concurrent sign-in has rehashed it.
     async fn concurrently_rehashed(&self, user: &User, password: &SecretString) -> Option<PasswordHash> {
         let stored = self.users.password(&user.id).await.ok()??;
         let verdict = self.hasher.check(password, Some(&stored)).await.ok()?;

@@ -21,7 +21,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Maximum number of revisions that are copied in one transaction.
 const PROJECTION_BATCH_MAX: usize = 500;
-/// Maximum number of batches that a change to role bindings waits for.
+/// Maximum number of batches that `wait_for_projection` copies before it gives up.
 const PROJECTION_BATCHES_MAX: usize = 50;
 
 /// Tracks how far the audit chain has been copied to the audit log.
@@ -98,9 +98,9 @@ impl Projector {
         }
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
-            // A restore lost the changes made after the backup, but the audit log still has them. These changes may
-            // have created projects and environments. Remove the roles in those projects and environments, so that the
-            // roles do not apply to current resources with the same names.
+            // The cluster was restored from a backup that is older than the audit log. The lost changes may have
+            // created or deleted projects and environments, and the database may still have roles in them. Remove those
+            // roles, so that they do not apply to other projects and environments with the same names.
             let backup = Revision(gaps.member(gaps.rank(from.0)));
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }

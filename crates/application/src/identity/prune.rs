@@ -97,12 +97,13 @@ impl Pruner {
         })
     }
 
-    /// Anchors the audit log in the replicated state, and prunes expired records. Never prunes records that
-    /// the anchor does not cover. Prunes nothing if the chain was altered.
+    /// Anchors the audit log in the replicated state, and prunes expired records. The new start of the log is stored in
+    /// the anchor first, and only then are the records before it pruned. Prunes nothing if the chain was altered.
     async fn forget_records(&self) -> Result<u64, Error> {
         let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
         let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;
-        // An anchor older than the audit retention period may refer to a database that was lost, so it is ignored.
+        // Ignore an anchor that is older than the audit retention period. It may belong to a database that was lost,
+        // and would then block pruning forever.
         let mut anchor = anchor.filter(|anchor| anchor.at >= before);
         if anchor.is_some_and(|anchor| self.core.env.clock.now().0 < anchor.at.0 + ANCHOR_EVERY_MS) {
             return Ok(0);

@@ -5,9 +5,9 @@
 //! Repeats are counted for a minute, or an hour for anonymous requests, and then recorded together. The path is not
 //! part of the kind, because clients can choose it freely.
 //!
-//! Audit records form one chain and are pruned in chain order, so records of anonymous requests cannot be pruned
-//! earlier than other records. Instead, the number of anonymous records is limited: at most 594 an hour on each node,
-//! whatever anonymous clients do.
+//! Anonymous clients must not be able to fill the audit log. Their records cannot be pruned earlier than others,
+//! because all records form one chain and are pruned in order. Instead, the number of anonymous records is limited: at
+//! most 594 an hour on each node, whatever anonymous clients do.
 
 use crate::ports::identity::NewAuditRecord;
 use domain::Timestamp;

@@ -44,8 +44,8 @@ impl Rights {
 
     /// All rights of a user at the given epoch, whether or not the user must first set up a second factor.
     pub(super) async fn without_enrolment(&self, user: &UserId, epoch: Epoch) -> Result<UserRights, Error> {
-        // Roles in deleted projects and environments have been removed up to this revision. Read the revision first, so
-        // that the grants reflect those removals.
+        // If a project or environment was deleted at or before `as_of`, its roles are already removed from the
+        // database. Read `as_of` before the grants, so that the grants contain none of those roles.
         let as_of = Some(self.progress.read().await?);
         let grants = self.grants(user, GrantHorizon::Now).await?;
         Ok(UserRights { epoch, grants, as_of })

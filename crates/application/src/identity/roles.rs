@@ -61,7 +61,8 @@ impl Roles {
             return invalid("description", message);
         }
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
-        // The change revokes the removed permissions from all holders of the role.
+        // The caller must also have the role's old permissions, because the change may revoke them from all holders of
+        // the role.
         if let Ok(before) = Self::find(&self.store.custom().await?, &request.name) {
             self.callers.check_holds(&caller, &before.permissions, EVERYWHERE)?;
         }

@@ -19,14 +19,16 @@ use std::sync::Arc;
 const SECOND_MS: i64 = 1000;
 const MINUTE_MS: i64 = 60 * SECOND_MS;
 
-/// The rule for attempts on one account from one network. An address from which the user has recently signed in is
-/// counted separately from its network. A user who mistypes is delayed after five failures.
+/// The rule for attempts on one account from one network. If the user has recently signed in from the exact address,
+/// that address has its own counter, so failures from the rest of the network do not delay it. A user who mistypes is
+/// delayed after five failures.
 const ACCOUNT_FROM_NETWORK: ThrottleRule =
     ThrottleRule { free: 4, delay_ms: SECOND_MS, delay_max_ms: 15 * MINUTE_MS, window_ms: 15 * MINUTE_MS };
 /// The rule for one account from any network. Delays are short, so an attacker cannot lock out a user for long.
 const ACCOUNT: ThrottleRule =
     ThrottleRule { free: 20, delay_ms: SECOND_MS, delay_max_ms: 30 * SECOND_MS, window_ms: 60 * MINUTE_MS };
-/// The rule for one network, which many users may share. Covers accounts with no recent sign-in from that network.
+/// The rule for one network, which many users may share. It counts attempts on all accounts that have not recently
+/// signed in from that network.
 const NETWORK: ThrottleRule =
     ThrottleRule { free: 50, delay_ms: SECOND_MS, delay_max_ms: 5 * MINUTE_MS, window_ms: 60 * MINUTE_MS };
 /// The rule for provider sign-ins started from one network. Prevents one network from evicting the pending sign-ins of
@@ -194,8 +196,8 @@ impl Throttling {
             window_ms: SUSPICION_MS,
         };
         let source = source(address);
-        // Subtract two: this failure is not counted yet, and the throttle still allows one attempt after the `free`
-        // attempts.
+        // A rule allows `free + 1` attempts and refuses the next one. So with `free = n - 2`, the `n`th failure is the
+        // first that is refused, and that refusal triggers the alert.
         let counted = rule(self.suspicious_failures.saturating_sub(2));
         let failures = self.failure(key("suspicious", &[&source]), counted);
         let alarm = self.failure(key("alarm", &[&source]), rule(0));

@@ -16,7 +16,8 @@ use std::sync::Arc;
 /// change itself, because the other watcher may be stalled by a client that does not read.
 const WAITS_MAX: usize = 64;
 
-/// The changed configs by revision, each with the newest changed layer.
+/// The changed layer for each revision and config. If a revision changed several layers of a config, this is the
+/// topmost one.
 type ChangedLayers = BTreeMap<ChangeKey, Arc<ConfigRevision>>;
 
 /// Whether the base of an environment in the chain changed after the revision. Any document may then have changed.
@@ -28,7 +29,8 @@ pub(crate) fn is_relinked(view: &View, id: &EnvironmentId, since: Revision) -> b
     view.state.chain(id).iter().any(changed)
 }
 
-/// The changes to the effective documents of an environment with a base, in complete revisions.
+/// The changes to the effective documents of an environment with a base. The result never ends in the middle of a
+/// revision.
 ///
 /// - A change to a layer is left out if the effective document stays the same.
 /// - The position in `wanted` must be the end of a revision, and no base may have changed since.
@@ -120,8 +122,7 @@ async fn derive(
         earlier => is_same(earlier?.as_ref(), now.as_ref()),
     };
     let config = now.map_or_else(|| gone(id, layer), |now| now.config);
-    // Set the revision explicitly: the document may consist only of older layers, for example after a newer layer was
-    // deleted.
+    // Use the revision of the change. The remaining layers may all be older, for example if the change deleted a layer.
     Ok((!is_same).then(|| Arc::new(ConfigRevision { revision: *revision, ..config })))
 }
 

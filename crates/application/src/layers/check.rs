@@ -106,9 +106,9 @@ fn concerns_layers(state: &State, command: &Command) -> bool {
     }
 }
 
-/// If the event hides a config that the base does not have, returns that config's id in the base. A layer from a
-/// rollback, promotion or import is exempt, because the base may have deleted the config after the layer was first
-/// written.
+/// Detects an attempt to hide a config that the base does not have. Returns the id that the config would have in the
+/// base. A layer from a rollback, promotion or import is exempt, because the base may have deleted the config after the
+/// layer was first written.
 fn hides_nothing(after: &State, event: &Event) -> Option<ConfigId> {
     let Event::ConfigPut(NewConfigVersion { id, mode: LayerMode::Hide, kind, .. }) = event else {
         return None;

@@ -61,10 +61,11 @@ pub(super) struct Comparison<'a> {
     since: Option<Revision>,
     /// The configs that the command writes; they must satisfy their schemas.
     written: BTreeSet<ConfigId>,
-    /// The merged documents of `after`. The node's shared cache cannot be used, because a concurrent change may commit
-    /// another version with the same number.
+    /// The merged documents of `after`. The node's shared cache cannot be used, because it is keyed by version numbers.
+    /// The new versions in `after` are not committed, so a concurrent change may commit other documents under the same
+    /// numbers.
     cache: Arc<MergeCache>,
-    /// The archive of `after` with effective documents.
+    /// Lets validators read the effective documents of `after`.
     effective: Arc<dyn Archive>,
     /// The configs to check against each schema version. The configs in one inner list have equal documents.
     pending: BTreeMap<SchemaKey, Vec<Vec<ConfigId>>>,
@@ -142,8 +143,8 @@ impl<'a> Comparison<'a> {
         self.check_pending().await
     }
 
-    /// The keys whose layers in these environments changed after the revision. Other changes may be blocked while this
-    /// change is checked again, so the check must not scan all documents.
+    /// The keys whose layers in these environments changed after the revision. A repeated check compares only these
+    /// keys. It must be fast, because other writes may be blocked until it ends.
     async fn keys_changed_after(
         &self,
         environments: &[EnvironmentId],
@@ -273,8 +274,9 @@ impl<'a> Comparison<'a> {
         Ok(LayerEffects { effects, unbound: self.unbound })
     }
 
-    /// Whether a layer of the document was modified after `since`. Looks at both the old and the new chain. The old
-    /// chain matters because an invalid document is accepted only if it was also invalid before the change.
+    /// Whether a layer of the document was modified after `since`. Looks at the chain after the change, and also at the
+    /// chain before it. The old chain matters because a change may leave a document invalid if it was invalid before.
+    /// If a write to the old chain has fixed the document since the earlier check, the change would now break it.
     fn changed_after(&self, id: &ConfigId, since: Revision) -> bool {
         let states = [&self.before.state, &self.after.state];
         let chains = states.into_iter().flat_map(|state| state.chain(&id.environment_id()));

@@ -57,8 +57,8 @@ pub(crate) fn base_at(
     Ok(Some(base))
 }
 
-/// The config at an instant; `None` if it did not exist. Without a cache, the layers are not merged. `reads` counts the
-/// versions that are read.
+/// The config at an instant; `None` if it did not exist. If the environment had a base and `cache` is `None`, the
+/// result has only metadata and no document. `reads` counts the versions that are read.
 pub(crate) async fn past(
     view: &View,
     id: &ConfigId,
@@ -101,8 +101,8 @@ pub(super) async fn layers_at(
             break;
         }
         let environment = at.environment_id();
-        // Include the last base change even if the environment had no base at the instant: that change may have removed
-        // a base.
+        // Removing a base also changes the document. So the last change of the base counts, even if the environment had
+        // no base at the instant.
         if let Some(link) = link_at(view, &environment, instant).filter(|_| !decided) {
             past.see(link.revision, || LayerCause::Base(environment.clone(), link.clone()));
         }

@@ -159,8 +159,8 @@ impl<'a> ChangeSelector<'a> {
 /// Notifies one watcher of changes in an environment.
 #[async_trait]
 pub trait ChangeSignal: Send + fmt::Debug {
-    /// The last revision that may have changed the environment. A view that was taken before this call contains no
-    /// later change to the environment.
+    /// The last revision that may have changed the environment. In any view taken before this call, all changes to the
+    /// environment are at or before this revision.
     fn newest(&self) -> Revision;
 
     /// Waits for a change to the environment, or to the rights to read it. Returns immediately if there was such a

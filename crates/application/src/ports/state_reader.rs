@@ -43,8 +43,8 @@ pub struct View {
     /// The content of documents and schemas: the versions that the state refers to, and older versions.
     pub archive: Arc<dyn Archive>,
     /// For a stale view: time since this node last heard from a leader, in milliseconds. `None` for a linearizable
-    /// view. If this node has not heard from a leader since it started, the value is `None` for a `Stale` read, and the
-    /// time since the node started for a `LinearizableOrStale` read.
+    /// view. A node may not have heard from any leader since it started. Then a `Stale` read gets `None`, and a
+    /// `LinearizableOrStale` read gets the time since the start.
     pub stale_for_ms: Option<u64>,
 }
 

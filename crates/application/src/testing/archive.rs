@@ -60,7 +60,8 @@ impl MemoryArchive {
         tables.audit.insert(entry.revision, entry);
     }
 
-    /// Prunes the changes that watchers read, up to this revision. The config versions stay readable.
+    /// Prunes the change log up to this revision, so that watchers cannot resume from an earlier position. The config
+    /// versions stay readable.
     pub fn forget_changes(&self, up_to: Revision) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).forgotten = up_to;
     }

@@ -46,7 +46,7 @@ struct Inner {
     fault: Option<InjectedFault>,
     injected: VecDeque<Proposal<Command>>,
     proposals: u64,
-    /// Further members, which exist only in the membership.
+    /// The other members of the cluster. They are only entries in the member list; no node runs for them.
     others: Vec<NewMember>,
     /// The members in `others` that have no vote.
     learners: BTreeSet<MemberId>,

@@ -33,7 +33,7 @@ fn violation(pointer: &str, keyword: &str, message: &str) -> Violation {
     }
 }
 
-/// Resolves a reference with an optional version.
+/// Looks up the schema that a `$ref` names. If the reference has no version, the function chooses one.
 type Find<'a> = dyn Fn(&SchemaName, Option<SchemaVersion>) -> Option<SchemaRevision> + Sync + 'a;
 
 fn compile(schema: &Content, find: &Find<'_>) -> Result<(RequiredMembers, Vec<SchemaUse>), SchemaFault> {

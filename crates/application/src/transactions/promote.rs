@@ -125,8 +125,8 @@ async fn promoted_steps(view: &View, request: &Promote) -> Result<Vec<Step>, Err
     conflicts.finish().map(|()| steps)
 }
 
-/// The keys that match the filter and exist in the source, now or at the time of the plan. Includes deleted keys if
-/// deletions are promoted. Fails if the request names any other key.
+/// The keys of the source that match the filter. A deleted key is included if deletions are promoted, or if it was
+/// deleted after the promotion was planned. Fails if the filter explicitly names a key that is not in the result.
 fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, Error> {
     let (mut keys, from) = (BTreeSet::new(), &request.from);
     for range in request.filter.ranges() {
@@ -147,9 +147,10 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
     }
 }
 
-/// Fails if the source config `from` changed after the plan, which was made at revision `expected`. `to` is set if the
-/// promotion would change the target config. In that case, the check also covers the target environment, its bases, and
-/// the environments that inherit from it. None of these may have changed its base or its layer of this config.
+/// Checks that the plan, which was made at revision `expected`, is still valid. The source config `from` must not have
+/// changed since then. If the promotion would change the target config, `to` is set, and more environments are checked:
+/// the target, its bases, and those that inherit from it. Each must still have the same base and the same layer of this
+/// config.
 fn unchanged_since(
     view: &View,
     from: &ConfigId,

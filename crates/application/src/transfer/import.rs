@@ -21,7 +21,8 @@ use std::collections::{BTreeSet, HashSet};
 
 /// Maximum total size of the records in one window, in bytes.
 pub const IMPORT_WINDOW_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Maximum size of planned but unregistered schemas, in bytes. In a dry run all new schemas stay planned.
+/// Maximum total size of the schemas that are planned but not registered yet, in bytes. A dry run registers nothing, so
+/// there the limit applies to all new schemas of the file.
 pub const IMPORT_PLANNED_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Maximum number of schema versions in one import.
 pub const IMPORT_SCHEMA_VERSIONS_MAX: usize = 100_000;
@@ -78,13 +79,14 @@ pub struct Import {
     pub(super) trial: Option<Trial>,
     /// With `Replace`: the configs not to delete.
     pub(super) configs_to_keep: BTreeSet<ConfigId>,
-    /// Environments that are abstract until all their layers are imported, each with its line number.
+    /// New environments that are temporarily marked abstract, because their documents may be incomplete until all
+    /// layers are imported. Each comes with its line number in the file.
     pub(super) unfinished: Vec<(u64, EnvironmentId)>,
     /// The truncated digests of all configs that were read.
     seen: HashSet<u64>,
     window: Vec<WindowRecord>,
     window_bytes: usize,
-    /// A schema version that may or may not be the newest, depending on the next record.
+    /// The last schema record, held back until the next record shows whether it is the newest version of its schema.
     pending: Option<(u64, SchemaRecord)>,
     totals: Totals,
 }
@@ -227,7 +229,7 @@ impl Import {
         self.report
     }
 
-    /// Clears the abstract flag of the new environments. This change validates their documents.
+    /// Clears the temporary abstract flag of the new environments. Clearing the flag validates their documents.
     async fn finish_environments(&mut self) {
         for (line, id) in std::mem::take(&mut self.unfinished) {
             if self.ctx.dry_run || self.report.has_failures() {

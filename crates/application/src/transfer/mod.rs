@@ -93,8 +93,8 @@ pub struct SchemaRecord {
     pub mode: SchemaMode,
     /// The JSON Schema.
     pub schema: Content,
-    /// Whether this is the newest version of the schema. If `None`, it counts as the newest unless the next record is
-    /// another version of the schema.
+    /// Whether this is the newest version of the schema. With `None`, the order of the records decides: a version is
+    /// the newest if the next record does not belong to the same schema.
     pub newest: Option<bool>,
 }
 

@@ -75,7 +75,7 @@ impl Import {
         let there = present.is_some() || self.known.has_environment(name);
         let permission = if there { Permission::EnvironmentRead } else { Permission::EnvironmentWrite };
         self.require(view, permission, resource)?;
-        // An interrupted import left the environment abstract.
+        // If the environment is abstract here but not in the file, assume that an interrupted import left it so.
         let is_unfinished = present.is_some_and(Environment::is_abstract) && !is_abstract;
         let is_same = |present: &Environment| {
             present.base() == base.as_ref() && (present.is_abstract() == *is_abstract || is_unfinished)
@@ -106,9 +106,10 @@ impl Import {
         Ok((!there).then_some(ImportAction::Environment(new)))
     }
 
-    /// Plans a schema version. Does nothing if the version is already registered. The file's newest version is always
-    /// added. An older version is skipped unless it directly continues the target's history. Adding such a version
-    /// would force existing documents to satisfy an outdated schema until the next version is added.
+    /// Plans a schema version. The file's newest version is added unless the target already has it as its newest. A
+    /// missing older version is added only if the schema is new, or if the version before it in the file is the
+    /// target's newest. Otherwise it is skipped: it would become the target's newest version for a moment, and existing
+    /// documents would have to satisfy this outdated schema.
     pub(super) async fn plan_schema(
         &mut self,
         view: &View,

@@ -11,8 +11,8 @@ use std::cmp::Reverse;
 use std::ops::Bound;
 
 impl Import {
-    /// Deletes in-scope entities that are missing from the file. If the file is an export of one environment, only
-    /// configs are deleted.
+    /// Deletes the configs, environments and schemas of the project that are not in the file. If the file is an export
+    /// of one environment, only configs are deleted.
     pub(super) async fn delete_the_rest(&mut self) -> Result<(), Error> {
         let view = self.fresh().await?;
         let project = self.project.clone();

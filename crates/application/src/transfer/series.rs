@@ -124,7 +124,8 @@ impl ImportIndex {
     }
 }
 
-/// The version under which `body` is already registered. Prefers the version `number`, and otherwise the newest match.
+/// Finds a registered version of `schema` whose text is `body`. Tries the version `number` first, then the other
+/// versions, newest first.
 pub(super) fn find(
     view: &View,
     schema: &Schema,

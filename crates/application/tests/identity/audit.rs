@@ -58,7 +58,7 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
     assert_eq!(records.len(), 3);
     assert!(records[0].record.detail.contains("\"count\":\"49999\""), "{}", records[0].record.detail);
     assert_eq!(world.id.observed.count(Observation::AuditDropped(1)), 0);
-    // Counted refusals are written when the node stops.
+    // Refusals that were only counted so far get their record when the node stops.
     audit.record_refusal(&caller(), None, refusal(1));
     audit.record_refusal(&caller(), None, refusal(2));
     assert_eq!(audit.finish().await.expect("written"), 2);

@@ -70,8 +70,8 @@ impl Office {
         Self { world, counted, identity, names, callers: AtomicU64::default() }
     }
 
-    /// Returns the users whose addresses the caller sees, and the number of store reads. The response is for the given
-    /// project, or for the platform if there is none.
+    /// Returns the users whose addresses the caller sees, and the number of store reads. `project_name` is the project
+    /// that the request concerns; `None` for a request about the platform.
     async fn shown(&self, ctx: &RequestContext, project_name: Option<&str>) -> (Vec<&'static str>, u64) {
         let project = project_name.map(project);
         let before = self.counted.reads.load(Ordering::SeqCst);

@@ -253,7 +253,7 @@ async fn failures_of_one_user_do_not_throttle_others() {
     enrolled(&world, "ann").await;
 }
 
-/// A user who must have a second factor and has none can only enrol one.
+/// Checks that a user who lacks a required second factor can do nothing except enrol one.
 async fn must_enrol(world: &World, name: &str) {
     let signed = world.signed(name).await;
     assert!(signed.must_enrol);

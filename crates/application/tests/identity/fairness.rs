@@ -5,7 +5,7 @@ use application::Error;
 use application::identity::*;
 use secrecy::ExposeSecret as _;
 
-/// A client in the same network as [`visitor`].
+/// A client in the same network as [`caller`].
 fn neighbour(n: usize) -> AnonymousCaller {
     from(&format!("192.0.2.{}", 100 + n % 100))
 }

@@ -103,7 +103,7 @@ async fn guesses_elsewhere_do_not_delay_users_in_their_recent_networks() {
     world.new_user("ann").await;
     world.signed("ann").await;
     let sign_in = &world.identity().sign_in;
-    // Makes an attempt as soon as each delay ends, from many networks.
+    // An attacker guesses from many networks, and tries again as soon as each delay ends.
     let mut kept_up = 0;
     for n in 0..200 {
         match sign_in.login(&from(&format!("198.51.{n}.1")), login("ann", "wrong")).await {

@@ -1,4 +1,4 @@
-//! The projector copies each change to the replicated state into the audit log exactly once.
+//! The projector records each change of the replicated state in the audit log, exactly once.
 
 use crate::world::*;
 use application::ports::identity::AuditRecord;

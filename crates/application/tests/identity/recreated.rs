@@ -41,7 +41,7 @@ impl World {
     }
 }
 
-/// While the identity database is down, the grants cannot be removed.
+/// The project is recreated while the identity database is down, so its old grants stay in the database.
 #[tokio::test]
 async fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     let world = World::new().await;

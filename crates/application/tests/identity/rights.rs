@@ -52,7 +52,8 @@ async fn outdated_rights_in_a_token_are_looked_up_again() {
     let world = World::new().await;
     let (ann, _) = world.member("ann", "viewer", in_project("a")).await;
     let signed = world.signed("ann").await;
-    // The change has no outbox entry, so the rights are looked up again only when the cached rights are too old.
+    // Granting the role directly in the store does not raise the user's epoch. So the new role is noticed only when the
+    // rights in the token are too old and are looked up again.
     let binding = application::ports::identity::RoleBinding {
         subject: Subject::User(ann.id.clone()),
         role: role("editor"),
@@ -186,7 +187,7 @@ async fn managing_users_is_limited_to_the_rights_of_the_caller() {
         .await
         .expect("a role that the helper has");
 
-    // A deactivated user has the same rights after reactivation.
+    // Reactivation gives a user the old rights back, so the caller must have those rights too.
     users.deactivate(&world.test.admin, &boss.id, false).await.expect("permitted");
     let back = UserChange {
         status: Some(application::ports::identity::UserStatus::Active),

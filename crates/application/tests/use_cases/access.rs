@@ -42,7 +42,8 @@ const USE_CASES: [(u8, Permission); 24] = [
     (23, Permission::DocumentRead),
 ];
 
-/// Calls a use case on objects that are missing or protected, so that only its authorisation is tested.
+/// Calls a use case to test only its authorisation. Most calls would fail anyway, for example because the object is
+/// missing.
 async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), Error> {
     let app = &world.test.application;
     let fresh = Freshness::LINEARIZABLE;

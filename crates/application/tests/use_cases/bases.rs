@@ -144,7 +144,8 @@ impl World {
         self.rival_write(of(name, "a"), text)
     }
 
-    /// The project with `prod`, whose config `a` merges with the config of `default` and needs the member `x`.
+    /// A project in which `prod` has a merge layer for the config `a`. Its schema requires the member `x`, which only
+    /// the base `default` provides.
     async fn bound_above() -> Self {
         let world = Self::layered().await;
         world.environment("alone", None, false).await.expect("created");
@@ -312,8 +313,8 @@ impl World {
         Application::new(&ports)
     }
 
-    /// Patches a config while another request adds a member to it. `later` is committed after that request and before
-    /// the patch. Returns the document.
+    /// Patches a config and returns the resulting document. After the patch has read the config, another request adds a
+    /// member to it. Then `later` is committed, and only then is the patch proposed.
     async fn patch_overtaken(&self, name: &str, later: Option<Proposal<Command>>) -> Option<String> {
         self.layer(name, "a", LayerMode::Replace, r#"{"x":1}"#).await.expect("accepted");
         if let Some(command) = later {

@@ -69,7 +69,7 @@ async fn a_project_with_layers_is_exported_and_imported() {
     assert_eq!(layers_of(&world, "q"), layers_of(&world, "p"));
 }
 
-/// The base has a different name in the target.
+/// The base of `prod` is `default` in the export, but `shared` in the target project.
 #[tokio::test]
 async fn an_import_replaces_a_base_only_on_request() {
     let world = World::layered().await;

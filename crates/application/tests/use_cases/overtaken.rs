@@ -1,4 +1,4 @@
-//! Schema changes with concurrent writes of documents between check and commit.
+//! Tests in which documents are written after a schema change was checked and before it is committed.
 
 use crate::world::*;
 use application::Error;

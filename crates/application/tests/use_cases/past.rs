@@ -14,7 +14,7 @@ impl World {
         Ok((text.expect("a document"), found.item.version.0))
     }
 
-    /// `key=document` of every config, read in pages.
+    /// Lists the environment page by page, and returns each config as `key=document`.
     async fn environment_at(&self, moment: Moment) -> Vec<String> {
         let list = ConfigList { with_content: true, moment, ..ConfigList::default() };
         let (mut shown, mut after, mut at) = (Vec::new(), None, None);
@@ -257,11 +257,11 @@ async fn configs_that_differ_from_a_revision_are_found() {
     world.put("c", "2").await;
     world.put("c", "1").await; // changed and changed back
     world.delete("d").await;
-    world.put("d", "1").await; // the same
+    world.put("d", "1").await; // deleted and recreated with the same document
     world.put("e", "2").await;
     world.put("f", "2").await;
     world.put("g", "2").await;
-    world.delete("g").await; // neither at the revision nor now
+    world.delete("g").await; // exists neither at the revision nor now
     let expected = ["a@2 -> 1", "b@0 -> 1", "e@3 -> gone", "f@1 -> gone"];
     assert_eq!(world.diverged(then, 4).await.expect("few"), expected);
     let refused = world.diverged(then, 3).await;

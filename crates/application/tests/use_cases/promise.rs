@@ -1,5 +1,5 @@
 //! Property test with random changes in random order: no committed change makes a document violate its schema. At every
-//! revision, the documents match a second implementation of layers.
+//! revision, the effective documents must also equal those that an independent implementation of layers computes.
 
 use crate::world::{World, content, project, schema};
 use application::ports::{Archive, Consensus, ConsensusError, Consistency, Freshness};
@@ -190,7 +190,7 @@ impl Consensus for Recorder {
     }
 }
 
-/// An effective document, and the layer whose binding applies.
+/// An effective document, and the binding that applies to it.
 struct Naive {
     document: Option<Value>,
     binding: Option<Binding>,

@@ -277,7 +277,7 @@ async fn a_promotion_is_refused_as_a_whole() {
     assert!(matches!(refused, Err(Error::Forbidden(_))), "{refused:?}");
 }
 
-/// The source has no base, and the target has no layer: the whole document is created.
+/// Neither environment has a base. The first promotion creates the whole document in the target.
 #[tokio::test]
 async fn environments_without_a_base_are_promoted_too() {
     let world = World::new().await;

@@ -41,7 +41,7 @@ fn keys(found: &FailuresPage) -> Vec<String> {
     found.page.items.iter().map(|failure| failure.id.key.to_string()).collect()
 }
 
-/// Schema `s` requires `x` with the mode `ratchet`; `old` lacks it, `new` has it.
+/// The schema `s` has the mode `ratchet` and requires the member `x`. The config `old` lacks `x`; `new` has it.
 async fn ratcheted() -> World {
     let world = World::new().await;
     world.create_schema("s", "{}").await.expect("created");

@@ -1,5 +1,5 @@
-//! A cluster that was restored from a backup: revisions that clients remember, and the check of documents before the
-//! restore.
+//! Restores from a backup: reads at revisions from before the restore, and the check of the backup's documents against
+//! their schemas.
 
 use crate::layered::*;
 use crate::world::*;

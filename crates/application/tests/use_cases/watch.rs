@@ -274,7 +274,8 @@ fn change(key: &str, bytes: usize) -> Arc<ConfigRevision> {
     })
 }
 
-/// Reads the changes, given as (revision, key, bytes), batch by batch. Returns (revision, index, last) for each change.
+/// Reads the changes in `all` batch by batch, like a watch of the prefix `w`. Each input is (revision, key, document
+/// size). Returns the batches, with (revision, index, whether it ends its revision) for each change.
 fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool)>> {
     let environment = environment("default");
     let (mut after, mut pieces) = (ChangePosition::end_of(Revision(0)), Vec::new());

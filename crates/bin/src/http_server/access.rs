@@ -1,4 +1,5 @@
-//! The access log: one line per request, or per sampled request, when its response is sent or aborted.
+//! The access log. A request's line is written when its response is sent or aborted. The log can be limited to a sample
+//! of the requests.
 
 use adapter_http::AccessRecord;
 use std::sync::atomic::{AtomicU64, Ordering};

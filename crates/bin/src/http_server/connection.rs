@@ -32,8 +32,8 @@ const CHECK_INTERVAL_MIN: Duration = Duration::from_millis(25);
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(5);
 /// Maximum lifetime of a connection that only serves health probes.
 const PROBES_ONLY_MAX: Duration = Duration::from_secs(5);
-/// A connection whose client reads nothing is dropped after this multiple of the write timeout. A single stalled HTTP/2
-/// stream is reset after one write timeout.
+/// Number of write timeouts after which a connection is dropped if its client reads nothing. More than one, so that a
+/// stalled HTTP/2 stream is reset first, without dropping the whole connection.
 const STALLED_TIMES: u32 = 2;
 /// The maximum age of a connection varies by up to one eighth, so that connections opened together do not close
 /// together.

@@ -33,13 +33,15 @@ pub(super) struct ConnectionLimits {
 pub(super) struct ConnectionState {
     client: SocketAddr,
     began: Instant,
-    /// The number of requests whose responses are not sent yet. The field `requests` counts all requests.
+    /// The number of requests whose responses are not sent yet.
     in_flight: AtomicUsize,
+    /// The number of requests since the connection began.
     requests: AtomicUsize,
     /// When the last request ended, in milliseconds since `began`.
     idle_since_ms: AtomicU64,
-    /// The number of unsent response parts. The field `sent_ms` is the time at which the last part was sent.
+    /// The number of unsent response parts.
     unsent: AtomicUsize,
+    /// When a part was last sent or added to an empty queue, in milliseconds since `began`.
     sent_ms: AtomicU64,
     /// Cancelled to evict the connection.
     pub(super) evicted: CancellationToken,

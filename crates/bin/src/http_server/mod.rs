@@ -191,7 +191,7 @@ impl AcceptLoop {
             match listener.accept().await {
                 Ok((tcp, client)) => {
                     let Some(entry) = self.table.enter(client) else { continue };
-                    // Boxed, because the spawned task would hold the large future twice.
+                    // The future is large. Without the box, the spawned task would reserve space for it twice.
                     let connection = Box::pin(self.serve.clone().connection(tcp, entry));
                     let abort = self.abort.clone();
                     self.tasks.spawn(async move { abort.run_until_cancelled(connection).await });

@@ -29,7 +29,8 @@ pub(super) struct ResponseFlow {
     state: Arc<ConnectionState>,
     /// The number of parts that were handed to the connection but are not sent yet.
     unsent: AtomicUsize,
-    /// When the last part was sent or the first unsent part was queued, in milliseconds since the connection began.
+    /// The time from which a stall is measured, in milliseconds since the connection began. Set when a part is sent,
+    /// and when a part is added to an empty queue.
     progress_ms: AtomicU64,
     /// Wakes the task that waits for the last part.
     waker: Mutex<Option<Waker>>,

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
-/// Minimum number of bytes that must be written within the timeout while more are pending.
+/// Once a write blocks, the client must accept at least this many bytes within the timeout.
 const PROGRESS_BYTES: usize = 16 * 1024;
 
 /// A socket whose writes fail if the peer reads too little for too long.

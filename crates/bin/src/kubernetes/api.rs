@@ -16,7 +16,8 @@ pub(super) struct SecretsApi(pub(super) Account);
 pub(super) struct Secret {
     name: String,
     data: BTreeMap<String, String>,
-    /// The `resourceVersion` on which a change is based. The change is refused if the Secret has a newer version.
+    /// The `resourceVersion` at the time of the read. It is sent with a change, so that Kubernetes refuses the change
+    /// if the Secret was modified meanwhile.
     version: String,
 }
 

@@ -1,8 +1,8 @@
 //! Commands that run in a pod, as Jobs of the Helm chart.
 //!
 //! `guardian pki kubernetes` creates the missing Secrets of a cluster and renews certificates. It renews in steps, and
-//! leaves every pod enough time to load the files of each step. It overwrites only certificates and their keys, so it
-//! is safe to run at any time.
+//! leaves every pod enough time to load the files of each step. It never overwrites anything except certificates and
+//! their keys, so it is safe to run at any time.
 
 pub(crate) mod account;
 mod api;
@@ -27,7 +27,8 @@ use std::path::Path;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// How long before their expiry certificates are renewed, in milliseconds.
 const RENEWED_MS: i64 = 365 * DAY_MS;
-/// Minimum time between two steps, in milliseconds. Enough for every pod to receive the files of the first step.
+/// Minimum time between two steps of a renewal, in milliseconds. Enough for every pod to receive the files of one step
+/// before the next begins.
 const SETTLED_MS: i64 = DAY_MS / 2;
 /// The types of Secrets.
 const OPAQUE: &str = "Opaque";

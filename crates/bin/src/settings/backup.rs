@@ -1,5 +1,5 @@
-//! The settings in `[backup]`, and the backup schedule that they define. The settings are declared like those in
-//! [`super::sections`].
+//! The settings in `[backup]`, and the backup schedule that they define. [`super::sections`] explains the attributes
+//! that declare a setting.
 
 use super::fault::Faults;
 use super::formats::{CRON, PATH, PLACE};

@@ -13,8 +13,8 @@ pub(super) fn schema() -> Json {
 }
 
 /// Removes unknown and invalid values, so that the remaining values can still be validated. Returns the errors, sorted
-/// by key. Unset values get their default before the check. The default of a required value is empty, so the check
-/// reports that value as missing.
+/// by key. Unset values get their default before the check. A required setting has an empty default, which fails the
+/// check, so leaving it unset is reported as an error.
 pub(super) fn take_invalid(root: &mut Value) -> Vec<Fault> {
     let mut faults = Vec::new();
     keep(root, &schema(), "", &mut faults);
@@ -57,8 +57,8 @@ fn keep(value: &mut Value, schema: &Json, path: &str, faults: &mut Vec<Fault>) -
             for (at, table) in tables.iter_mut().enumerate() {
                 keep(table, items, &format!("{path}[{at}]"), faults);
             }
-            // Remove the whole list if an element is invalid. The invalid value was removed from that element, and
-            // would otherwise be reported a second time, as missing.
+            // Remove the whole list if one of its tables had an invalid value. That value has just been removed from
+            // the table, so the later validation would report it again, this time as missing.
             faults.len() == before
         }
         _ => {

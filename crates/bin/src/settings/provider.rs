@@ -1,4 +1,4 @@
-//! The settings of an identity provider, declared as in [`super::sections`].
+//! The settings of an identity provider. [`super::sections`] explains the attributes that declare a setting.
 
 use super::formats::{GROUP_MAPPING, HTTPS_URL, PATH};
 use schemars::JsonSchema;

@@ -181,8 +181,9 @@ pub struct RaftSection {
     #[default = 100_000]
     #[schemars(range(min = 10, max = 10_000_000))]
     pub snapshot_every_entries: u64,
-    /// Size of log entries that triggers a snapshot, if it is reached before `raft.snapshot_every_entries`. The log
-    /// uses at most about three times this size plus 32 MiB, and 2 GiB more while a member receives a snapshot.
+    /// Total size of the log entries between two snapshots. This limit or `raft.snapshot_every_entries` triggers a
+    /// snapshot, whichever is reached first. The log uses at most about three times this size plus 32 MiB, and 2 GiB
+    /// more while a member receives a snapshot.
     #[default = 268_435_456]
     #[schemars(range(min = 1_048_576, max = 1_099_511_627_776_u64))]
     pub snapshot_every_bytes: u64,
@@ -343,7 +344,7 @@ pub struct IdentitySection {
     #[schemars(extend("format" = PATH))]
     pub secrets_dir: String,
     /// The secrets to use for new tokens and hashes, such as `signing-1`. By default, the newest secret of each kind is
-    /// used. Set this while newer secrets are being distributed to all members.
+    /// used. While you distribute new secrets, set this to the old ones until every member has the new files.
     pub secrets_in_use: Vec<String>,
     /// The issuer of access tokens (`iss`). If not set, `guardian:<cluster id>`.
     pub issuer: String,
@@ -375,7 +376,8 @@ pub struct IdentitySection {
     #[schemars(range(min = 1, max = 3_650))]
     pub audit_kept_days: u64,
     /// The identity providers.
-    // Omitted from generated files if empty, because it would conflict with `[[identity.providers]]` added later.
+    // An empty list is left out of generated settings files. With `providers = []` in the file, an operator could not
+    // add an `[[identity.providers]]` table, because TOML forbids both together.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("default" = []))]
     pub providers: Vec<ProviderEntry>,

@@ -1,5 +1,5 @@
-//! Checks the rules that involve several settings, and the files, certificates and secrets that the settings name.
-//! Individual values have already been checked against their declaration. Reports all errors at once.
+//! Checks the rules that involve several settings. Also checks the files, certificates and secrets that the settings
+//! refer to. Individual values have already been checked against their declaration. Reports all errors at once.
 
 use super::fault::Faults;
 use super::formats::client_key;

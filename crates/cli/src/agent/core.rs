@@ -30,7 +30,8 @@ pub struct Plan {
     pub targets: Vec<Arc<Target>>,
     /// Additional configs that the local API serves, from the default environment.
     pub served: Vec<Pattern>,
-    /// Whether the last config of a served pattern is removed when the server deletes it.
+    /// Whether a pattern in `served` may become empty. If not, the agent keeps serving the last config that matches the
+    /// pattern, even after the server has deleted that config.
     pub allow_empty: bool,
     /// The maximum age of the last known good copy on disk.
     pub max_stale: Option<Duration>,
@@ -192,7 +193,7 @@ fn starts(plan: &Plan, folder: &StateFolder) -> Vec<Start> {
     targets.into_iter().map(start).collect()
 }
 
-/// The reloads of a plan, each with the indices of its targets.
+/// One reloader for each distinct `Reload` in the plan, with the indices of the targets that share it.
 fn reloaders(plan: &Plan, folder: &Arc<StateFolder>) -> Vec<(Arc<Reloader>, Vec<usize>)> {
     let mut reloaders: Vec<(Arc<Reloader>, Vec<usize>)> = Vec::new();
     for (index, target) in plan.targets.iter().enumerate() {

@@ -207,7 +207,7 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
         sleep(if fault == Some(Fault::CommandsFail) { RECOVERY * 3 } else { RECOVERY }).await;
         assert_eq!((text(), state(&core)), (newest(), TargetState::Applied), "after hour {hour}: {fault:?}");
     }
-    // Every retry is preceded by a delay.
+    // The agent waits before each retry, so the numbers of watches, checks and reloads stay small.
     let counts = [&*opened, &commands.checks, &commands.reloads].map(|count| count.load(Ordering::Relaxed));
     assert!(counts[0] < 24 * 40 && counts[1] < 24 * 10 && counts[2] < 24 * 2, "{counts:?}");
     core.close().await;

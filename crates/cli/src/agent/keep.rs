@@ -61,8 +61,8 @@ impl Keeper {
         }
     }
 
-    /// Restores the last accepted content if the path is missing, for example on a tmpfs after a reboot. Does not use
-    /// the newest content, which may be rejected.
+    /// Restores the last accepted content if the path is missing, for example on a tmpfs after a reboot. The newest
+    /// content is not used here, because it might fail the check and leave the application without a file.
     async fn restore(&mut self) {
         let Some(good) = self.applied.clone() else { return };
         if !self.target.path.exists() && self.write(&good, false).await.is_err() {

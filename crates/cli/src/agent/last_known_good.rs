@@ -1,4 +1,5 @@
-//! The last known good state: a copy of an environment on disk, with its newest configs and the configs of each target.
+//! The last known good state: a copy of an environment on disk. It holds the newest configs and, for each target, the
+//! configs from which the target was last written.
 
 use super::board::{Board, Entry};
 use super::target::Target;
@@ -13,7 +14,7 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
-/// Delay that batches changes before a copy is written, because each write stores all configs.
+/// How long to collect further changes before the copy is written. Writes are expensive: each one stores all configs.
 const COLLECT_TIME: Duration = Duration::from_secs(1);
 /// Interval at which the stored age of the copy is updated.
 const CONFIRM: Duration = Duration::from_secs(30);

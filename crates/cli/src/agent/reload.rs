@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 const TIMEOUT_MS: u64 = 30_000;
 const DEBOUNCE_MS: u64 = 200;
-/// Maximum time that a reload waits until all targets of the application have processed a revision. The wait is limited
+/// A reload waits at most this long for all targets of the application to process a revision. The wait is limited
 /// because a target's check command may hang.
 const TOGETHER_MAX: Duration = Duration::from_secs(5);
 /// Shortest pause after a failed reload.
@@ -178,7 +178,8 @@ impl Reloader {
         self.progress().has_failed || !self.folder.is_marked(&self.mark)
     }
 
-    /// Records the result of a reload that began after `made` changes. Later changes need another reload.
+    /// Records the result of a reload. `made` is the number of changes that had finished when the reload began. Later
+    /// changes need another reload.
     fn finish(&self, made: u64, succeeded: bool) {
         let mut progress = self.progress();
         progress.has_failed = !succeeded;
@@ -204,7 +205,7 @@ async fn all_handled(board: &Board, targets: &[(usize, watch::Receiver<Replica>)
             let entries = entries.borrow_and_update();
             targets.iter().all(|(index, replica)| entries[*index].handled == replica.borrow().generation())
         };
-        // The board exists as long as the agent.
+        // `changed` fails only if the board is dropped, which happens when the agent stops.
         if is_done || entries.changed().await.is_err() {
             return;
         }

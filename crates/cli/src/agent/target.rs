@@ -48,7 +48,7 @@ pub struct Target {
 #[derive(Debug)]
 enum Source {
     File(Format),
-    /// The key prefix and the format. File names omit the prefix up to its last slash.
+    /// The key prefix and the format. See [`tree::files`] for how keys become file names.
     Tree(String, Format),
     Template(Template),
 }

@@ -5,7 +5,8 @@ use crate::follow::ConfigsByKey;
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
-/// Renders one file per config, by relative path. File names omit `prefix` up to its last slash.
+/// Renders one file per config, by relative path. The path is the key without the folder part of `prefix`: with the
+/// prefix `web/ng`, the key `web/nginx` becomes `nginx`, plus the extension of the format.
 pub fn files(
     configs: &ConfigsByKey,
     prefix: &str,

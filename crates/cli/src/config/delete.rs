@@ -79,8 +79,8 @@ pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
     invocation.change(call.body(&RollbackBody { to_version, message: None }), &args.change, written).await
 }
 
-/// The precondition for restoring a deleted config. In an environment with a base, the config may still exist after the
-/// deletion, inherited from the base.
+/// The precondition for restoring a deleted config. Normally the config must be absent. But an environment that still
+/// inherits the config from its base has it with version 0, so that version is required instead.
 async fn deleted(environment: &EnvironmentClient, key: &str) -> CallPrecondition {
     match environment.config(key).await {
         Ok(config) if config.meta.inherited == Some(true) => CallPrecondition::Version(0),

@@ -22,7 +22,8 @@ pub async fn revision(environment: &EnvironmentClient, text: &str) -> Result<u64
     let then = list(environment, &[("at", text)]).await?;
     let mut newest = environment.call(Method::GET, &[]).json::<EnvironmentBody>().await?.revision;
     newest = then.iter().map(|config| config.meta.revision).fold(newest, u64::max);
-    // The last change may be a deletion, so also check the configs that did not exist at that time.
+    // The last change before that time may have deleted a config, which is then missing from `then`. So also search the
+    // history of the configs that did not exist at that time.
     let existed: BTreeSet<&String> = then.iter().map(|config| &config.meta.key).collect();
     let now =
         list(environment, &[]).await?.into_iter().chain(list(environment, &[("deleted", "true")]).await?);

@@ -147,8 +147,8 @@ impl ContextFile {
     }
 }
 
-/// Stores a context in the file at `path`, for programs that start a cluster. Other contexts stay unchanged.
-/// The new one becomes the current context if there is none.
+/// Stores a context in the file at `path`. Programs that start a cluster use this to make the cluster known to client
+/// commands. Other contexts stay unchanged. The new one becomes the current context if there is none.
 pub fn store_context(path: &Path, name: &str, context: Context) -> io::Result<()> {
     let stored = ContextFile::open_for_change(path.to_owned()).and_then(|mut file| {
         file.content.contexts.insert(name.to_owned(), context);

@@ -8,8 +8,9 @@ use serde::ser::{Error as _, Serialize, SerializeMap as _, SerializeSeq as _, Se
 use std::collections::HashSet;
 use yaml_serde::{Mapping, Value};
 
-/// The key that includes the members of other mappings (<https://yaml.org/type/merge.html>). The parser does not report
-/// whether a key was quoted, so a document with a real `<<` member must be written in JSON.
+/// The key that includes the members of other mappings (<https://yaml.org/type/merge.html>). Even a quoted `"<<"`
+/// counts as the merge key, because the parser does not report quotes. So a document with a member named `<<` must be
+/// written in JSON.
 const MERGE_KEY: &str = "<<";
 /// The reason why a text with `---` between documents is refused.
 pub const SEVERAL_DOCUMENTS: &str = "several YAML documents in one file are not supported";

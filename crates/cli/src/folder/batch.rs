@@ -27,7 +27,8 @@ pub fn batches(configs: &[PlannedChange]) -> Vec<&[PlannedChange]> {
     batches
 }
 
-/// Where to end a batch of at most `count` changes so that, if possible, the changes of one key stay together.
+/// The length of the next batch, at most `count`. If possible, the batch ends between two keys, so that the changes of
+/// one key stay together.
 fn whole_keys(configs: &[PlannedChange], count: usize) -> usize {
     let is_between = |end: &usize| {
         configs.get(*end).is_none_or(|next| configs.get(*end - 1).is_none_or(|last| last.key != next.key))

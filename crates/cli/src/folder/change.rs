@@ -68,7 +68,8 @@ impl PlannedChange {
         })
     }
 
-    /// Converts the change for an environment with a base, where a whole document needs the mode `replace`.
+    /// Adapts the change to an environment with a base. Such an environment requires an explicit mode, so a document
+    /// without one gets `replace`.
     #[must_use]
     pub fn in_layers(mut self) -> Self {
         self.mode = self.after.as_ref().map(|_| self.mode.unwrap_or(LayerModeBody::Replace));

@@ -39,7 +39,8 @@ impl EnvironmentDifference {
     }
 
     /// Makes the changes that are needed before the configs are written, such as setting a new base. A new environment
-    /// with a base is abstract until its own configs are written, because its documents may be incomplete without them.
+    /// with a base is created as abstract, because the inherited documents may be incomplete until the environment's
+    /// own configs are written.
     pub async fn prepare(&self, project: &ProjectClient, message: Option<&str>) -> Result {
         if self.is_new {
             let base = if let BaseField::Named(base) = &self.base { Some(base.clone()) } else { None };

@@ -24,8 +24,8 @@ pub struct Manifest {
     /// The folder with the schemas: `<name>.json` or `.yaml`.
     #[serde(default = "schemas", skip_serializing_if = "is_schemas")]
     pub schemas: String,
-    /// The schema of each config, by key or by `PREFIX*`: `NAME`, `NAME@VERSION`, or null for none. The longest match
-    /// wins. Other configs keep their binding.
+    /// Maps a config key or a `PREFIX*` pattern to a schema. The schema is `NAME`, `NAME@VERSION`, or null for none.
+    /// The longest match wins. Other configs keep their binding.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub bindings: BTreeMap<String, Option<String>>,
 }

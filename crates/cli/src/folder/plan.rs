@@ -95,7 +95,8 @@ impl Plan {
         let found = server::configs(project, environment, is_based).await?;
         match &found {
             None => self.environments.push(EnvironmentDifference::new(environment, &settings)),
-            // Permission to read the environments is needed only if one of them has settings.
+            // Reading an environment needs a separate permission. So read it only if there are settings to compare: a
+            // base on the server, or any setting in the manifest.
             Some(found) if found.has_base || manifest.has_settings() => {
                 let before = server::environment(project, environment).await?;
                 self.environments.extend(EnvironmentDifference::between(&before, &settings));

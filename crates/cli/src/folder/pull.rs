@@ -130,7 +130,7 @@ impl EnvironmentSettings {
 }
 
 impl Manifest {
-    /// Adds a binding by key, unless the existing patterns have the same effect.
+    /// Adds a binding for exactly this key, unless an existing pattern already gives the key that binding.
     fn bind(&mut self, key: &str, schema: Option<String>) -> Result {
         let wanted = schema.as_deref().map(crate::config::binding).transpose().map_err(Failure::usage)?;
         let present = self.binding(key)?;

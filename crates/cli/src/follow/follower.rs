@@ -14,10 +14,12 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Shortest pause after a refused watch. The credential may be replaced meanwhile.
+/// Shortest pause before a failed watch is retried. Even a refused watch is retried, because the credential may have
+/// been replaced in the meantime.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// Timeout for each event of the initial snapshot. The watch itself would wait for the cluster forever.
+/// Timeout for each event of the initial snapshot. It is needed because the client's watch never gives up on an
+/// unreachable cluster.
 const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The events of a watch.

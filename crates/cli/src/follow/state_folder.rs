@@ -97,7 +97,7 @@ impl StateFolder {
     }
 }
 
-/// A file with the checksum of its content.
+/// Writes to a file, and computes the checksum of the bytes written.
 struct ChecksumWriter {
     file: BufWriter<File>,
     checksum: Hasher,

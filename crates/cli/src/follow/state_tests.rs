@@ -14,8 +14,10 @@ pub fn config(key: &str, revision: u64) -> WatchPut {
     put
 }
 
-/// Applies batches such as `all +a +b @5`: `all` for a snapshot, `+key` written, `-key` deleted, `?key` missing,
-/// `@revision`, `cluster=x`, `creation=2`. Then compares the configs; `(key)` is a retained one.
+/// Applies batches such as `all +a +b @5`, then compares the configs with `expected`, where `(key)` stands for a
+/// retained config. In a batch, `all` marks a snapshot. `+key` writes a config, `-key` deletes it, and `?key` reports
+/// it as missing. `@5` sets the revision, `cluster=x` sets the cluster id, and `creation=2` sets the revision at which
+/// the environment was created.
 fn check(protected: &[&str], batches: &[&str], expected: &str) {
     let protected: Vec<Pattern> = protected.iter().map(|text| Pattern::parse(text)).collect();
     let mut state = ReplicaState::default();

@@ -83,13 +83,13 @@ pub async fn etcd(source: &Path, prefix: &str) -> Result<Vec<ForeignConfig>> {
         if !more {
             return Ok(found);
         }
-        // The headers of later pages contain the newest revision, not the revision of the page.
+        // Keep the revision of the first page. Later headers report etcd's newest revision, not the one that was read.
         revision = revision.or(header.map(|header| header.revision));
     }
 }
 
-/// The end of the key range for a prefix: the prefix with its last byte incremented. `0` stands for the end of all
-/// keys.
+/// The end of the key range for a prefix: the prefix with its last byte incremented. If no byte can be incremented,
+/// returns a single zero byte, which etcd reads as "no upper bound".
 fn end_of(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {

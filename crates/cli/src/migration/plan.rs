@@ -46,7 +46,8 @@ impl Layers {
 }
 
 /// Adds the environment of a profile to the plan, and returns its configs. Fails if the environment already exists and
-/// does not inherit from `base`. Changing its base would also affect configs that are not imported.
+/// does not inherit from `base`. The import does not change the base itself, because that would also affect configs
+/// that are not imported.
 async fn add_environment(
     plan: &mut Plan,
     project: &ProjectClient,

@@ -251,7 +251,7 @@ fn dead_id(members: &[MemberBody], name: &str, new: &NewMemberBody) -> Result<Op
         Err(_) if members.iter().any(|member| member.id == new.id) => Ok(None),
         Err(failure) => Err(failure
             .detail("if an earlier `replace` removed it, add the new member with `guardian cluster add`")),
-        // The new member may have the name of the old one.
+        // The replacement was already made, and the new member took the name of the old one.
         Ok(old) if old.id == new.id => Ok(None),
         Ok(old) if old.reachable => {
             let alive = Failure::new(exit::CONFLICT, format!("{name} is not dead: it responds"));

@@ -154,9 +154,9 @@ fn changed(present: Option<u64>, limit: Option<Limit>) -> Option<u64> {
     }
 }
 
-/// The quotas that differ from their defaults. The API returns only the effective quotas, so the defaults are found
-/// with dry runs. The default of `history_bytes` depends on `bytes`, so each dry run includes the differences found so
-/// far.
+/// The quotas that differ from their defaults. The API returns only the effective quotas. So a dry run that unsets all
+/// quotas is used to learn the defaults. The default of `history_bytes` depends on `bytes`, so after each difference
+/// the dry run is repeated with the differing quotas set.
 async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody) -> Result<Value> {
     let (mut own, present) = (json!({}), json!(present));
     let mut defaults = quotas_with(invocation, project, &own).await?;

@@ -173,7 +173,8 @@ fn effect(effect: &EffectBody) -> String {
 
 /// Prints a remark for users on standard error.
 pub fn note(text: &str) {
-    // One write for each line: several processes may use the same log. A closed standard error is ignored.
+    // Write the text and its line break in one call, so that processes that share a log do not mix their lines. A
+    // closed standard error is ignored.
     let _ = io::stderr().write_all(format!("{text}\n").as_bytes());
 }
 

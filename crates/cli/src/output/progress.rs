@@ -21,7 +21,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Progress in bytes; `total` if it is known.
+    /// Progress in bytes; `total` is `None` if the size is not known.
     pub fn bytes(what: &'static str, total: Option<u64>) -> Self {
         Self::new(what, total, if total.is_some() { BYTES_OF_TOTAL } else { BYTES })
     }

@@ -57,8 +57,8 @@ impl Child {
     pub fn signal(&self, signal: Signal) {
         let pid = self.process.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
         if let Some(pid) = pid {
-            // The process may end at this moment. It is not reaped yet, so its id cannot belong to another
-            // process.
+            // It is harmless if the process has just exited: it has not been reaped yet, so its id cannot have been
+            // reused.
             let _ = kill_process(pid, signal);
         }
     }

@@ -1,5 +1,5 @@
-//! Commands that Guardian starts: `guardian run` keeps one running with values from configs, `guardian watch` starts one
-//! for each change.
+//! Child processes. `guardian run` runs a command with values from configs. `guardian watch` starts a command for each
+//! change.
 
 mod child;
 mod followed_values;

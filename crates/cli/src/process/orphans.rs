@@ -10,7 +10,8 @@ pub fn adopt() {
     let _ = set_child_subreaper(Some(getpid()));
 }
 
-/// Reaps the orphans that have exited. `command` is the running command, whose exit status is still needed.
+/// Reaps the orphans that have exited. `command` is the process id of the running command. That process is skipped,
+/// because the caller still needs its exit status.
 pub fn reap(command: Option<u32>) {
     let own = getpid().as_raw_pid();
     // If the kernel does not provide this list, no orphans are found.

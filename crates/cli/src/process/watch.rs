@@ -152,8 +152,8 @@ fn newest(
             Ok(WatchUpdate::Deleted(deleted)) => &deleted.key,
             Ok(WatchUpdate::Synced { .. }) | Err(_) => return true,
         };
-        // Mark the key as seen now, because its event from the first snapshot may be dropped here. A key that is unseen
-        // at the end of that snapshot counts as deleted.
+        // A key that is still unseen at the end of the first snapshot counts as deleted. So mark the key as seen now:
+        // its snapshot event may be dropped here in favour of a later event.
         if let Some(journal) = journal {
             journal.see(key);
         }

@@ -45,8 +45,9 @@ impl Connection {
     pub(super) async fn connect(&mut self) -> Result<(), Error> {
         let mut answer = self.open().await;
         if matches!(&answer, Err(error) if error.code() == Some(Code::Behind)) {
-            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. Its
-            // state cannot be outdated, because opening a new watch needs a leader.
+            // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. This
+            // is safe even if the nodes were merely lagging: opening a new watch needs a leader, so its state cannot be
+            // outdated.
             self.delivered.forget_revisions();
             answer = self.open().await;
         }

@@ -88,14 +88,15 @@ impl State {
     }
 
     /// The time to record for a command with the time `at`. Reads by time need ordered timestamps, so the result is
-    /// never earlier than the previous command's time, even if a new leader's clock is behind. Expiry uses the leader's
-    /// clock instead of the recorded time, so one wrong clock cannot expire anything permanently.
+    /// never earlier than the previous command's time, even if a new leader's clock is behind. Expiry is checked
+    /// against the leader's clock, not against the recorded time. Otherwise a clock that was once far ahead would push
+    /// the recorded time forward for good, and everything would stay expired.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
         at.max(self.header.time)
     }
 
-    /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. A project
-    /// never causes evictions in a project that has fewer receipts.
+    /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
+    /// as a whole has too many, they are evicted from the project that has the most.
     fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
         if proposal.idempotency.is_none() {
             return Vec::new();

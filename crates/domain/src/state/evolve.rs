@@ -268,7 +268,8 @@ impl State {
         }
     }
 
-    /// Marks each of these schemas: a document that follows it may have changed in this revision.
+    /// Sets `bound_changed` of each schema in `near`, because this revision may have changed an effective document that
+    /// follows the schema.
     fn note_near(&mut self, committed: &Commit, project: &ProjectName, near: &BTreeSet<SchemaName>) {
         for name in near {
             if let Some(schema) =

@@ -14,11 +14,12 @@ use std::ops::Bound;
 pub struct LayerStack<'a> {
     /// The layers that make the document, from the environment down; empty if the config does not exist.
     pub layers: Vec<&'a Config>,
-    /// The newest revision that wrote a layer, deleted a layer or changed a base. Covers the environments from the
-    /// config's own environment down to the lowest environment in `layers`. The value increases with every change to
+    /// The newest revision that wrote a layer, deleted a layer or changed a base. It considers the config's own
+    /// environment and its bases, down to the lowest environment in `layers`. The value increases with every change to
     /// the document.
     pub revision: Revision,
-    /// The layer whose binding applies. This layer may be below all of `layers`.
+    /// The layer whose binding applies. It need not be in `layers`: a layer that replaces the base's document can still
+    /// inherit the base's binding.
     pub bound: Option<&'a Config>,
 }
 

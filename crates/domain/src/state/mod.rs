@@ -45,8 +45,8 @@ pub struct State {
     projects: OrdMap<ProjectName, Project>,
     environments: OrdMap<EnvironmentId, Environment>,
     schemas: OrdMap<SchemaId, Schema>,
-    /// Values are behind pointers, because a change to a persistent map copies the tree nodes on its path with their
-    /// values.
+    /// The values are in an `Arc` to make copies cheap: each change to a persistent map copies several tree nodes,
+    /// including the values in them.
     configs: OrdMap<ConfigId, Arc<Config>>,
     retired_configs: OrdMap<ConfigId, DeletedConfig>,
     retired_schemas: OrdMap<SchemaId, SchemaVersion>,
@@ -68,8 +68,9 @@ pub struct State {
     bound: OrdMap<SchemaId, OrdSet<ConfigId>>,
     /// Derived: the usage of each project; projects without usage have no entry.
     usage: OrdMap<ProjectName, Usage>,
-    /// Derived: the configs that follow each schema, by the revision of their last change. All revisions share one set.
-    /// A set per revision would waste memory, because even a small set takes as much as a set of sixteen entries.
+    /// Derived: the configs that follow each schema, by the revision of their last change. Each schema has a single set
+    /// of `(revision, config)` pairs. A separate set per revision would waste memory, because even the smallest set
+    /// allocates room for sixteen entries.
     followers_by_age: OrdMap<SchemaId, OrdSet<(Revision, ConfigId)>>,
     /// Derived: the stored receipts by their revision, the oldest first.
     answers_by_age: OrdMap<Revision, Digest>,

@@ -87,9 +87,10 @@ impl State {
         self.header.member_changes = MemberChanges::default();
     }
 
-    /// The layers to remove so that no environment shows these configs. The map value is true if the layer must be
-    /// replaced by a layer that hides the config. Merge layers on top of a removed layer are removed too, because on
-    /// their own they would produce a different document.
+    /// The layers to remove so that the `invalid` configs disappear. The map value is true if the base also has the
+    /// config: deleting the layer would reveal the base's document, so the layer must be replaced by one that hides it.
+    /// Merge layers on top of a removed layer are removed too, because on their own they would produce a different
+    /// document.
     fn to_remove(&self, invalid: &[ConfigId]) -> BTreeMap<ConfigId, bool> {
         let mut found = BTreeMap::new();
         for id in invalid {

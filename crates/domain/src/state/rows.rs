@@ -216,7 +216,8 @@ pub(super) fn touched(committed: &Commit) -> Vec<RowKey> {
             }
             Event::ConfigPut(NewConfigVersion { id, binding, near, kind, .. }) => {
                 keys.push(RowKey::Config(id.clone()));
-                // These kinds of change apply to a live config, which has no tombstone row.
+                // An update, a patch or a rollback changes a live config. Any other kind may recreate a deleted config,
+                // which removes its tombstone row.
                 if !matches!(kind, ChangeKind::Update | ChangeKind::Patch | ChangeKind::Rollback { .. }) {
                     keys.push(RowKey::RetiredConfig(id.clone()));
                 }

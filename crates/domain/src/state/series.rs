@@ -9,7 +9,7 @@ impl State {
         self.versions(id).1
     }
 
-    /// The version numbers that a config skips once `version` is its newest version.
+    /// The config's gaps after `version` is written: the existing gaps, plus a new one if `version` skips numbers.
     pub(super) fn gaps_before(&self, id: &ConfigId, version: Version) -> NumberGaps {
         let (last, gaps) = self.versions(id);
         gaps.continued(last.0, version.0)

@@ -94,8 +94,8 @@ impl State {
         }
     }
 
-    /// Removes a config from the derived indexes of bound configs. `next` is the schema of the config's next version.
-    /// If the schema stays the same, the config stays in `bound`.
+    /// Removes a config from the derived indexes of bound configs. `next` is the schema that the config is bound to
+    /// after the change. If the schema stays the same, the config stays in `bound`.
     pub(super) fn unbind(&mut self, config: &Config, next: Option<&SchemaName>) {
         let Some(binding) = config.binding.as_ref() else { return };
         let (schema, stays) = (config.id.schema_id(&binding.schema), next == Some(&binding.schema));

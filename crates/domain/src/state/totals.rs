@@ -1,4 +1,4 @@
-//! Totals of the layers of each environment. With these totals, changing a base does not need to read the configs.
+//! Totals of the layers of each environment. They let a command change a base without reading every config.
 
 use super::State;
 use crate::layer::LayerTotals;

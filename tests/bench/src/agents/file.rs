@@ -26,8 +26,8 @@ pub fn document(number: u64, bytes: usize) -> String {
     format!("{{\"number\":{number},\"padding\":\"{}\"}}", "x".repeat(bytes))
 }
 
-/// Waits until each file has the document with this number, which was written after `since_us`. Returns the timestamps
-/// of the files, in microseconds since 1970.
+/// Waits until each file was written after `since_us` and contains the document with this number. Returns the
+/// timestamps of the files, in microseconds since 1970.
 ///
 /// Agents rename each file to its final path, which sets its change time (ctime). So no file watcher is needed.
 pub async fn wait(files: &[PathBuf], number: u64, since_us: u64) -> Result<Vec<u64>> {

@@ -1,8 +1,9 @@
 //! Many agents on one cluster: measures the time until a change is in their files, and the CPU time of the nodes. Then
 //! measures the memory of a single agent.
 //!
-//! In production, each agent runs on a separate machine. Here, all agents share the cores with the nodes. Their files
-//! should be on an in-memory file system, because in production 1,000 agents do not flush to one disk.
+//! In production, each agent runs on a separate machine. Here, all agents share the cores with the nodes. Keep their
+//! files on an in-memory file system. Otherwise 1,000 agents would flush to the same disk, which does not happen in
+//! production.
 
 mod alone;
 mod file;
@@ -25,7 +26,7 @@ pub use settings::Settings;
 
 /// Size of the padding in a changed document.
 const PADDING_BYTES: usize = 232;
-/// Pause after a change. Within a second, each agent also saves the change in its copy of the state on disk.
+/// Pause after a change. It lets the agents save the change in their on-disk state, which takes up to a second.
 const PACE: Duration = Duration::from_millis(1500);
 /// Maximum latency of the histogram, in microseconds.
 const LONGEST_US: u64 = 120_000_000;

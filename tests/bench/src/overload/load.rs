@@ -24,8 +24,8 @@ use crate::guardian::{Guardian, text};
 const CONFIGS: usize = 100;
 /// Duration of the load before the measurement. It exceeds the time for which a node may delay a refusal.
 const WARM_UP: Duration = Duration::from_secs(5);
-/// Number of array elements in a costly document, and number of schema rules for each element. Validating such a
-/// document takes tens of milliseconds.
+/// A costly document is an array of `COSTLY_ELEMENTS` elements, each checked against `COSTLY_RULES` schema rules.
+/// Validating such a document takes tens of milliseconds.
 const COSTLY_ELEMENTS: usize = 1000;
 const COSTLY_RULES: usize = 1000;
 /// Maximum latency of the histogram, in microseconds.

@@ -1,9 +1,9 @@
 //! Measures a cluster under a load of many times its capacity.
 //!
 //! A busy tenant sends writes and reads in an open loop, and a second tenant sends a few requests per second. The
-//! generator shares the cores with the nodes. If writes are cheap, the generator cannot send ten times as many as the
-//! nodes can answer, so most writes wait for a free connection. If writes are costly (slow to validate), the whole load
-//! reaches the nodes.
+//! generator shares the cores with the nodes. If writes are cheap, the nodes answer so many that the generator cannot
+//! send ten times that number. Most writes then wait in the generator for a free connection. If writes are costly (slow
+//! to validate), the whole load reaches the nodes.
 
 mod load;
 mod settings;
@@ -62,7 +62,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
             let reached = float(flood.busy.offered) / float(results.peak.good);
             println!("  {reached:.1} times the highest throughput reached the nodes");
             let mut faults = results.faults(flood, settings);
-            // Loads with retries are exempt: such a client is still retrying when its next request is due.
+            // Loads with retries are not checked: a client that is busy retrying sends fewer new requests than planned.
             if is_costly && flood.retries == 0 && reached < OFFERED_MIN * settings.factor {
                 faults.push("too few requests reached the nodes".to_owned());
             }

@@ -92,7 +92,7 @@ impl GuardianNode {
         let status = client
             .stream(uri, |bytes| {
                 read.bytes += bytes.len() as u64;
-                // Each config is a line that begins with its kind.
+                // Counts all lines: one for each config, and a few others such as the header and the schema.
                 for byte in bytes {
                     read.configs += usize::from(start && *byte == b'{');
                     start = *byte == b'\n';

@@ -134,8 +134,9 @@ pub async fn flapping(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// F7: every node loses 5 % of the packets from its peers. Latency and bandwidth limits are not covered: the kernel
-/// here lacks netem, and TCP through a proxy would hide losses.
+/// F7: every node loses 5 % of the packets from its peers. Latency and bandwidth limits are not covered,
+/// because the test machine's kernel lacks netem. A TCP proxy is no substitute: it would hide the packet loss
+/// from the nodes.
 pub async fn lossy(stage: &mut Stage) -> anyhow::Result<()> {
     let usual = stage.rate(CUT).await;
     let before = stage.cluster.term().await;

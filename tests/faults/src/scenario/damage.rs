@@ -117,8 +117,8 @@ pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Whether zeroing the file from offset `at` leaves a partial record. The record at `at` is partial only if it keeps a
-/// non-zero byte before `at`, because the first bytes of a record are zero anyway.
+/// Whether zeroing the file from offset `at` leaves a partial record. A record starts with zero bytes. If
+/// only those lie before `at`, the whole record becomes zeros, so it does not count as partial.
 fn splits(tail: &Tail, at: usize) -> bool {
     let inside = |record: &&WalRecord| record.bytes.contains(&at);
     let record = tail.records.iter().find(inside);
@@ -203,7 +203,7 @@ pub async fn rotten(stage: &mut Stage) -> anyhow::Result<()> {
     let at = stage.follower().await?;
     stage.write_beside(at, "rotten", DOCUMENT_BYTES).await?;
     stage.calm().await?;
-    // A checkpoint is made every 5 seconds.
+    // Wait for a checkpoint, which is made every 5 seconds, so that the document is in a segment on disk.
     tokio::time::sleep(Duration::from_secs(7)).await;
     stage.cluster.node(at).kill()?;
     let text = [b'x'; DOCUMENT_BYTES / 2];

@@ -61,7 +61,7 @@ const NETWORK: &[Tool] = &[Tool::Network];
 const DISK: &[Tool] = &[Tool::Disk];
 const TRACE: &[Tool] = &[Tool::Trace];
 const BOTH: &[Tool] = &[Tool::Disk, Tool::Trace];
-/// A separate disk per node, in MiB.
+/// A separate disk of 256 MiB for each node.
 const DISKS: ClusterOptions = ClusterOptions { disks: Some((&[0, 1, 2], 256)), snapshot_every: None };
 
 /// A snapshot every few entries.

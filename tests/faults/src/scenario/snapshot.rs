@@ -100,9 +100,10 @@ fn installs(node: &Node) -> usize {
     node.log_text().lines().filter(|line| line.contains(INSTALLED)).count()
 }
 
-/// F14: one bit of a snapshot is flipped, either while a node receives it, or in the file that the sender keeps for
-/// other members. No node installs the damaged snapshot, and the receiver catches up with an intact snapshot. A node
-/// deletes its own snapshot file when it starts.
+/// F14: one bit of a snapshot is flipped, either while a node receives it, or in the file that the sender
+/// keeps for other members. No node installs the damaged snapshot, and the receiver catches up with an intact
+/// snapshot. Damage to the sender's file while it is down is harmless, because a node deletes that file when
+/// it starts.
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut received) = (Instant::now(), 0);
     for round in 0.. {
@@ -111,11 +112,13 @@ pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
         }
         let away = stage.follower().await?;
         stage.cluster.node(away).kill()?;
-        // The snapshot contains only the data that the node lacks.
+        // A snapshot contains only the data that the node lacks, so each round needs new documents to make it
+        // large.
         fill(stage, others(away)[0], round).await?;
         let incoming = stage.cluster.node(away).data_dir().join("incoming");
         stage.cluster.node(away).spawn()?;
-        // The file is empty at first, and the transfer may end before a bit is flipped.
+        // Flipping fails while the file is still empty, so it is retried. If the transfer ends first, nothing
+        // is damaged in this round.
         let damaged = within(BEGUN_WITHIN, async || flip(stage, &partial(&incoming)?).ok()).await;
         received += usize::from(damaged.is_some());
         let ready = stage.cluster.ready(away).await;
@@ -145,7 +148,7 @@ async fn own(stage: &mut Stage) -> anyhow::Result<()> {
     stage.writes_go_on(3 * EVERY, WRITTEN_WITHIN).await.map(drop)
 }
 
-/// Flips one bit in the first part of a file, which may still grow.
+/// Flips one bit in the bytes that a file has so far. The file may still be growing.
 fn flip(stage: &mut Stage, path: &Path) -> anyhow::Result<()> {
     let file = OpenOptions::new().read(true).write(true).open(path)?;
     let at = stage.random.random_range(0..file.metadata()?.len().max(1));

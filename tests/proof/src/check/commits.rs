@@ -2,8 +2,9 @@
 //! that made it.
 //!
 //! - Writes, rollbacks, transactions and schema versions carry a serial number.
-//! - A single deletion carries none: it is identified by the revision in its acknowledgement. A deletion without
-//!   an acknowledgement must match a delete request with an unknown outcome.
+//! - A deletion outside a transaction has no serial number: it is identified by the revision in its
+//!   acknowledgement. A deletion without an acknowledgement must match a delete request with an unknown
+//!   outcome.
 //! - Several attempts with one idempotency key are one change, assigned to the first attempt that may have
 //!   made it.
 

@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 /// The requests sent with one key.
 struct RequestGroup<'a> {
     events: Vec<&'a Event>,
-    /// The changes by serial number (none for a single deletion) and revision.
+    /// The changes that were applied, keyed by serial number and revision. A deletion outside a transaction
+    /// has no serial number.
     made: BTreeMap<(Option<u64>, u64), &'a Event>,
 }
 
@@ -90,7 +91,8 @@ impl<'a> Replays<'a> {
                 let right = other.is_some_and(|made| made <= ceiling);
                 (!right).then(|| "no other request was applied with the key".to_owned())
             }
-            // The change was made, and its version is pruned.
+            // This refusal is correct only if an earlier attempt made the change, and the resulting version
+            // has been pruned since, so that the response cannot be replayed.
             Outcome::Refused { code, .. } if code == "history_pruned" => {
                 let made = own.filter(|made| *made <= ceiling);
                 let gone = made.zip(event.operation.key()).is_some_and(|(made, key)| {

@@ -66,7 +66,8 @@ impl<'a> Checker<'a> {
     fn record(&mut self, at: usize, record: &'a WatchRecord) {
         match record {
             WatchRecord::Opened { after, .. } => {
-                // A resumed watch receives an incomplete revision again.
+                // If the connection broke in the middle of a revision, the resumed watch receives all changes
+                // of that revision again.
                 self.inside.clear();
                 self.through = *after;
             }

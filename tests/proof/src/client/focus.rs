@@ -48,7 +48,8 @@ impl Focus {
     }
 }
 
-/// Whether a client is a reader. Two of every three clients are, so that one read begins while another waits.
+/// Whether a client is a reader. Two thirds of the clients are readers, so that a read often begins while
+/// another read is still waiting for the leader.
 fn reads(client: usize) -> bool {
     !client.is_multiple_of(3)
 }
@@ -91,7 +92,8 @@ impl Choice<'_> {
         Some(Intent { operation, contents: vec![body] })
     }
 
-    /// An unconditional put; half of the bound documents exceed the maximum of their schema's narrow versions.
+    /// A put that expects no particular version. Half of the documents have a `limit` that the narrow
+    /// versions of the schema refuse and the wide versions permit.
     fn raced_put(&mut self, key: &Key) -> Intent {
         let live = self.knowledge.key(&key.name).live;
         let guard = if live { Precondition::Present } else { Precondition::Absent };

@@ -185,7 +185,8 @@ impl<C: Caller> Client<C> {
             let answer = match result {
                 Ok(answer) if answer.status == 200 => answer,
                 other if pages.is_empty() => return answer::outcome(operation, other),
-                // A version on the first page was pruned meanwhile.
+                // All pages are read at the revision of the first page, and that revision has been pruned
+                // meanwhile.
                 Ok(answer) if self.scene.retention.is_some() && answer.code() == Some("history_pruned") => {
                     return Outcome::Listed { pages, complete: false };
                 }

@@ -180,7 +180,7 @@ impl Model {
     }
 }
 
-/// The name of a key as clients use it.
+/// The name that the test clients use for a config: `environment:key`, or only `key` in the environment `default`.
 pub(super) fn named(environment: &str, key: &str) -> String {
     if environment == "default" { key.to_owned() } else { format!("{environment}:{key}") }
 }

@@ -1,7 +1,7 @@
 //! Conversion between the types of `guardian-api` and those of the use cases: one file per kind of resource.
 //!
 //! - Responses: `*_body`, `*_item` and so on build a wire type from a domain type.
-//! - Requests: functions named after the use case check a body and build its request. Refusals name the field.
+//! - Requests: `*_request` and so on check a body and build the input of a use case. Refusals name the field.
 
 pub(crate) mod account;
 pub(crate) mod actor;

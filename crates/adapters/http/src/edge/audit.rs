@@ -27,7 +27,7 @@ impl AuditedRequest {
         Self { method: request.method().clone(), uri: request.uri().clone(), audited }
     }
 
-    /// Records a refusal unless the use case already did. All operations that open a session record their own refusals.
+    /// Records a 401 or 403, except failed sign-ins and the like: their use cases record them.
     pub(super) fn refused(&self, api: &Api, info: &RequestInfo, code: Code) {
         let noted = matches!(
             code,

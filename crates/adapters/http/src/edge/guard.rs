@@ -88,7 +88,7 @@ where
         let limit =
             handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + asked_wait(request.uri()));
         let (answering, progress) = (self.inner.call(request), InProgress(info.clone()));
-        // A change keeps its slot if it continues after a disconnect or a timeout.
+        // A change continues after a disconnect or a timeout. Release its slot only when it has really ended.
         let answering = async move {
             let answer = answering.await;
             drop(progress);
@@ -193,8 +193,8 @@ fn admit(request: &Request, handling: Handling) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Applies the rate limit of the client address. Skips requests whose credential will be checked, because
-/// authentication rate-limits them.
+/// Applies the rate limit of the client address. Skips requests that `Caller` will authenticate: it applies their
+/// limit.
 fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     let checked = || info.operation.is_some_and(|known| known.identifies);
     let class = match info.handling() {
@@ -205,7 +205,7 @@ fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem
     };
     match count_address(api, info, class) {
         Err(problem) if info.handling() == Handling::Login => {
-            // The handler refuses the request later, unless the user signed in from this address recently.
+            // Only store the refusal. The handler returns it, unless the user recently signed in from this address.
             let _ = info.over_limit.set(problem);
             Ok(())
         }
@@ -216,7 +216,7 @@ fn count(api: &Api, request: &Request, info: &RequestInfo) -> Result<(), Problem
 fn count_address(api: &Api, info: &RequestInfo, class: Class) -> Result<(), Problem> {
     let counted = api.limits.address(class, info.client.address);
     if let Some(limit_state) = counted.map_err(|exceeded| info.rate_limited(exceeded))? {
-        // Set once.
+        // Ignore the error: if a value is already set, it stays.
         let _ = info.limit_state.set(limit_state);
     }
     Ok(())

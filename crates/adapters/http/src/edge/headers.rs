@@ -30,8 +30,7 @@ const HSTS: HeaderValue = HeaderValue::from_static("max-age=63072000; includeSub
 /// The request headers that can contain a credential.
 const CREDENTIALS: HeaderValue = HeaderValue::from_static("authorization, x-api-key, cookie");
 
-/// Adds the headers. HSTS is added only if the client uses `https`. `private` means that the response depends on the
-/// caller.
+/// Adds the headers. `https` adds HSTS. Set `private` if the response depends on the caller.
 pub(super) fn harden(headers: &mut HeaderMap, https: bool, private: bool) {
     for (name, value) in ALWAYS {
         headers.insert(name, value);

@@ -22,8 +22,8 @@ use std::time::Duration;
 pub(crate) const BODY_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Maximum size of a transaction's body, in bytes.
 pub(crate) const TRANSACTION_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Maximum number of bytes read from a refused body. If the connection closed while the client was still sending, the
-/// client would miss the refusal.
+/// Maximum number of bytes read from a refused body. It is read because a client that cannot finish sending misses the
+/// refusal.
 const DRAIN_BYTES_MAX: usize = 2 * TRANSACTION_BYTES_MAX;
 /// Maximum time for reading a refused body.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
@@ -106,7 +106,8 @@ pub(super) async fn receive(
         refuse(&parts.headers, &mut body.into_data_stream()).await;
         return Err(problem);
     }
-    // Half of the request timeout, so that a late body is refused before anything is proposed.
+    // Wait only half of the request timeout for the body. A slow client then learns that nothing was changed, instead
+    // of getting `outcome_unknown`.
     let limit = api.ports.request_timeout / 2;
     let body = tokio::time::timeout(limit, read(request, limits.bytes)).await.map_err(|_| {
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
@@ -163,8 +164,8 @@ async fn read(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
     Ok(body.freeze())
 }
 
-/// Drains a refused body, so that the client receives the refusal. With `Expect: 100-continue`, there is no body to
-/// drain.
+/// Drains a refused body, so that the client receives the refusal. A client that sent `Expect: 100-continue` has sent
+/// no body yet.
 pub(super) async fn refuse(headers: &HeaderMap, chunks: &mut BodyDataStream) {
     if !headers.contains_key(EXPECT) {
         drain(chunks).await;

@@ -62,7 +62,7 @@ async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<Reques
         None => {
             let Some(token) = cookie::get(&parts.headers, cookie::ACCESS) else {
                 if let Some(key) = certificate_key(&parts.extensions) {
-                    // A browser sends its certificate with every request, even from a page of another site.
+                    // Prevent CSRF: a browser sends its client certificate even with requests from another site.
                     cookie::check_origin(&parts.headers, &parts.uri, true)?;
                     return Ok(key_context(api, info, api.app.access.identify_key(key).await?, None));
                 }
@@ -111,7 +111,7 @@ fn info(parts: &Parts) -> Result<&Arc<RequestInfo>, Problem> {
     parts.extensions.get().ok_or_else(|| Problem::internal("the request bypassed the edge middleware"))
 }
 
-/// Applies the anonymous rate limit to an invalid credential, unless the error is internal.
+/// Counts a failed authentication towards the anonymous rate limit. A 5xx does not count.
 fn count_as_anonymous(api: &Api, info: &RequestInfo, problem: Problem) -> Problem {
     if !problem.status().is_client_error() {
         return problem;
@@ -124,10 +124,10 @@ fn count_as_anonymous(api: &Api, info: &RequestInfo, problem: Problem) -> Proble
 
 /// Applies the caller's rate limit.
 fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
-    // Set once.
+    // Ignore the error: if a value is already set, it stays.
     let _ = info.actor.set(actor.clone());
     let counted = match info.class {
-        Class::SignIn => Ok(None), // by address, at the edge
+        Class::SignIn => Ok(None), // the middleware limits sign-ins by address
         class => api.limits.principal(class, &ActorKey(actor)),
     };
     if let Some(limit_state) = counted.map_err(|exceeded| info.rate_limited(exceeded))? {
@@ -136,8 +136,8 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Takes a request slot until the request is answered. Skips watches and imports, which have other limits, and reads
-/// with `wait`, which take and release their slot themselves.
+/// Holds a request slot until the request is answered. Skips watches and imports: they have other limits. Reads with
+/// `wait` manage their own slot.
 async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()

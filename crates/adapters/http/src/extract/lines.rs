@@ -45,7 +45,7 @@ pub(crate) struct Lines {
     until: Instant,
     /// Whether the client sent `Expect: 100-continue`.
     waits: bool,
-    /// The time and the total byte count when the client last met [`PROGRESS_BYTES_MIN`].
+    /// Start time of the current [`PROGRESS_MAX`] period, and `bytes` at that time.
     progress: (Instant, usize),
 }
 
@@ -103,7 +103,8 @@ impl Lines {
         if self.bytes >= self.progress.1 + PROGRESS_BYTES_MIN {
             self.progress = (now, self.bytes);
         }
-        // The node may have used up the time on earlier lines, so give the client at least `PAUSE_MIN`.
+        // The progress deadline may have passed while the node processed earlier lines. That is not the client's fault,
+        // so give it at least `PAUSE_MIN`.
         let waited = (self.progress.0 + PROGRESS_MAX).max(now + PAUSE_MIN);
         let limit = (now + PAUSE_MAX).min(waited).min(self.until);
         let chunk = timeout_at(limit, self.chunks.next()).await.map_err(|_elapsed| too_late())?;

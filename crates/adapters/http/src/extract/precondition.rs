@@ -140,7 +140,7 @@ impl IfNoneMatch {
         self.any(|tag| tag == "*" || tag == opaque)
     }
 
-    /// Whether the client knows that the config does not exist (version 0).
+    /// Whether the client sent `"0"`, the tag of a missing config.
     pub(crate) fn has_nothing(&self) -> bool {
         self.any(|tag| unquoted(tag) == Some(0))
     }

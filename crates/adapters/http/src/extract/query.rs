@@ -262,7 +262,7 @@ fn with_limits(problem: Problem, name: &str, documented: Vec<utoipa::openapi::pa
     }
 }
 
-/// Reads a value from its text. The error of `parse` is the violated rule.
+/// Reads a value with `parse`, whose error says which rule the text breaks.
 pub(super) fn parsed<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     parse: impl FnOnce(&str) -> Result<T, String>,

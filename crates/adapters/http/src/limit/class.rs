@@ -79,7 +79,7 @@ mod tests {
         check(&Method::HEAD, "/ready", Class::Read);
     }
 
-    /// An operation without authentication has no principal to count by.
+    /// Without authentication, there is no principal to rate-limit.
     #[test]
     fn every_anonymous_change_is_counted_by_address() {
         let mut document = crate::router::documented().into_openapi();

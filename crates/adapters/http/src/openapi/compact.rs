@@ -16,7 +16,7 @@ use utoipa::openapi::{OpenApi as Document, Ref, RefOr, Required, Response};
 const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
-/// Headers that operations omit. The API description says when they are sent; `components` defines them.
+/// Headers not listed per operation. `components` defines them; the introduction says when they are sent.
 const EVERYWHERE: [&str; 9] = [
     "X-Request-ID",
     "traceresponse",
@@ -235,8 +235,8 @@ fn parameter_name(parameter: &Parameter) -> String {
     if required { format!("Required{name}") } else { name }
 }
 
-/// The component name of a response: its schema name plus `Response` or `Created`. Without a named schema: the RFC 9110
-/// reason phrase, plus `WithRevision` if it has `Guardian-Revision`.
+/// The component name of a response, such as `ConfigResponse`. Without a named schema, it is the status text, such as
+/// `NoContent` or `NoContentWithRevision`.
 fn response_name(status: &str, response: &Response) -> String {
     if let Some(RefOr::T(content)) = response.content.values().next()
         && let Some(RefOr::Ref(schema)) = &content.schema

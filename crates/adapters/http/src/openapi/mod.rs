@@ -33,7 +33,7 @@ use utoipa::openapi::security::{
 use utoipa::openapi::{OpenApi as Document, Ref, RefOr, Required, Response};
 use utoipa::{IntoParams as _, OpenApi};
 
-/// The component with the fields of a dry run. [`schemas::rewrite`] later removes the suffix.
+/// The component with the fields of a dry run. [`schemas::rewrite`] renames it `DryRun`.
 const DRY_RUN: &str = "DryRunBody";
 
 #[derive(OpenApi)]
@@ -206,8 +206,8 @@ fn change_parameters() -> Vec<RefOr<Parameter>> {
     dry_run.chain(message).chain([key]).map(RefOr::T).collect()
 }
 
-/// Points the response of a change to a new component: the response body plus the optional fields of a dry run.
-/// Returns the component and its name.
+/// Makes a change's response refer to a new component, which adds the optional dry run fields to the body. Returns it
+/// with its name.
 fn or_dry_run(response: &mut RefOr<Response>) -> Option<(String, RefOr<Schema>)> {
     let RefOr::T(response) = response else { return None };
     let RefOr::T(content) = response.content.get_mut("application/json")? else { return None };

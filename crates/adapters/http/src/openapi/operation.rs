@@ -28,8 +28,8 @@ pub(crate) enum Handling {
     SignIn,
     /// The password sign-in: as `SignIn`, but users who signed in from the address recently are exempt from the limit.
     Login,
-    /// An operation that takes a random token. Only failed requests count towards the address limit, so that invalid
-    /// tokens from an address do not block a valid token from the same address.
+    /// An operation that takes a random token. The address limit applies only to failed requests, so a valid token is
+    /// never blocked.
     Token,
     /// As `Token`, for the redirect of an identity provider, which adds query parameters of its own: `iss`,
     /// `session_state`, `scope`, `error_description`.

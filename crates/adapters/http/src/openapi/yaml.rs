@@ -18,7 +18,7 @@ pub(super) fn write(document: &Value) -> Result<String, Error> {
     Ok(text)
 }
 
-/// Appends the value of the last key or list item of `text`, which begins at `column`.
+/// Appends `value` after the key or dash that ends `text` and starts at `column`.
 fn append(text: &mut String, value: &Value, column: usize) -> Result<(), Error> {
     let is_item = text.ends_with('-');
     let used = text.len() - text.rfind('\n').map_or(0, |end| end + 1);

@@ -24,7 +24,7 @@ pub(crate) struct Problem {
     members: Map<String, Value>,
     cause: Option<Arc<dyn Error + Send + Sync>>,
     retry_after: Option<u64>,
-    /// The name of the limit that was reached, for metrics. Needed only if the JSON field `limit` is not that name.
+    /// The name of the limit that was reached, for metrics. Default: the text in the JSON field `limit`.
     limit: Option<&'static str>,
 }
 
@@ -88,7 +88,7 @@ impl Problem {
         self
     }
 
-    /// This problem, for nesting in another problem: code, detail and the members in `names`.
+    /// The code, the detail and the members in `names`, for nesting in another problem.
     pub(crate) fn within(&self, names: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();
         members.retain(|name, _| names.contains(&name.as_str()));

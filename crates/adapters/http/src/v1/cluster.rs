@@ -74,9 +74,9 @@ async fn list_members(State(api): State<Api>, Caller(ctx): Caller) -> Result<Res
 
 /// Add a member to the cluster
 ///
-/// The new node must be running, with `cluster.join` and an empty data folder. It starts as a learner, catches up, and
-/// becomes a voter, unless `learner` is true. Only then is the response sent. After 503 `member_behind`, the leader
-/// finishes the addition itself. A retry is always safe. The id of a removed member cannot be used again.
+/// The new node must be running, with `cluster.join` and an empty data folder. It catches up as a learner, then becomes
+/// a voter unless `learner` is true. The response waits for these steps. After 503 `member_behind`, the leader finishes
+/// the addition itself. A retry is always safe. The id of a removed member cannot be used again.
 #[utoipa::path(post, path = "/api/v1/cluster/members", tag = "cluster", request_body = NewMemberBody,
     responses(
         (status = 201, description = "The new member", body = MemberBody,

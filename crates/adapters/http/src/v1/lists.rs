@@ -148,7 +148,7 @@ struct ReadPage {
     reserved: Option<ReservedBytes>,
 }
 
-/// The page that the client already has, without its documents.
+/// The metadata of a page that the client already has.
 struct UnchangedPage {
     tag: String,
     revision: Revision,

@@ -75,9 +75,9 @@ async fn compare_environments(
 
 /// Promote changes
 ///
-/// Applies to `to` the changes made in `from` since the last promotion. This is a three-way merge: values changed only
-/// in `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed
-/// a value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
+/// Copies the changes in `from` since the last promotion into `to`. This is a three-way merge: values changed only in
+/// `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed a
+/// value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
 /// see the effects first, and `expected_revision` to promote exactly those changes.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/promotions", tag = "configs", params(ProjectPath),
     request_body = PromotionBody,

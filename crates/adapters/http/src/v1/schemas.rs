@@ -168,7 +168,7 @@ async fn list_schema_versions(
 
 /// List the configs that are bound to a schema
 ///
-/// For all schema versions, sorted by environment and key. Only configs the caller may read.
+/// Pinned or not, sorted by environment and key. Omits configs that the caller may not read.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/schemas/{schema}/configs", tag = "schemas",
     params(SchemaPath, PageQuery, ReadQuery),
     responses((status = 200, description = "A page of configs", body = List<BoundConfigBody>), FailuresRefusals))]

@@ -44,10 +44,10 @@ refusals! {
 /// replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
 /// configs as `items`, in one line of any length.
 ///
-/// Only the last event of a revision has an `id`: that revision. `Last-Event-ID` or `after_revision` resumes
-/// after that revision, on any node, without gaps or duplicates. The stream ends when the credential expires or is
-/// revoked, when the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that
-/// the watch can be resumed at another node.
+/// Only the last event of a revision has an `id`: the revision number. `Last-Event-ID` or `after_revision` resumes
+/// after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
+/// the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
+/// be resumed at another node.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/watch", tag = "configs",
     extensions(("x-handling" = json!("watch"))),
     params(EnvironmentPath, KeyQuery, WatchQuery,

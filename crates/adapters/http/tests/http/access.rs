@@ -27,7 +27,7 @@ async fn requests_without_a_credential_are_refused() {
     check(&[("x-api-key", "gdn_sk_test999")], 401, "unauthenticated").await;
     let answer = server.raw("GET", PROJECT, &[], Body::empty()).await;
     assert_eq!(answer.header("www-authenticate"), "Bearer");
-    // An anonymous request gets no information about names or bodies.
+    // `UP` is an invalid project name. An anonymous request is refused before its name or body is checked.
     let answer = server.raw("PUT", "/api/v1/projects/UP", &[], Body::empty()).await;
     answer.is_problem(405, "method_not_allowed");
     server.raw("GET", "/api/v1/projects/UP", &[], Body::empty()).await.is_problem(401, "unauthenticated");

@@ -1,5 +1,5 @@
-//! API keys: rotation with an overlap, a key that reads itself, and the keys of deactivated users. Also keys
-//! of deleted environments and projects whose names are reused.
+//! API keys: rotation with an overlap, a key that reads itself, and the keys of deactivated users. Also what a key may
+//! read after its environment is deleted and created again.
 
 use crate::support::{Answer, PROJECT, Server};
 use application::identity::{Identity, IdentityRules};

@@ -42,7 +42,7 @@ struct World {
     /// The body of an import.
     export: String,
     users: u32,
-    /// The sign-ins of users whose rights no request has changed.
+    /// The sign-in of each caller. It is reused only for requests that change nothing.
     signed: BTreeMap<String, Value>,
     /// Whether the last request may have removed something that the next one needs.
     changed: bool,
@@ -137,7 +137,7 @@ impl World {
 
     /// Sends the request with a platform key that has this permission only; returns status and body.
     async fn ask_alone(&mut self, permission: Permission, endpoint: &Endpoint, case: &Case) -> (u16, String) {
-        // A refused request removed nothing.
+        // Restore the objects only if the last request may have removed one.
         if self.changed {
             self.prepare().await;
         }
@@ -235,7 +235,7 @@ const CANARIES: [(&str, &[Permission]); 9] = [
     ("canary-project", &[Permission::ProjectRead, Permission::AuditRead]),
     ("canary-key", &[Permission::KeyRead, Permission::AuditRead]),
     ("canary-group", &[Permission::GroupRead]),
-    // The author of the config and the schema.
+    // The email address of the user who wrote the config and the schema.
     ("canary@example.com", &[Permission::UserRead, Permission::MemberRead]),
     ("canary-organisation", &[Permission::OrganisationRead]),
     // A user's name also appears in the member lists of projects, groups and organisations.
@@ -245,8 +245,8 @@ const CANARIES: [(&str, &[Permission]); 9] = [
     ),
 ];
 
-/// Sends the request with one key per permission, and returns the statuses other than 403. Asserts that no response
-/// contains a value that the key may not read.
+/// Sends the request once per permission, with a key that has only this permission. Returns a line of the matrix with
+/// the statuses other than 403. Asserts that no response contains a value that the key may not read.
 async fn alone(world: &mut World, endpoint: &Endpoint, case: &Case) -> String {
     let mut line = format!("{:<28}", endpoint.id);
     let mut answers = BTreeMap::new();

@@ -114,7 +114,7 @@ async fn only_uncompressed_json_is_accepted() {
     server.send("PUT", &format!("{CONFIGS}/a"), &headers, "{\"content\":1}").await.is(201);
 }
 
-/// A derived `Deserialize` would accept the fields by position.
+/// A derived `Deserialize` would accept an array, and assign its items to the fields in order.
 #[tokio::test]
 async fn an_array_in_place_of_an_object_is_refused() {
     refused(r#"[{"a": 1}, null, "by position"]"#, 422, "invalid_body").await;

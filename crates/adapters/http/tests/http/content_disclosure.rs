@@ -119,8 +119,8 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
             answered += u32::from(answer.status != 403);
             let text = String::from_utf8_lossy(&answer.body);
             let may = permission.as_str();
-            // Check `MEMBERS` only in refusals, which describe stored values. The caller may see the result of its own
-            // change.
+            // Check `MEMBERS` only in refusals, where these fields describe what is stored. In a successful response,
+            // they describe the caller's own change, which the caller may see.
             let members: &[_] = if answer.status.is_client_error() { &MEMBERS } else { &[] };
             for (canary, right) in CANARIES.iter().chain(members) {
                 let quoted = text.contains(canary) && right != permission;

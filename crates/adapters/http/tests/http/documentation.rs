@@ -50,8 +50,8 @@ const GENERAL_HEADERS: [&str; 9] = [
     "Idempotent-Replayed",
 ];
 
-/// The document with all references to headers, parameters and responses resolved, without the general headers and
-/// the refusals.
+/// Resolves the document's references to headers, parameters and responses. Removes the general headers and the
+/// refusals.
 fn expanded(mut document: Value) -> Value {
     let components = document["components"].take();
     let global = document["security"].take();

@@ -23,7 +23,7 @@ async fn holding(megabytes: usize) -> Server {
     server
 }
 
-/// Creates another key with all permissions in the project; returns the secret.
+/// Creates an API key with the read permissions that an export of the project needs; returns its secret.
 async fn key(server: &Server, name: &str) -> String {
     let permissions = r#"["config:document:read","config:schema:read","project:environment:read"]"#;
     let body = format!(r#"{{"name":"{name}","permissions":{permissions}}}"#);

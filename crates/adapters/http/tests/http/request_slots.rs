@@ -39,7 +39,8 @@ async fn a_read_with_wait_needs_a_slot() {
     change.abort();
 }
 
-/// Without a leader, changes and linearizable reads occupy their slots while they wait for an election.
+/// Stale reads must work without a leader. Changes and linearizable reads may then fill all their slots while they wait
+/// for an election, so stale reads have separate slots.
 #[tokio::test]
 async fn a_stale_read_needs_no_slot_of_other_requests() {
     let server = server().await;

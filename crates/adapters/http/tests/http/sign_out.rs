@@ -62,7 +62,7 @@ async fn a_browser_can_sign_out_with_an_outdated_token() {
     let other = self::browser(&server, "ada@example.com").await;
     let csrf = ("x-csrf-token", other.csrf.as_str());
     other.send(&server, "DELETE", &format!("{SESSIONS}?except_current=true"), &[OWN, csrf], "").await.is(200);
-    // All earlier tokens are refused, including the token of the session that was kept.
+    // Revoking the other sessions invalidates all access tokens of the user, even that of the current session.
     other.send(&server, "GET", PROJECT, &[], "").await.is(401);
     let out = other.send(&server, "POST", LOGOUT, &[OWN, csrf], "").await.is(204);
     assert_eq!(taken(&out), [ACCESS, REFRESH]);

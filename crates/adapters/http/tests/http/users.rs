@@ -159,7 +159,8 @@ async fn the_audit_can_be_exported_as_a_file() {
     );
     let lines = server.send("GET", "/api/v1/audit", &[("accept", "application/x-ndjson")], "").await.is(200);
     let lines = String::from_utf8(lines.body.clone()).expect("UTF-8");
-    // The second file has no header row, but has one more record: the audit record of the first export.
+    // Both files have the same number of lines. The CSV file has a header row, and the NDJSON file has one more record:
+    // that of the CSV export.
     assert_eq!(lines.lines().count(), text.lines().count());
     assert!(lines.contains("audit.export"), "{lines}");
     server

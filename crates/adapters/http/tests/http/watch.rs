@@ -127,7 +127,8 @@ async fn a_reset_contains_all_configs() {
     assert_eq!(contents, (0..200).collect::<Vec<_>>());
 }
 
-/// Many clients limit a line to 64 KiB, so a snapshot has one event per config.
+/// A snapshot has one event per config, because a single event could exceed the 64 KiB that many clients allow per
+/// line.
 #[tokio::test]
 async fn a_snapshot_has_one_event_for_each_config() {
     let server = server().await;

@@ -80,7 +80,7 @@ async fn concurrent_sign_ins_share_one_metadata_request() {
     assert_eq!(hostile.asked(), (1, 1));
 }
 
-/// Callers that waited for a failed request do not each repeat it.
+/// If the shared request fails, the sign-ins that waited for it fail too, instead of each sending its own.
 #[tokio::test]
 async fn concurrent_sign_ins_share_a_failed_metadata_request() {
     let (hostile, providers) = pair().await;

@@ -89,7 +89,7 @@ async fn other_algorithms_are_refused() {
     assert_eq!(Case { header: Some(header), keys, ..Case::default() }.outcome().await, "unknown key");
 }
 
-/// A provider that publishes the client secret as a symmetric key still cannot sign with it.
+/// A token signed with the client secret is refused, even if the provider publishes the secret as a symmetric key.
 #[tokio::test]
 async fn published_symmetric_keys_are_not_used() {
     let key_set: fn(&mut Value) = |set| {

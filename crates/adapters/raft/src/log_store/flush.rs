@@ -148,7 +148,7 @@ impl FlushCompletion {
 
 impl raft_log::Callback for FlushCompletion {
     fn send(mut self, result: io::Result<()>) {
-        // Release the lock before reporting the result, because a waiter may close the log immediately.
+        // `next` uses the log, so call it before reporting the result: a waiter may close the log immediately.
         if result.is_ok() {
             self.gate.observer.log_flushed(self.appended, self.began.elapsed().as_secs_f64());
             self.next();
@@ -158,8 +158,8 @@ impl raft_log::Callback for FlushCompletion {
 }
 
 impl Drop for FlushCompletion {
-    // The flush thread stops at its first error and drops the queued requests. So this `drop` may run while the log's
-    // lock is held, and must not take that lock.
+    // The flush thread stops at its first error. From then on, flush requests are dropped, possibly by a caller that
+    // holds the log's lock. So this `drop` must not take that lock.
     fn drop(&mut self) {
         if !self.reported {
             self.complete(&Err(io::Error::other("the log's flush thread has stopped")));

@@ -60,8 +60,8 @@ fn raft_log_config(dir: &Path, file_bytes_max: usize) -> io::Result<raft_log::Co
     config.wal.chunk_max_size = Some(file_bytes_max);
     config.wal.truncate_incomplete_record = Some(true);
     config.wal.flush_batch_wait = Some(Duration::ZERO);
-    // `Gate` limits the queue instead. raft-log's own limit would block the appender while the appender holds the lock
-    // that the flush thread needs.
+    // Disable raft-log's limit on the flush queue; `Gate` limits the queue instead. raft-log's limit could deadlock: it
+    // blocks the appender, which holds the lock that the flush thread needs.
     config.wal.flush_queue_max_bytes = Some(usize::MAX / 2);
     Ok(config)
 }

@@ -116,8 +116,8 @@ impl Authorize {
         Ok(Sender(from))
     }
 
-    /// Whether the certificate names the node id, as older certificates do. A member's name can look like a node id,
-    /// such as `node-3`. That member's certificate does not prove the node id 3.
+    /// Whether the certificate names the node id, as older certificates do (`node-3` for the id 3). If a member with
+    /// another id happens to be named `node-3`, the certificate is that member's, and the result is `false`.
     fn names_node(&self, certificate: &CertificateDer<'_>, node: NodeId) -> Result<bool, Status> {
         let is_named = proves(certificate, node_dns_name(&self.cluster_id, node))?;
         Ok(is_named && self.handler.member_id(&node_label(node)).is_none_or(|owner| owner == node))

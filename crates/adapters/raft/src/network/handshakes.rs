@@ -1,6 +1,6 @@
 //! Pending TLS handshakes, limited per address and in total. When a limit is exceeded, the oldest handshake is aborted.
-//! It is unlikely to be a member's, because members complete their handshakes in milliseconds. Failures are counted and
-//! aggregated into one log line.
+//! That handshake is unlikely to come from a member, because members complete their handshakes in milliseconds.
+//! Failures are counted and aggregated into one log line.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};

@@ -125,8 +125,8 @@ impl Peers {
         log_id.map(Into::into).map_err(|cause| PeerError::Nonsense { node: leader, cause })
     }
 
-    /// Whether no process listens at any known address of a node: the host refuses the connection or no longer exists
-    /// (a deleted container, for example). False on timeout. If the node accepts the connection, this function
+    /// Whether the node's process is gone: at each of its known addresses, the host refuses the connection or no longer
+    /// exists (a deleted container, for example). False on timeout. If the node accepts the connection, this function
     /// completes the TLS handshake, so that the node does not count a failed handshake.
     pub async fn refuses_connections(&self, node: NodeId, limit: Duration) -> bool {
         let Ok(peer) = self.get(node) else { return false };

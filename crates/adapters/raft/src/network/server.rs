@@ -348,7 +348,8 @@ where
     }
 }
 
-/// A guard that reports the end of an append stream on drop. A lost connection drops the stream without an error.
+/// Reports the end of an append stream on drop. A drop guard is needed because a lost connection produces no error: the
+/// stream is just dropped.
 struct StreamEnd {
     sender: Sender,
     handler: Arc<dyn PeerHandler>,

@@ -60,7 +60,7 @@ impl IncomingSnapshot {
         accept(&head)?;
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         let path = self.dir.join(format!("incoming-{number}.tmp"));
-        // Created first, so that the file is deleted on any failure.
+        // Create the `SnapshotFile` before writing, so that its `drop` deletes the file on any failure.
         let mut file = SnapshotFile::temporary(path, 0);
         file.bytes = write(&file.path, &self.space, &mut frames).await?;
         Ok((head, file))

@@ -82,8 +82,8 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
-    // The member now needs the log entries after the snapshot. Delay the purge of those entries by as long as the
-    // transfer took.
+    // The member now needs the log entries after the snapshot. Holding `transfer` delays their purge, so hold it again
+    // for as long as the transfer took.
     let took = began.elapsed();
     tokio::spawn(async move {
         tokio::time::sleep(took).await;

@@ -58,7 +58,8 @@ async fn only_a_node_without_a_process_refuses_connections() {
     let peer_addr = silent.local_addr().expect("an address").to_string();
     peers.learn(3, &PeerInfo { peer_addr, ..node.info() });
     assert!(!peers.refuses_connections(3, Duration::from_millis(50)).await);
-    // The name of a deleted container does not resolve. This name is too long for DNS, so no query is sent.
+    // Simulates a deleted container, whose name does not resolve. A name that is too long for DNS fails in the same
+    // way, without sending a query.
     let peer_addr = format!("{}:1", "x".repeat(64));
     peers.learn(4, &PeerInfo { peer_addr, ..node.info() });
     assert!(peers.refuses_connections(4, limit).await);

@@ -56,8 +56,8 @@ impl SilentMembers {
         !self.0.is_empty()
     }
 
-    /// Polls the other members. While no leader is known, the state of the members counts as unknown, because this node
-    /// itself may be disconnected.
+    /// Polls the other members. Does nothing while no leader is known: this node itself may be disconnected, so missing
+    /// responses would say nothing about the members.
     pub(super) async fn watch(&mut self, shared: &NodeState) {
         if !shared.knows_leader() {
             return;
@@ -115,7 +115,7 @@ async fn replace(
     let waits = found.is_ok_and(|status| status.joining);
     match owner(shared, &info.name) {
         Some((id, votes)) if id != lost && (votes || !member.votes) => return Ok(true),
-        // An earlier leader added the node, but the node lacked the data to become a voter.
+        // An earlier leader added the node as a learner, but it had not caught up yet. `add` makes it a voter.
         Some((id, _)) if id != lost => {}
         _ if !waits => return Ok(false),
         Some(_) => remove(shared, lost, &info.name).await?,

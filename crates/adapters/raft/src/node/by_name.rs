@@ -1,7 +1,7 @@
 //! Forms or joins a cluster whose members know each other by name.
 //!
-//! A node with a new data folder generates a random id, so an id is never reused with an empty log. A member that lost
-//! its disk gets a new id, and waits to be added under that id.
+//! A node with a new data folder generates a random id, so it never returns under an old id with an empty log. A member
+//! that lost its disk gets a new id, and waits to be added under that id.
 //!
 //! Only the initial member whose name sorts first initialises the cluster. Choosing the lowest id would be unsafe: if a
 //! member loses its disk meanwhile, the ids change, and two members could initialise the cluster.

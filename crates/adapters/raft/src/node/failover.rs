@@ -89,8 +89,8 @@ async fn has_ended(shared: &NodeState, leader: NodeId) -> bool {
 
 /// Ends the lease of the leader, and starts elections until there is another leader.
 async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
-    // End the lease with a leadership transfer request. The target of the request is not this node, so openraft starts
-    // no election.
+    // End the lease with a leadership transfer request. The request names the crashed leader as the successor, so
+    // openraft does not start an election on this node yet.
     let end_lease = TransferLeaderRequest::new(vote, leader, None);
     if shared.raft.handle_transfer_leader(end_lease).await.is_err() {
         return;

@@ -100,8 +100,8 @@ fn learn(shared: &NodeState, stored: &StoredMembership, declared: &BTreeSet<Node
     shared.peers.retain(&known);
 }
 
-/// The node that reports this node's removal: either this node, or a peer that was queried because there was no leader.
-/// `None` if this node is still a member.
+/// Checks whether this node was removed from the cluster, and returns the id of the node that says so. Looks at the
+/// local state first, and asks the peers if there is no contact with a leader. `None` if no node reports a removal.
 async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64> {
     if !shared.ready.load(Ordering::Acquire) {
         return None;

@@ -51,7 +51,8 @@ impl RaftNode {
             next: after.index + 1,
             end: end.index + 1,
         };
-        // The log may be purged while the increment is written, but the first entries must still exist now.
+        // Read the first entries now, in order to return `None` if they are already purged. A later purge makes the
+        // stream fail instead.
         let is_complete = content.add_entries().await.map_err(failed)?;
         Ok(is_complete.then(|| Increment { end, content: Box::new(content) }))
     }

@@ -1,7 +1,7 @@
 //! Joining an existing cluster: a new node waits for a join request and never forms a cluster by itself.
 //!
-//! The leader sends the request before it makes the node a member. So if a new node is already a member, it must have
-//! lost its disk.
+//! The leader sends the request before it adds the node to the membership. So if a node is in the membership while it
+//! is still waiting for the request, it must have joined earlier and then lost its disk.
 
 use super::NodeState;
 use super::identity::DataFolder;

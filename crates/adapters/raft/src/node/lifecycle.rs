@@ -225,7 +225,7 @@ fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> i
         }),
         actor: Actor::System,
         request_id: RequestId::parse("bootstrap").map_err(io::Error::other)?,
-        // The time of the bootstrap is not stored anywhere else.
+        // The bootstrap bypasses `propose_here`, which adds the leader's timestamp. So it is applied with the time 0.
         at: Timestamp(0),
         idempotency: None,
         user_rights: None,

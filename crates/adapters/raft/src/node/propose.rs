@@ -53,13 +53,14 @@ impl Consensus for RaftNode {
             Bytes::from(encode_command(&command).map_err(|error| ConsensusError::Failed(error.into()))?);
         let began = Instant::now();
         let deadline = began + PROPOSE_TIMEOUT;
-        // A failover takes one election. If no leader is known after that, there is no majority.
+        // `LEADER_WAIT` is long enough for an election. If no leader is known by then, assume that there is no
+        // majority.
         while let Some(leader) = shared.leader_by(began + LEADER_WAIT).await {
             let span = child_span(|| trace_span!(target: "spans", "propose", leader));
             let proposed = shared.propose_to(leader, &payload, deadline).instrument(span);
             if let Some(reply) = proposed.await? {
                 shared.observer.proposed(began.elapsed().as_secs_f64());
-                // The command was applied, but this node cannot decode the outcome.
+                // The command was applied. If this node cannot decode the reply, the outcome is unknown, not a failure.
                 return decode_outcome(&reply).map_err(|error| {
                     tracing::error!(%error, "proposal outcome cannot be decoded");
                     ConsensusError::OutcomeUnknown

@@ -88,15 +88,16 @@ async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, 
     stop.run_until_cancelled(bounding).await;
 }
 
-/// Whether a purge is due after `applied` more bytes. `earlier` is the log size at startup. Without `earlier`, the log
-/// would keep growing on a node that repeatedly restarts before it has applied `limit` bytes.
+/// Whether a purge is due. `applied` is the number of bytes applied since the last purge or the start of the node.
+/// `earlier` is the size of the log left from before the start. It counts too, because otherwise a node that always
+/// restarts before it has applied `limit` bytes would never purge.
 fn is_due(applied: u64, earlier: u64, limit: u64) -> bool {
     applied >= limit || applied.saturating_add(earlier) >= limit.saturating_mul(3)
 }
 
-/// Requests a snapshot as soon as an entry is applied. Otherwise the log would grow with every restart: openraft
-/// normally counts entries from the last snapshot, but after a restart it counts from the last checkpoint. Returns the
-/// index up to which the log can be purged after the snapshot.
+/// Requests a snapshot as soon as an entry is applied. openraft builds a snapshot after a fixed number of entries, but
+/// a restart resets its count to the last checkpoint. Without this request, a node that restarts often would never
+/// build a snapshot or purge its log. Returns the index up to which the log can be purged after the snapshot.
 async fn snapshot_after_start(shared: &NodeState) -> Option<u64> {
     loop {
         tokio::time::sleep(INTERVAL).await;

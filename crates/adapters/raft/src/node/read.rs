@@ -78,8 +78,8 @@ impl RaftNode {
         self.barrier.pass().instrument(child_span(|| trace_span!(target: "spans", "read barrier"))).await
     }
 
-    /// Waits as for a linearizable read. Returns `false` if there is no leader. Does not wait if this node already
-    /// knows that there is no leader.
+    /// Like [`Self::confirm`], but returns `false` instead of failing if there is no leader. Returns `false`
+    /// immediately if this node currently knows no leader.
     async fn confirmed_if_led(&self) -> Result<bool, ConsensusError> {
         if !self.shared.knows_leader() {
             return Ok(false);

@@ -185,8 +185,8 @@ impl Survivor {
         Ok(())
     }
 
-    /// After a power failure the log may end before the last applied entry of the state. As in a normal start, the log
-    /// then resumes after the state.
+    /// After a power failure the log may end before the last applied entry of the state. In that case, purges the log
+    /// up to that entry, as a normal start does, so that new entries can be appended after it.
     async fn close_gap(&mut self) -> io::Result<()> {
         if self.log.get_log_state().await?.last_log_id >= Some(self.last) {
             return Ok(());
@@ -196,8 +196,7 @@ impl Survivor {
 }
 
 /// Installs the current snapshot if it is newer than the state, which means that an earlier installation was
-/// interrupted. If the installation fails, a normal start deletes the file. Recovery keeps the file, because no leader
-/// can send it again.
+/// interrupted. Unlike a normal start, keeps the file if the installation fails, because no leader can send it again.
 fn install_newer_snapshot(config: &SurvivorConfig, store: &Store) -> io::Result<()> {
     let file = config.data_dir.join(SNAPSHOTS_FOLDER).join(CURRENT);
     let is_newer = snapshot::head(&file).is_ok_and(|(found, _)| found.marker.applied > store.persisted());

@@ -39,8 +39,8 @@ pub fn restore_member(
     let restored = std::fs::create_dir_all(&snapshots).and_then(|()| {
         let building = snapshots.join(BUILDING);
         let revision = backup.write_restored(restore, &marker(&member.members)?, &building)?;
-        // When the node starts, it installs the snapshot over its empty state. The folder is marked as restored first,
-        // so that the node refuses to start without the snapshot.
+        // When the node starts, it installs the snapshot over its empty state. Mark the folder as restored before
+        // moving the snapshot into place: if the restore is interrupted in between, the node then refuses to start.
         folder.save()?;
         replace(&building, &snapshots.join(CURRENT), &snapshots)?;
         Ok(revision)

@@ -128,7 +128,7 @@ impl RaftNode {
         let raft_config = raft_config(&config, !waits)?;
         let reader = SharedReader::new(log.get_log_reader().await);
         let raft = start_raft(config.node_id, raft_config, peers.clone(), log, driven).await?;
-        // Only one leader sends a join request at a time.
+        // The leader's requests to add this node to the cluster. They come one at a time, so a capacity of 1 is enough.
         let (invitations, invited) = mpsc::channel(1);
         let (crash_hints, hinted) = mpsc::channel(CRASH_HINTS_MAX);
         let shared = Arc::new(NodeState {
@@ -248,8 +248,9 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         election_timeout_min: ELECTION_MS_MIN,
         election_timeout_max: ELECTION_MS_MAX,
         enable_pre_vote: Some(true),
-        // A crashed leader must be elected again. If it resumed its term, it would confirm reads at an outdated commit
-        // index. If its disk lost an entry, it could also write a different entry at the same index.
+        // After a crash, a leader must win a new election before it leads again. If it resumed its term, it would
+        // confirm reads at an outdated commit index. If its disk lost an entry, it could also write a different entry
+        // at the same index.
         #[cfg(not(feature = "simulation"))]
         enable_leader_restore: Some(false),
         #[cfg(feature = "simulation")]

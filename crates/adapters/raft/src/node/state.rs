@@ -48,7 +48,8 @@ pub(crate) struct NodeState {
     pub(super) invitations: mpsc::Sender<JoinReply>,
     /// Whether this node was removed from the cluster; see `follow`.
     pub(super) removed: AtomicBool,
-    /// Receives the nodes whose append streams have ended; see `failover`. Hints are dropped if the channel is full.
+    /// The channel for the ids of nodes whose append streams have ended; see `failover`. Ids are dropped if the channel
+    /// is full.
     pub(super) crash_hints: mpsc::Sender<u64>,
     /// Held during a membership change on this node.
     pub(super) changing: tokio::sync::Mutex<()>,

@@ -194,7 +194,7 @@ impl NodeState {
     /// Whether this node's log has any entry or vote.
     pub(super) fn is_initialized(&self) -> bool {
         let metrics = self.raft.metrics().borrow_watched().clone();
-        // openraft's metrics are empty right after the start.
+        // openraft's metrics are empty right after the start, so also use `began`, which was read from the log.
         self.began
             || metrics.last_log_index.is_some()
             || metrics.last_applied.is_some()

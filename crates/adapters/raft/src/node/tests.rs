@@ -306,7 +306,7 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
         trio.start(n).await;
     }
     trio.ready().await;
-    // Write past the first snapshot; otherwise there is no snapshot that could be too old.
+    // Write enough entries to trigger a snapshot: the test needs a snapshot that is older than the state.
     for n in 0..150 {
         assert!(matches!(create(trio.node(0), &format!("p{n}")).await, Outcome::Accepted { .. }));
     }

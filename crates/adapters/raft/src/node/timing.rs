@@ -5,8 +5,8 @@ use std::time::Duration;
 /// How long a write or a linearizable read waits for a leader. A fail-over takes up to 1 s if the leader's machine
 /// disappears silently.
 pub(super) const LEADER_WAIT: Duration = Duration::from_secs(3);
-/// How long a request keeps waiting for a response after its leader has been replaced. After a leadership transfer, the
-/// former leader still responds.
+/// A request to the leader waits at least this long for a response, even if the leader is replaced meanwhile. The
+/// reason is that a former leader still responds after a leadership transfer.
 pub(super) const FORMER_LEADER_WAIT: Duration = Duration::from_millis(600);
 /// Time limit of a write, including the wait for a leader.
 pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);

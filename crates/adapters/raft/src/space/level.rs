@@ -8,8 +8,7 @@ const LIMIT_BYTES_MIN: u64 = 256 * 1024 * 1024;
 const LIMIT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 /// The default limit is at most the size of the disk divided by this, even if that is below `LIMIT_BYTES_MIN`.
 const PART_OF_DISK_MAX: u64 = 4;
-/// Hysteresis: the level returns to `Ample` only when free space exceeds the limit by 1/N of the limit, where N is this
-/// number.
+/// Hysteresis: the level returns to `Ample` only when free space reaches `limit + limit / HYSTERESIS_PART`.
 const HYSTERESIS_PART: u64 = 8;
 
 /// The level of free disk space of a node. Sent to the leader, so the numeric values must never change.

@@ -1,5 +1,5 @@
-//! Reserved disk space: a file that is deleted when the disk is full, and blocks preallocated past the end of the log,
-//! so that votes and entries can still be written.
+//! Reserves disk space, so that votes and entries can still be written when the disk is full. There are two parts: a
+//! file that is deleted to free space, and blocks preallocated past the end of the log.
 
 use std::fs::File;
 use std::io;

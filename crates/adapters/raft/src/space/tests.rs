@@ -153,7 +153,7 @@ async fn the_leader_refuses_commands_while_a_responding_member_is_low() {
     space.heard(3, "c", Level::Low);
     assert_eq!(refused(&space), [true, false, false]);
     assert_eq!(space.level(), Level::Ample, "its own disk has enough space");
-    // A member that is down writes nothing.
+    // The report of a member that stops responding expires, and no longer blocks commands.
     tokio::time::advance(Duration::from_secs(4)).await;
     assert_eq!(refused(&space), [false; 3]);
     space.heard(3, "c", Level::Full);

@@ -16,8 +16,8 @@ use tokio_util::sync::CancellationToken;
 const FULL_AGAIN: Duration = Duration::from_hours(1);
 
 impl StateMachine {
-    /// Returns the full snapshot file `whole`. If the receiver needs only a delta (the history that it lacks), the file
-    /// is deleted and the transfer fails, so that the retry writes a delta.
+    /// Wraps the full snapshot file `whole`, so that it is sent only to a receiver that needs all of it. If a delta is
+    /// enough, the transfer deletes the file and fails on purpose; openraft's retry then writes a delta.
     pub(super) fn unless_delta(&self, whole: SnapshotFile) -> SnapshotFile {
         let store = self.store.clone();
         let choose = move |start: Option<DeltaStart>, _: &CancellationToken| match start {
@@ -45,7 +45,7 @@ impl StateMachine {
         let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let (began, building, current) = (Instant::now(), self.dir.join(BUILDING), self.dir.join(CURRENT));
         let no_room = || io::Error::from(io::ErrorKind::StorageFull);
-        // A delta may fit although the whole history did not.
+        // Shortages are remembered separately for deltas, because a delta may fit even if a full snapshot did not.
         let full = &mut full[usize::from(start.is_some())];
         let known = full.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
         if !self.space.has_room_above_limit(known) {

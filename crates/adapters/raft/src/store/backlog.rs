@@ -1,8 +1,8 @@
 //! Archive rows (versions, changes and audit entries) that were applied but are not on disk yet.
 //!
 //! Rows are only added, except that pruned versions are removed. One backlog serves all readers, although they read the
-//! state at different revisions. A reader looks up only the ids and versions that its own state names, so it never
-//! requests a newer row.
+//! state at different revisions. This is safe: a reader looks up only the versions that exist at its own revision, so
+//! it never sees a newer row.
 
 use application::ports::ChangePosition;
 use domain::{

@@ -117,12 +117,12 @@ impl BackupReader {
         &self.origin
     }
 
-    /// The state. It is complete once the first documents have been returned.
+    /// The state read so far. It is complete after the first call of [`Self::next_documents`].
     pub fn state(&self) -> &State {
         &self.state
     }
 
-    /// The schemas. They are complete once the first documents have been returned.
+    /// The schemas read so far. They are complete after the first call of [`Self::next_documents`].
     pub fn schemas(&self) -> &Arc<BackupSchemas> {
         &self.schemas
     }
@@ -237,7 +237,8 @@ impl VerifiedBackup {
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;
-        // The header comes first, because it says in which format the other rows are stored.
+        // Write the changed rows first, because they include the header. The installation needs the header's format
+        // version before it stores the other rows.
         for (key, changed) in &changed {
             if let Some(changed) = state.row(changed) {
                 out.record(Table::State, key, &row::encode(&changed)?)?;

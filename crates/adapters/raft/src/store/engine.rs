@@ -50,7 +50,7 @@ pub trait EngineView: Send + Sync {
     /// The value of a key; `None` if it does not exist.
     fn get(&self, table: Table, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
 
-    /// Visits the keys from `from` upwards, or downwards from `to` if `reverse`, until the visitor stops.
+    /// Visits the keys in `range` in ascending order (descending if `reverse`), until the visitor returns `false`.
     fn scan(
         &self,
         table: Table,

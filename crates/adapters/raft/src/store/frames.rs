@@ -147,8 +147,9 @@ pub(super) struct FrameReader<R = File> {
     path: PathBuf,
     input: BufReader<R>,
     hasher: RecordHasher,
-    /// The digest of the records, once it is verified. If an earlier read of the file has set the digest, the records
-    /// are not hashed again: only the checksums and the stored digest are compared.
+    /// The digest of the records, once it is verified. A caller that has already verified the file can set it in
+    /// advance to skip the hashing. The reader then only checks the frame checksums, and that the file ends with this
+    /// digest.
     pub(super) digest: Option<Digest>,
     /// The offsets of the current frame and of the next one, in bytes.
     offsets: (u64, u64),

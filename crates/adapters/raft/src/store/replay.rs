@@ -56,14 +56,15 @@ impl Replay {
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
         let (before, origin) = (self.position(), reader.origin().clone());
-        // An increment must either start before the current revision, or start at the current audit head. If the audit
-        // heads match, any log entries between the state and the increment changed nothing.
+        // There must be no gap: the increment either overlaps the state or starts at its audit head. A gap in the log
+        // indexes is harmless if the audit heads match, because the missing entries then changed nothing.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));
         }
         let mut batch = Vec::new();
-        // The state past the target, used only to verify that the increment reaches the state declared in its head.
+        // Once the target is reached, the remaining entries are applied to this copy of the state instead of the store.
+        // The copy only serves to verify the end position that the increment declares.
         let mut later = Some(self.state()).filter(|state| self.is_reached(state));
         while let Some(entry) = reader.next_entry()? {
             // Increments may overlap after a change of the leader.

@@ -24,13 +24,14 @@ const _: () = assert!(CHANGES_KEPT_REVISIONS < RESTORED_REVISIONS_SKIPPED);
 /// The one key of the marker table.
 const MARKER_KEY: &[u8] = b"applied";
 
-/// `project 0 environment 0 key 0 version`: keeps the versions of a config together, in order.
+/// The table key: project, environment, config key and version, separated by zero bytes. This keeps the versions of a
+/// config together, in order.
 pub(super) fn config_key(id: &ConfigId, version: Version) -> Vec<u8> {
     let parts = [id.project.as_str(), id.environment.as_str(), id.key.as_str()];
     versioned(&parts, version.0)
 }
 
-/// `project 0 name 0 version`.
+/// The table key: project, schema name and version, separated by zero bytes.
 pub(super) fn schema_key(id: &SchemaId, version: SchemaVersion) -> Vec<u8> {
     versioned(&[id.project.as_str(), id.name.as_str()], version.0)
 }
@@ -56,7 +57,7 @@ pub(super) struct ChangeRow {
     pub(super) version: Version,
 }
 
-/// `revision index`: keeps changes in order.
+/// The table key: the revision, then the index within that revision. This keeps changes in order.
 pub(super) fn change_key(place: ChangePosition) -> [u8; 12] {
     let mut key = [0; 12];
     key[..8].copy_from_slice(&place.revision.0.to_be_bytes());

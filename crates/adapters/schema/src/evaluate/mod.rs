@@ -21,8 +21,8 @@ pub const CHECK_STEPS_MAX: u64 = 20_000_000;
 const STEPS_PER_CHECK: u64 = 16 * 1024;
 /// Maximum nesting of sub-schemas over the whole depth of a document.
 const DEPTH_MAX: usize = (NESTING_MAX + 2) * IN_PLACE_DEPTH_MAX;
-/// Maximum number of steps of a short check, which runs on the request's own thread. The limit is about as much work as
-/// the rest of a request.
+/// Maximum number of steps of a short check, which runs on the request's own thread. This many steps take about as long
+/// as the rest of the request.
 const SHORT_STEPS_MAX: u64 = 2000;
 /// Maximum nesting of sub-schemas in a short check.
 const SHORT_DEPTH_MAX: usize = 24;
@@ -83,7 +83,8 @@ struct Evaluation<'a> {
     /// The dynamic scope: the entered schema resources, outermost first.
     scope: Vec<usize>,
     depth: usize,
-    /// The number of enclosing sub-schemas that may fail while the document stays valid.
+    /// Violations are not reported while this is above 0. It counts the enclosing sub-schemas whose failure need not
+    /// make the document invalid, such as the alternatives of `anyOf`.
     muted: usize,
     found: Vec<Violation>,
 }
@@ -237,7 +238,8 @@ impl<'a> Evaluation<'a> {
                 rule.check,
                 KeywordCheck::UnevaluatedMembers(_) | KeywordCheck::UnevaluatedElements(_)
             );
-            // The evaluated members and elements are known only if all other rules hold.
+            // Skip the `unevaluated*` keywords after a failed rule: it is then unknown which members and elements count
+            // as evaluated.
             if unevaluated && !valid {
                 break;
             }

@@ -73,8 +73,8 @@ impl<'a> Evaluation<'a> {
             KeywordCheck::Format(format) => {
                 let Json::String(text) = value else { return Ok(true) };
                 if self.is_short {
-                    // Formats are left to the full check, because the cost of the `jsonschema` library can only be
-                    // estimated.
+                    // Formats are left to the full check: the `jsonschema` library checks them, and does not count its
+                    // steps.
                     return Err(Stop::TooExpensive);
                 }
                 self.spend(1 + text.len() as u64)?;

@@ -92,7 +92,8 @@ impl Linker<'_> {
         if self.places.contains_key(&place) {
             return Ok(place);
         }
-        // The target is not a known sub-schema. It belongs to the nearest enclosing schema resource.
+        // The scan did not find a sub-schema here, for example because the target is under an unknown keyword. Validate
+        // the target now, and add it to the nearest enclosing schema resource.
         let json = self.values[document].pointer(&place.1).filter(|json| json.is_schema());
         let json = json.ok_or_else(|| self.program.fault(from, keyword, NO_SCHEMA))?;
         if json.as_object().is_some() {

@@ -1,7 +1,7 @@
 //! Links JSON schemas into a program: finds every sub-schema and its URI, and refuses external references.
 //!
-//! The evaluation uses the linked program and never reads `$id` or `$ref` again. The cost bound of a program
-//! therefore holds for its checks.
+//! The evaluation uses the linked program and never reads `$id` or `$ref` again. So a check follows exactly the
+//! references from which the cost bound was computed.
 
 mod build;
 mod follow;

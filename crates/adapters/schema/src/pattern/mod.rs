@@ -19,9 +19,9 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 const PATTERN_BYTES_MAX: usize = 1024 * 1024;
 /// Capacity of the state cache of one pattern, in bytes.
 const PATTERN_CACHE_BYTES: usize = 256 * 1024;
-/// How often one text may fill that cache before the search falls back to the NFA.
+/// How often the state cache may fill up before a search may fall back from the lazy DFA to the NFA.
 const CACHE_FILLED_MAX: usize = 3;
-/// The search falls back to the NFA if it reads fewer than this many bytes of text per cached state.
+/// The second condition for that fallback: the search has read fewer than this many bytes of text per cached state.
 const BYTES_PER_STATE_MIN: usize = 10;
 /// Fixed cost of a match, in steps.
 const STEPS_PER_MATCH: u64 = 3;

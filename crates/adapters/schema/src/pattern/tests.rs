@@ -110,7 +110,7 @@ fn patterns_that_cannot_match_in_linear_time_are_refused() {
     assert!(Pattern::new("((a{1,500}){1,500}){1,500}").is_err());
 }
 
-/// When the DFA falls back, the match is charged by the size of the NFA.
+/// When a search falls back from the DFA to the NFA, its cost in steps grows with the size of the NFA.
 #[test]
 fn a_slow_match_is_charged_and_stopped() {
     let pattern = Pattern::new("[ab]*a[ab]{300}c").expect("a pattern");

@@ -76,7 +76,7 @@ async fn ambiguous_schemas_are_refused() {
     }
 }
 
-/// A pointer that crosses an `$id` uses that `$id` as its base.
+/// If the JSON Pointer of a `$ref` passes through a sub-schema with an `$id`, that `$id` is the base URI of the target.
 #[tokio::test]
 async fn pointers_across_ids_are_counted() {
     let mut all = String::new();

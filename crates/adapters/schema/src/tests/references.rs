@@ -97,7 +97,7 @@ async fn references_of_a_committed_version_never_change() {
     registry.check("own", 3, "{\"p\":\"x\"}", false).await;
 }
 
-/// One name can resolve to different versions in a schema and in the schemas that it references.
+/// The same schema name can resolve to two versions: `own` uses version 2 of `base`, while `middle` keeps version 1.
 #[tokio::test]
 async fn references_of_referenced_schemas_never_change() {
     let registry = Registry::new();

@@ -26,7 +26,7 @@ pub(super) struct Claims {
     epoch: u64,
     roles: Vec<Role>,
     roles_refreshed_at: i64,
-    /// `roles` omits the projects and environments that were deleted up to this revision.
+    /// The revision at which `roles` was resolved. Projects and environments deleted by then are not in `roles`.
     roles_revision: u64,
     trace_id: String,
     exp: i64,

@@ -156,8 +156,8 @@ fn verdict(
         return (PasswordVerdict::Wrong, work.rounds);
     };
     let right = work.verify(pepper, password, &envelope) && password.len() <= PASSWORD_BYTES_MAX;
-    // Add dummy hashes, so that verifying a hash with a lower cost (a) takes as long as at the current cost (b):
-    // 2^a + 2^a + 2^(a+1) + … + 2^(b-1) = 2^b.
+    // A stored hash with a lower cost (a) must take as long to verify as one with the current cost (b). So add a dummy
+    // hash for each cost from a to b - 1. The rounds then add up: 2^a + (2^a + 2^(a+1) + … + 2^(b-1)) = 2^b.
     for missing in envelope.cost..cost {
         work.burn(newest, password, missing);
     }

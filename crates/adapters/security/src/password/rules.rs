@@ -62,7 +62,8 @@ pub fn acceptable(
     Ok(())
 }
 
-/// The length of a password without its context words, in code points; the full length if it has none.
+/// The number of code points left after removing the context words from a password; `usize::MAX` if it contains no
+/// context word.
 fn own_chars(password: &str, context: &[&str]) -> usize {
     let mut words: Vec<String> = vec![SERVICE.to_owned()];
     for text in context {

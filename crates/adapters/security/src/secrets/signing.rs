@@ -50,7 +50,8 @@ impl fmt::Debug for SigningKey {
     }
 }
 
-/// SHA-256 of the required members of the public key in their order (RFC 7638, RFC 8037 appendix A.3).
+/// The SHA-256 of the public key as a canonical JWK: only the required members, sorted by name (RFC 7638, RFC 8037
+/// appendix A.3).
 fn thumbprint(public: &str) -> String {
     let canonical = format!(r#"{{"crv":"Ed25519","kty":"OKP","x":"{public}"}}"#);
     URL_SAFE_NO_PAD.encode(Sha256::digest(canonical))

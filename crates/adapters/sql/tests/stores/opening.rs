@@ -1,4 +1,5 @@
-//! Opening a database: required schema version, committed schema, and concurrent migration.
+//! Tests of opening a database: the schema version is checked, the schema matches its snapshot in the repository, and
+//! migrations can run concurrently.
 
 use crate::databases::{DatabaseKind, TestDatabases, stores};
 use adapter_sql::{Database, DatabaseSettings, OpenError, migrate, schema_version};
@@ -107,7 +108,8 @@ async fn check_schema_must_be_known(kind: DatabaseKind<'_>) {
     assert!(text.contains("900") && text.contains("newer release"), "{text}");
 }
 
-/// A database of every earlier schema version is migrated to the newest one, and its user still exists.
+/// A database can be migrated from every earlier schema version to the newest one. A user created before the migration
+/// still exists afterwards.
 pub async fn check_earlier_versions_are_upgraded(kind: DatabaseKind<'_>) {
     let folder = match kind {
         DatabaseKind::Postgres(_) => "postgres",

@@ -21,7 +21,7 @@ pub struct PendingLogin {
 }
 
 impl PendingLogin {
-    /// Whether the account has recently signed in from the address of the request or its network.
+    /// Whether the account has recently signed in from the client's address or from the same network.
     pub fn is_from_recent_network(&self) -> bool {
         self.recent_network.is_some()
     }

@@ -1,6 +1,6 @@
 //! Ports for users and their credentials: stores, and cryptography. A request with an API key can read and write
-//! configs without these stores. Such a request uses the stores only to look up the e-mail addresses of actors that the
-//! key may see.
+//! configs without these stores. It uses them only to add the e-mail addresses of actors to the response, if the key
+//! may see those addresses.
 
 mod audit;
 mod audit_names;

@@ -25,8 +25,8 @@ pub enum DeletedResource {
 }
 
 impl DeletedResource {
-    /// Decodes the resource of an audit record. `None` if the action does not create or delete a project or an
-    /// environment, or if the text is not a valid name of that kind.
+    /// The project or environment that an audit record creates or deletes. `None` for any other action, or if
+    /// `resource` is not a valid name.
     pub fn parse(action: ChangeAction, resource: &str) -> Option<Self> {
         match action {
             ChangeAction::ProjectCreate | ChangeAction::ProjectDelete => {

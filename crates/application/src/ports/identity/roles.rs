@@ -31,8 +31,8 @@ pub enum Subject {
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct RoleBinding {
     pub subject: Subject,
-    /// The role. On the platform, any role except `viewer`, `editor` and `admin` is allowed. Elsewhere, any role except
-    /// `platform-admin` is allowed.
+    /// The role. `platform-admin` is allowed only on the platform, the other built-in roles only in projects and
+    /// organisations. Custom roles are allowed in every scope.
     pub role: RoleName,
     pub scope: RoleScope,
     /// The environments that the role applies to; `None` means all.

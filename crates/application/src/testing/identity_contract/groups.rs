@@ -37,7 +37,7 @@ async fn check_nesting(stores: &Stores) {
     assert_eq!(refusal(stores.groups.put(&group("too-deep", Some(&deepest))).await), "nesting");
     assert_eq!(refusal(stores.groups.put(&group("d1", Some("d3"))).await), "nesting", "a cycle");
     assert_eq!(refusal(stores.groups.put(&group("d2", Some("d2"))).await), "nesting", "its own parent");
-    // The depth of subgroups counts, too, when a group is moved.
+    // A move is also refused if it would nest one of the subgroups too deeply.
     stores.group("above", None).await;
     assert_eq!(refusal(stores.groups.put(&group("d1", Some("above"))).await), "nesting");
     assert_eq!(stores.groups.list(None, 100).await.expect("a page").len(), 9);

@@ -125,7 +125,7 @@ async fn check_concurrent_sign_ins_stay_within_the_limit(stores: &Stores) {
     assert_eq!(ids(stores, 20).await.len(), 3, "concurrent sign-ins stay within the limit");
 }
 
-/// A session `name` of `ada`, opened with the stored password hash `password`.
+/// A session `name` for the user `ada`, whose sign-in was checked against the hash of `password`.
 fn session_with(name: &str, password: &str, second_factor: bool) -> NewSession {
     let credentials = PresentedCredentials { password: Some(hash(password)), second_factor };
     NewSession { credentials, ..new_session(name, "ada", 0) }

@@ -51,7 +51,8 @@ impl PromotedLayer<'_> {
         if is_deleted && prefer == Some(MergeSide::Ours) {
             return Ok(None);
         }
-        // If the target has no layer, it gets the whole content of the source's layer.
+        // If the target has no layer, merge without a common ancestor, so that the target gets the source's whole
+        // layer.
         let base = base.filter(|_| ours.is_some());
         let Some((mode, content)) = self.merged(base.as_ref(), &theirs, ours.as_ref(), prefer, conflicts)?
         else {
@@ -123,8 +124,8 @@ impl PromotedLayer<'_> {
         }
     }
 
-    /// Whether the source deleted and recreated the config since `base`. If so, the target's deletion is assumed to
-    /// mirror the source's deletion.
+    /// Whether the source deleted and recreated the config since `base`. If so, a deletion in the target is not a
+    /// conflict: the target is assumed to have followed the source's deletion.
     async fn was_recreated(&self, base: Option<&ConfigRevision>) -> Result<bool, Error> {
         let (Some(base), Some(source)) = (base, self.view.state.config(&self.from)) else { return Ok(false) };
         let mut before = source.version;

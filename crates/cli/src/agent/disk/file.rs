@@ -57,7 +57,8 @@ impl Drop for NewFile {
 pub fn write(path: &Path, content: &[u8], attributes: Attributes) -> io::Result<()> {
     let create = || File::options().write(true).create_new(true).mode(0o600).open(path);
     let mut file = match create() {
-        // The file was left behind by a killed agent, or is a link created by another user.
+        // The path is taken, by a file that a killed agent left behind or by a link that another user created. Remove
+        // it instead of writing to it.
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             absent(fs::remove_file(path))?;
             create()?

@@ -37,7 +37,7 @@ impl Decision<'_> {
         Err(Rejection::QuotaExceeded { project, limit, max, used })
     }
 
-    /// As with [`Self::rotate_api_key`], the principal needs all rights of the key.
+    /// To revoke a key, the principal must have all rights that the key has, as for [`Self::rotate_api_key`].
     pub(super) fn revoke_api_key(&self, key: &KeyRef) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
         if let Some(name) = &key.project {

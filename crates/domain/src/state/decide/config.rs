@@ -79,8 +79,8 @@ impl Decision<'_> {
             BindingChange::Inherit => (None, environment.base().is_some()),
         };
         let schema = self.state.effective_schema(id, binding.as_ref())?;
-        // Another request may be blocking config changes in the project. The block applies even to an environment that
-        // neither has nor is a base, because that request may turn the environment into a base.
+        // Another request may be blocking config changes in the project. The block applies even if this environment has
+        // no base and is not a base itself, because that request may be about to make it a base.
         self.not_held(&id.project)?;
         let near = if self.is_layered(environment) {
             self.near_schemas(id, binding.as_ref())?
@@ -143,7 +143,7 @@ impl Decision<'_> {
 
     fn deletion(&self, id: &ConfigId, expected: Precondition, message: &Message) -> Result<Event, Rejection> {
         let current = self.state.config(id);
-        // Deleting a layer that hides a config makes the config visible again.
+        // Deleting a layer that hides a config makes the config visible again, so it needs the permission to write.
         let hides = current.is_some_and(|layer| layer.mode == LayerMode::Hide);
         let permission = if hides { Permission::DocumentWrite } else { Permission::DocumentDelete };
         self.require(permission, Resource::Config(id))?;

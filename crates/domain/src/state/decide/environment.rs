@@ -31,8 +31,8 @@ impl Decision<'_> {
     }
 
     /// Changing the base, or making an abstract environment non-abstract, changes the effective documents of the
-    /// environment and of the environments above it. The change must have been checked, and nothing in the tree may
-    /// have changed since.
+    /// environment and of the environments above it. So the proposer must have validated these documents, and nothing
+    /// in the tree of bases may have changed since.
     pub(super) fn define_environment(&self, new: &EnvironmentDefinition) -> Result<Vec<Event>, Rejection> {
         let EnvironmentDefinition { id, expected, base, is_abstract, description } = new;
         let (version, before) = if expected.0 == 0 {
@@ -74,8 +74,8 @@ impl Decision<'_> {
             let needing = self.state.needs_base(id);
             return needing.map_or(Ok(()), |layer| Err(Rejection::BaseRequired(layer.clone())));
         };
-        // An API key that may read the whole project may also read an abstract base, even if its scope does not name
-        // the base.
+        // An API key can normally read an abstract environment only if its scope names it. For choosing a base, the
+        // permission to read the whole project is enough, so try that first.
         let all = self.require(Permission::DocumentRead, Resource::Project(&id.project));
         all.or_else(|_| self.require(Permission::DocumentRead, Resource::Configs(&base, "")))?;
         self.state.environment(&base).ok_or_else(|| Rejection::BaseUnknown(base.clone()))?;

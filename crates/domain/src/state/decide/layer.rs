@@ -25,8 +25,8 @@ impl Decision<'_> {
         }
     }
 
-    /// Rejects a checked change if the environment gained or lost its base after the check. This is needed because in
-    /// an environment without a base, no other rule detects that the check is outdated.
+    /// Rejects a checked change if the environment gained or lost its base after the check. [`Self::near_schemas`] also
+    /// detects this, but it runs only for layered environments, so it can miss an environment that has lost its base.
     pub(super) fn has_same_base(&self, environment: &Environment, id: &ConfigId) -> Result<(), Rejection> {
         match self.checked {
             Some(checked) if environment.linked() > checked => Err(Rejection::LayersChanged(id.clone())),
@@ -46,9 +46,9 @@ impl Decision<'_> {
         environment.base().map(|_| ()).ok_or_else(|| Rejection::BaseRequired(id.clone()))
     }
 
-    /// Rejects a write that would hide a config that the base does not have. Transactions skip this rule, because they
-    /// may create that config. A write that copies an existing layer skips it too, because the config may have been
-    /// deleted from the base after that layer was written.
+    /// Rejects a write that would hide a config that the base does not have. Transactions skip this rule, because the
+    /// same transaction may create the config in the base. Writes that copy a layer, such as rollbacks, skip it too:
+    /// the base may have lost the config since the original layer was written.
     pub(super) fn has_something_to_hide(&self, id: &ConfigId) -> Result<(), Rejection> {
         let environment = self.state.environment(&id.environment_id());
         let Some(base) = environment.and_then(Environment::base) else { return Ok(()) };

@@ -106,9 +106,9 @@ impl Decision<'_> {
         Ok(if replaced { Vec::new() } else { vec![Event::AuditAnchored { anchor }] })
     }
 
-    /// Decides [`Command::Recover`]. Also activates the format version that this command requires, because the log now
-    /// contains the command. This is safe: a recovered cluster has one member, which supports that version, and nodes
-    /// with an older release cannot join.
+    /// Decides [`Command::Recover`]. Also activates the format version that this command requires, because older
+    /// releases cannot decode a log that contains the command. This is safe: a recovered cluster has one member, which
+    /// supports that version, and nodes with an older release cannot join.
     fn recover(&self) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let Some(cluster_id) = self.state.header.cluster_id.clone() else { return Ok(Vec::new()) };

@@ -213,8 +213,8 @@ fn writes_above_the_history_quota_are_refused() {
     accept(&mut state, put_text("a", "1", Precondition::Present));
     let full = exceeded(Limit::HistoryBytes, HISTORY_ROW_BYTES + 5, HISTORY_ROW_BYTES + 5);
     assert_eq!(reject(&mut state, put_text("a", "2", Precondition::Present)), full);
-    // Above the history quota, even a write that adds no history is rejected. Otherwise repeated creates and deletes
-    // could grow the history without limit.
+    // Above the history quota, even a creation is rejected, although it adds no history. Deletions are always accepted,
+    // so repeated creates and deletes could otherwise grow the history without limit.
     accept(&mut state, put_text("b", "1", Precondition::Absent));
     accept(&mut state, delete(&id("b")));
     let over = exceeded(Limit::HistoryBytes, HISTORY_ROW_BYTES + 5, 3 * HISTORY_ROW_BYTES + 6);

@@ -256,8 +256,8 @@ impl CommandRecipe {
         }
     }
 
-    /// Usually gives `top` the base `prod`, and other environments the base `default`. Sometimes uses `top`, or no
-    /// base.
+    /// Usually gives `top` the base `prod`, and other environments the base `default`. Sometimes sets `top` as the
+    /// base, or sets no base.
     fn define_environment(&self, state: &State, id: crate::EnvironmentId) -> Command {
         let base = ["default", "prod", "top"].map(|name| environment("p0", name).name);
         let [default, prod, top] = base;
@@ -273,7 +273,7 @@ impl CommandRecipe {
         Command::DefineEnvironment(EnvironmentDefinition { id, expected, base, is_abstract, description })
     }
 
-    /// The command as a use case proposes it: a change to a layered environment carries the revision of its check.
+    /// Wraps a change to a layered environment in `Command::Layered` with the checked revision, as use cases do.
     fn checked(&self, state: &State, command: Command) -> Command {
         let is_layered = match &command {
             Command::DefineEnvironment(_) => true,

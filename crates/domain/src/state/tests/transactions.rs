@@ -96,7 +96,8 @@ fn a_retry_changes_nothing_and_gets_the_stored_receipt() {
     let rejection = Rejection::IdempotencyKeyReused;
     assert_eq!(other, Outcome::Rejected { revision: state.revision(), rejection });
     assert_eq!(rows(&state), before);
-    // A day later, the receipt has expired, so the retry is a new request. The day counts from the recorded time, 1000.
+    // The first request was recorded at time 1000, because recorded times never decrease. A day after that, its receipt
+    // has expired, so the retry is a new request.
     let late = state.apply(&keyed(request(), "k", "other", 1000 + RECEIPT_LIFETIME_MS)).outcome;
     assert!(matches!(late, Outcome::Accepted { .. }));
 }

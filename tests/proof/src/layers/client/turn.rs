@@ -37,12 +37,12 @@ struct Race {
 }
 
 const RACES: [Race; 4] = [
-    // `prod` has the member in its own layer and in the layer of its base.
+    // `prod` gets the member from its own layer and from its base, `staging`. Each change removes one source.
     Race {
         complete: ["staging", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("staging")],
     },
-    // `prod` has the member in its own layer and in the layer of `common`, two levels below.
+    // The same, but the second source is `common`, two levels below `prod`.
     Race {
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Drop("common")],
@@ -52,7 +52,8 @@ const RACES: [Race; 4] = [
         complete: ["common", "prod", "moving"],
         changes: [LayerChange::Drop("prod"), LayerChange::Hide("staging")],
     },
-    // `moving` has the member in its own layer and in the layer of `prod`, but not in the layer of `common`.
+    // `moving` gets the member from its own layer and from its base, `prod`. One change removes it from the
+    // layer. The other changes the base to `common`, which lacks the member.
     Race {
         complete: ["staging", "prod", "moving"],
         changes: [LayerChange::Drop("moving"), LayerChange::Move("common")],

@@ -150,7 +150,8 @@ async fn refresh(
     let (token, browser) = match (body.refresh_token, cookie::get(&head.headers, cookie::REFRESH)) {
         (Some(token), _) => (token.into(), false),
         (None, Some(token)) => {
-            // The page may have lost its CSRF token, so check the origin that the browser reports instead.
+            // Do not require the CSRF token: a reloaded page may have lost it. Check the origin that the browser
+            // reports instead.
             head.check_origin(false)?;
             (token.to_owned().into(), true)
         }
@@ -196,7 +197,8 @@ async fn logout(
     };
     match out {
         Ok(()) => Ok(signed_out(Reply::empty(StatusCode::NO_CONTENT).done())),
-        // Keep the cookies: another site must not sign a user out, and a rate-limited sign-out revoked nothing.
+        // Keep the cookies. After a CSRF failure, deleting them would let another site sign the user out. After a rate
+        // limit, the session is still valid.
         Err(problem) if matches!(problem.code(), Code::CsrfFailed | Code::RateLimited) => Err(problem),
         Err(problem) if refresh.is_some() => Ok(signed_out(problem.into_response())),
         Err(problem) => Err(problem),

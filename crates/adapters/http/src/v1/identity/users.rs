@@ -124,8 +124,8 @@ async fn deactivate_user(
 
 /// List the API keys that a user created
 ///
-/// In all projects, including keys created by the user's keys. All stay valid when the user is deactivated. Only keys
-/// that the caller may read are listed; `more` counts the others.
+/// Covers all projects, and keys created through other keys. Deactivating the user does not revoke them. Only keys that
+/// the caller may read are listed; `more` counts the others.
 #[utoipa::path(get, path = "/api/v1/users/{user}/api-keys", tag = "users", params(UserPath),
     responses((status = 200, description = "The API keys", body = UserApiKeysBody), ReadRefusals))]
 async fn list_user_api_keys(

@@ -15,7 +15,8 @@ use tokio::time::{Instant, sleep};
 
 /// The interval between checks.
 const INTERVAL: Duration = Duration::from_millis(500);
-/// Time limit of one attempt. A membership request waits longer than this for a running change.
+/// Time limit of one attempt. Shorter than `TURN_TIMEOUT`, so that a membership request can wait for the attempt to end
+/// instead of failing as busy.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Minimum time between two log lines about failed attempts.
 const LOG_INTERVAL: Duration = Duration::from_mins(1);

@@ -14,7 +14,7 @@ use std::sync::Arc;
 const SEGMENTS: TableDefinition<'_, u32, (u8, u64, u64)> = TableDefinition::new("segments");
 /// Blocks are buffered up to this size, in bytes, before they are written.
 const BUFFER_BYTES: usize = 256 * 1024;
-/// A segment is compacted only if compaction frees at least 1/N of a full segment, where N is this number.
+/// A segment is compacted only if that frees at least `full_bytes / UNUSED_FRACTION_MIN` bytes.
 const UNUSED_FRACTION_MIN: u64 = 64;
 
 #[derive(Clone)]

@@ -55,7 +55,8 @@ impl EngineView for DiskView {
         visit: Visit<'_>,
     ) -> io::Result<()> {
         let Some(index) = self.tables.get(&table) else { return Ok(()) };
-        // The block with the last rows of the range may end after the range.
+        // A block is indexed by its last key, so a block indexed after the range may still contain rows of the range.
+        // Extend the scan to that block.
         let last_block = match (table.layout(), range.1) {
             (RowLayout::Packed, Bound::Included(end) | Bound::Excluded(end)) => {
                 index.range(end..).map_err(other)?.next().transpose().map_err(other)?

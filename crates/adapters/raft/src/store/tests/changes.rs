@@ -81,7 +81,7 @@ fn changes_that_left_the_ring_are_read_from_disk() {
     assert_eq!(read(&store, 2), Some(expected(2, count)));
 }
 
-/// The revisions after 22 are lost. A watch may have seen them.
+/// A recovery loses the revisions after 22. A watch may already have seen them, so it must start over.
 #[test]
 fn no_watch_resumes_across_a_recovery() {
     let dir = tempfile::tempdir().expect("a folder");

@@ -25,7 +25,7 @@ fn with_puts(dir: &Path, puts: usize, text: &str) -> Store {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
-    /// The receiver applies `meanwhile` after it has reported its revision.
+    /// `meanwhile` holds the commands that the receiver applies between reporting its revision and getting the delta.
     #[test]
     fn a_delta_equals_the_log(
         before in prop::collection::vec(command(), 0..120),
@@ -59,7 +59,7 @@ fn a_delta_is_small_and_needs_the_history_before_it() {
         assert!(error.ends_with("after revision 497, which this node does not have"), "{error}");
         assert_eq!(receiver.state_hash().expect("reads"), before);
     }
-    // The revision jumps, so the changes after the start are no longer retained.
+    // `Recover` skips many revisions. `start` is then too old for a delta: the sender retains only recent changes.
     sender.apply(items(&[Command::Recover], 503)).expect("applies");
     sender.checkpoint().expect("writes");
     assert!(!start.is_possible(&*sender.engine.view().expect("a view")).expect("reads"));

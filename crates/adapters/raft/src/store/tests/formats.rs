@@ -63,8 +63,8 @@ fn deltas_keep_their_format() {
     compare("delta-2.bin", &std::fs::read(&file).expect("readable"));
 }
 
-/// The golden data folder is only read, not compared, because its bytes depend on the redb and zstd releases. The
-/// fixture is compressed.
+/// The test only reads the golden data folders. It does not compare them byte by byte with a new folder, because the
+/// bytes depend on the redb and zstd releases. The fixture is compressed.
 #[test]
 fn data_folders_of_every_format_are_read() {
     let dir = tempfile::tempdir().expect("a folder");

@@ -109,7 +109,7 @@ fn increments_give_the_state_at_every_revision_and_time() {
     let increments = [(3, 9), (8, 14), (15, 20)];
     let newest = history.restored(RestoreTarget::Newest, &increments).expect("restored");
     assert!(newest == history.at(20).1, "the newest state");
-    // The entries 5 and 6 were refused.
+    // The entries 5 and 6 were refused and changed nothing, so the increments may omit them.
     let newest = history.restored(RestoreTarget::Newest, &[(3, 4), (7, 20)]).expect("restored");
     assert!(newest == history.at(20).1, "without refused entries");
     // The times are equal to the indexes of the log.
