@@ -43,7 +43,9 @@ impl Number {
         let (mantissa, power) = rest.split_once(['e', 'E']).unwrap_or((rest, "0"));
         let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
         let power: i64 = power.parse().map_err(|_| OutOfBounds)?;
-        if whole.len() + fraction.len() > NUMBER_DIGITS_MAX || power.abs() > NUMBER_EXPONENT_MAX {
+        if whole.len() + fraction.len() > NUMBER_DIGITS_MAX
+            || power.unsigned_abs() > NUMBER_EXPONENT_MAX.unsigned_abs()
+        {
             return Err(OutOfBounds);
         }
         let all = format!("{whole}{fraction}");
@@ -225,7 +227,10 @@ mod tests {
         assert_eq!(read("3.0").as_count(), Some(3));
         assert_eq!(read("1e30").as_count(), Some(u64::MAX));
         assert_eq!(read("-1").as_count(), None);
-        for text in ["1e1001", "1e-1001", "1e99999999999999999999", "0e5000", &"1".repeat(1001)] {
+        let smallest_exponent = format!("1e{}", i64::MIN);
+        for text in
+            ["1e1001", "1e-1001", &smallest_exponent, "1e99999999999999999999", "0e5000", &"1".repeat(1001)]
+        {
             assert_eq!(Number::read(text), Err(OutOfBounds), "{text:.20}");
         }
         read(&"1".repeat(1000));
