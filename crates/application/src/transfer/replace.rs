@@ -6,8 +6,12 @@ use crate::ports::{Freshness, View};
 use crate::transactions::is_conflict;
 use crate::{EffectAction, Error, ResourceKind, Step, Transact};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
-use domain::{Config, ConfigKey, Environment, EnvironmentId, EnvironmentName, Precondition, SchemaId};
+use domain::{
+    Config, ConfigKey, Environment, EnvironmentId, EnvironmentName, Precondition, Schema, SchemaId,
+    SchemaName,
+};
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
 
 impl Import {
@@ -19,6 +23,7 @@ impl Import {
         if let Some(only) = self.scope.clone() {
             return self.delete_configs(&[EnvironmentId { project, name: only }]).await;
         }
+        let schemas = self.schemas_to_delete(&view)?;
         let roots = view.state.environments(&project).filter(|environment| environment.base().is_none());
         for tree in roots.map(|root| view.state.subtree(&root.id)).collect::<Vec<_>>() {
             self.delete_configs(&tree).await?;
@@ -41,8 +46,7 @@ impl Import {
             }
             self.report.environments.deleted += 1;
         }
-        let schemas = view.state.schemas(&project).map(|schema| schema.id.clone());
-        for id in schemas.filter(|id| !self.mentions(&id.name)).collect::<Vec<SchemaId>>() {
+        for id in schemas {
             if self.ctx.dry_run {
                 self.report.effect(
                     EffectAction::Delete,
@@ -56,6 +60,38 @@ impl Import {
             self.report.schemas.deleted += 1;
         }
         Ok(())
+    }
+
+    /// The schemas that are missing from the file, each before the schemas that it refers to. Fails if a schema that
+    /// stays refers to one of them.
+    fn schemas_to_delete(&self, view: &View) -> Result<Vec<SchemaId>, Error> {
+        let schemas = || view.state.schemas(&self.project);
+        let missing = schemas().filter(|schema| !self.mentions(&schema.id.name));
+        let mut missing: BTreeMap<&SchemaName, &Schema> =
+            missing.map(|schema| (&schema.id.name, schema)).collect();
+        // For each schema, the number of schemas that refer to it and are not in `order` yet.
+        let mut referrers: BTreeMap<&SchemaName, usize> = BTreeMap::new();
+        for name in schemas().flat_map(|schema| &schema.uses) {
+            *referrers.entry(name).or_default() += 1;
+        }
+        let mut unused: VecDeque<&SchemaName> =
+            missing.keys().copied().filter(|name| !referrers.contains_key(name)).collect();
+        let mut order = Vec::new();
+        while let Some(name) = unused.pop_front() {
+            let Some(schema) = missing.remove(name) else { continue };
+            order.push(schema.id.clone());
+            for name in &schema.uses {
+                if *referrers.entry(name).and_modify(|count| *count -= 1).or_default() == 0 {
+                    unused.push_back(name);
+                }
+            }
+        }
+        let Some(used) = missing.values().next() else { return Ok(order) };
+        let message = format!(
+            "schema {} is not in the file, but a version of another schema refers to it, so nothing is deleted",
+            used.id.name
+        );
+        Err(Error::Invalid { field: "mode", message })
     }
 
     async fn fresh(&self) -> Result<View, Error> {

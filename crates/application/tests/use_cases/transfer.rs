@@ -178,3 +178,41 @@ async fn a_duplicate_config_in_a_long_file_is_refused() {
     let lines: Vec<u64> = report.failures.iter().map(|failure| failure.line).collect();
     assert_eq!(lines, [21], "{report:?}");
 }
+
+const REFERS_TO_A: &str = "{\"$ref\":\"schema:a\"}";
+
+/// A world with a config and three schemas: `b` refers to `c`, and `c` refers to `a`.
+async fn with_references() -> World {
+    let world = World::new().await;
+    for (name, text) in [("a", "{}"), ("c", REFERS_TO_A), ("b", "{\"$ref\":\"schema:c\"}")] {
+        world.create_schema(name, text).await.expect("created");
+    }
+    world.put("key", "1").await;
+    world
+}
+
+#[tokio::test]
+async fn replace_deletes_schemas_that_refer_to_each_other() {
+    let world = with_references().await;
+    let report = import(&world, ImportMode::Replace, false, &[]).await;
+    assert_eq!((report.failed, report.schemas.deleted), (0, 3), "{:?}", report.failures);
+    assert_eq!(world.test.node.state().schemas(&project("p")).count(), 0);
+}
+
+#[tokio::test]
+async fn replace_deletes_nothing_if_a_schema_that_stays_needs_a_missing_one() {
+    let world = with_references().await;
+    let records = [ExportRecord::Schema(SchemaRecord {
+        name: schema("c").name,
+        version: SchemaVersion(1),
+        mode: SchemaMode::Strict,
+        schema: content(REFERS_TO_A),
+        newest: None,
+    })];
+    for dry_run in [true, false] {
+        let report = import(&world, ImportMode::Replace, dry_run, &records).await;
+        let errors: Vec<String> = report.failures.iter().map(|failure| failure.error.to_string()).collect();
+        assert!(matches!(&errors[..], [one] if one.contains("schema a is not in the file")), "{errors:?}");
+        assert!(world.test.node.state().config(&config("key")).is_some());
+    }
+}
