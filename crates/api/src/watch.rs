@@ -97,6 +97,12 @@ pub enum WatchEvent {
     Reset(WatchReset),
 }
 
+/// Tells whether a `reset` has items, without parsing them.
+#[derive(Deserialize)]
+struct ResetItems {
+    items: Option<serde::de::IgnoredAny>,
+}
+
 impl WatchEvent {
     /// Parses an event; `None` for an unknown event, which clients ignore. Two other events are parsed as bookmarks:
     /// `synced`, and a `reset` without items (`snapshot=many`).
@@ -107,6 +113,7 @@ impl WatchEvent {
             "bookmark" | "synced" => Self::Bookmark(serde_json::from_str(data)?),
             "reset" => match serde_json::from_str(data) {
                 Ok(reset) => Self::Reset(reset),
+                Err(error) if serde_json::from_str::<ResetItems>(data)?.items.is_some() => return Err(error),
                 Err(_) => Self::Bookmark(serde_json::from_str(data)?),
             },
             _ => return Ok(None),

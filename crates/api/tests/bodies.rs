@@ -220,3 +220,11 @@ fn documents_keep_their_text_and_secrets_are_not_printed() {
     let login = LoginBody { email: "e".to_owned(), password: "hunter2".into(), device: String::new() };
     assert!(!format!("{login:?}").contains("hunter2"));
 }
+
+#[test]
+fn a_reset_with_a_malformed_item_is_an_error() {
+    use guardian_api::{WatchBookmark, WatchEvent};
+    assert!(WatchEvent::parse("reset", r#"{"revision":7,"items":[{"key":1}]}"#).is_err());
+    let without_items = WatchEvent::parse("reset", r#"{"revision":7}"#).expect("valid");
+    assert_eq!(without_items, Some(WatchEvent::Bookmark(WatchBookmark { revision: 7 })));
+}
