@@ -98,7 +98,7 @@ fn fetch<T: DeserializeOwned>(
     name: fn(T) -> String,
 ) -> Vec<CompletionCandidate> {
     let items = || -> Option<List<T>> {
-        let target = Target::find(&typed_options(std::env::args())).ok()?;
+        let target = Target::find(&typed_options(std::env::args(), |name| std::env::var(name).ok())).ok()?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
         runtime.block_on(call(&target).ok()?.timeout(TIMEOUT).json()).ok()
     };
@@ -107,8 +107,8 @@ fn fetch<T: DeserializeOwned>(
 }
 
 /// Parses the common options from the command line being completed. The shell passes this line after `--`.
-fn typed_options(words: impl Iterator<Item = String>) -> Options {
-    let mut options = Options::default();
+fn typed_options(words: impl Iterator<Item = String>, variable: impl Fn(&str) -> Option<String>) -> Options {
+    let (mut options, mut servers) = (Options::default(), None);
     let mut words = words.skip_while(|word| word != "--").skip(1);
     while let Some(word) = words.next() {
         let (name, value) = match word.split_once('=') {
@@ -120,14 +120,16 @@ fn typed_options(words: impl Iterator<Item = String>) -> Options {
             "-p" | "--project" => options.project = value(),
             "-e" | "--env" => options.environment = value(),
             "--context" => options.context = value(),
-            "--server" => options.server = value().into_iter().collect(),
+            "--server" => servers = value(),
             _ => {}
         }
     }
     // Fall back to environment variables. clap normally does this, but it does not parse the line being completed.
-    options.project = options.project.or_else(|| std::env::var("GUARDIAN_PROJECT").ok());
-    options.environment = options.environment.or_else(|| std::env::var("GUARDIAN_ENVIRONMENT").ok());
-    options.context = options.context.or_else(|| std::env::var("GUARDIAN_CONTEXT").ok());
+    options.project = options.project.or_else(|| variable("GUARDIAN_PROJECT"));
+    options.environment = options.environment.or_else(|| variable("GUARDIAN_ENVIRONMENT"));
+    options.context = options.context.or_else(|| variable("GUARDIAN_CONTEXT"));
+    let servers = servers.or_else(|| variable("GUARDIAN_SERVER"));
+    options.server = servers.iter().flat_map(|list| list.split(',')).map(str::to_owned).collect();
     options
 }
 
@@ -136,10 +138,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_options_on_the_typed_line_are_used() {
+    fn typed_options_override_environment_variables() {
         let line =
             ["guardian", "--", "guardian", "get", "-e", "prod", "--project=shop", "--context", "x", "we"];
-        let options = typed_options(line.map(str::to_owned).into_iter());
+        let options =
+            typed_options(line.map(str::to_owned).into_iter(), |_| Some("http://a,http://b".to_owned()));
+        assert_eq!(options.server, ["http://a", "http://b"]);
         assert_eq!(options.environment.as_deref(), Some("prod"));
         assert_eq!(options.project.as_deref(), Some("shop"));
         assert_eq!(options.context.as_deref(), Some("x"));
