@@ -18,7 +18,7 @@ use crate::network::NodeStatus;
 use crate::space::MEASURE_INTERVAL;
 use crate::type_config::{NodeId, Payload};
 use bytes::Bytes;
-use domain::{Actor, ClusterBootstrap, Command, NewApiKey, Proposal, RequestId, Timestamp};
+use domain::{Actor, ClusterBootstrap, Command, NewApiKey, Proposal, RequestId};
 use futures::TryFutureExt as _;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
@@ -225,8 +225,7 @@ fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> i
         }),
         actor: Actor::System,
         request_id: RequestId::parse("bootstrap").map_err(io::Error::other)?,
-        // The bootstrap bypasses `propose_here`, which adds the leader's timestamp. So it is applied with the time 0.
-        at: Timestamp(0),
+        at: shared.clock.now(),
         idempotency: None,
         user_rights: None,
         provenance: domain::Provenance::default(),
