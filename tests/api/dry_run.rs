@@ -59,6 +59,7 @@ async fn a_dry_run_makes_all_checks() {
 #[tokio::test]
 async fn every_kind_of_change_supports_dry_runs() {
     let project = project().await;
+    let before = project.client.get(&project.path("")).send().await.is(200);
     project.create_config("a", &json!(1)).await;
     let tried = |path: &str| project.path(&format!("{path}?dry_run=true"));
     let post = |path: &str, body: serde_json::Value| project.client.post(&tried(path)).json(&body).send();
@@ -87,6 +88,6 @@ async fn every_kind_of_change_supports_dry_runs() {
     let items = project.all(&project.configs("")).await;
     assert_eq!((items.len(), &items[0]["version"]), (1, &json!(1)));
     let read = project.client.get(&project.path("")).send().await.is(200);
-    assert_eq!(read.json()["revision"], read.json()["revision"]);
+    assert_eq!(read.json()["revision"], before.json()["revision"]);
     assert_ne!(read.json()["display_name"], "Other");
 }

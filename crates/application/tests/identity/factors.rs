@@ -177,7 +177,7 @@ async fn removing_a_second_factor_needs_a_long_password() {
     };
     let ctx = world.with_token(&signed).await.expect("valid");
     let error = world.identity().factors.remove(&ctx, &short.into()).await.expect_err("too short");
-    assert!(error.to_string().contains("change it first"), "{error}");
+    assert!(error.to_string().contains("change the password first"), "{error}");
     let change = ChangePassword { current: short.into(), new: PASSWORD.into() };
     world.identity().account.change_password(&ctx, change).await.expect("a longer password");
     let refreshed = world

@@ -62,7 +62,7 @@ async fn a_panic_returns_an_internal_error() {
     assert_eq!(server.get("/metrics").await.is(200).body, b"up 1\n");
     server.world.panics.store(true, Ordering::SeqCst);
     let problem = server.get("/metrics").await.is_problem(500, "internal");
-    assert!(!problem.to_string().contains("the test causes a panic"));
+    assert!(!problem.to_string().contains("the test asked for it"));
     server.get(PROJECT).await.is(200);
 }
 
