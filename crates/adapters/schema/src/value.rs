@@ -38,7 +38,8 @@ impl fmt::Display for JsonFault {
 impl Json {
     /// Parses a JSON text.
     pub(crate) fn read(text: &str) -> Result<Self, JsonFault> {
-        // `serde_json` checks grammar and nesting; the parser below relies on that check.
+        // The parser below needs valid JSON of limited depth. `serde_json` checks the grammar here. The depth was
+        // checked when the document was accepted.
         serde_json::from_str::<serde::de::IgnoredAny>(text)
             .map_err(|error| JsonFault::NotJson(error.to_string()))?;
         let mut reader = JsonReader { text, at: 0, path: Vec::new() };

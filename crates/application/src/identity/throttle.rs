@@ -48,7 +48,7 @@ const CHALLENGE: ThrottleRule = ThrottleRule {
     delay_max_ms: 10 * MINUTE_MS,
     window_ms: 10 * MINUTE_MS,
 };
-/// The rule for one user's second factor, across all challenges. With five attempts and then a delay that doubles up to
+/// The rule for one user's second factor, across all challenges. With six attempts and then a delay that doubles up to
 /// 15 minutes, guessing a six-digit code takes years.
 const FACTOR: ThrottleRule = ThrottleRule {
     free: 5,

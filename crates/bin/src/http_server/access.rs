@@ -7,7 +7,7 @@ use std::time::Duration;
 
 /// nginx's status for a client that disconnected before the response.
 const CLIENT_CLOSED_REQUEST: u16 = 499;
-/// Requests with this status or a higher one are always logged, unless the log is disabled.
+/// Requests with this status or a higher one are logged regardless of the sampling, except 503 `overloaded`.
 const ALWAYS_FROM: u16 = 500;
 /// The problem code with which an overloaded node refuses requests. Logging every refusal would add to the load.
 const REFUSED: &str = "overloaded";

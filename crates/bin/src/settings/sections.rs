@@ -217,7 +217,7 @@ pub struct LogSection {
     #[default = "info,openraft=error,chunked_wal=warn,raft_log=warn"]
     pub filter: String,
     /// Access log sampling: one line per this many requests. 0 disables the access log. With any other value, responses
-    /// with a status of 500 or higher are always logged. In `log.filter`, the access log is the module `access`.
+    /// with a status of 500 or higher are always logged, except most `overloaded`. Its module in `log.filter` is `access`.
     #[default = 1]
     #[schemars(range(max = 1_000_000))]
     pub access_every: u64,

@@ -66,8 +66,8 @@ pub enum PasswordFault {
     /// The password is in a list of common passwords.
     #[error("the password is common or easily guessed; combine several unrelated words")]
     Common,
-    /// The password consists mostly of a name: the user's, the service's or a project's.
-    #[error("the password is too similar to the user's name or address, the service name or a project name")]
+    /// The password consists mostly of a name: the user's or the service's.
+    #[error("the password is too similar to the user's name, the e-mail address or the service name")]
     Personal,
 }
 
@@ -87,7 +87,7 @@ impl PasswordFault {
 /// computation.
 pub trait PasswordRules: Send + Sync {
     /// Checks a new password. It must have `min` to `max` code points and must not be derived from `context`:
-    /// the user's address and name, and names of projects. The name of the service is always checked.
+    /// the user's address and name. The name of the service is always checked.
     fn acceptable(
         &self,
         password: &SecretString,
