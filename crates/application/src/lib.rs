@@ -75,9 +75,9 @@ pub use transactions::{
     TransactionResult, Transactions,
 };
 pub use transfer::{
-    ConfigRecord, Counts, EnvironmentRecord, Export, ExportHeader, ExportLine, ExportRecord, IMPORT_KEPT_MAX,
-    IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX, Import, ImportFailure,
-    ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
+    ConfigRecord, Counts, EnvironmentRecord, Export, ExportHeader, ExportLine, ExportRecord,
+    IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
+    Import, ImportFailure, ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
 };
 pub use watch::{ActiveWatch, OpenWatch, WatchPart, Watches};
 

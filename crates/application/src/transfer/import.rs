@@ -27,7 +27,7 @@ pub const IMPORT_PLANNED_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Maximum number of schema versions in one import.
 pub const IMPORT_SCHEMA_VERSIONS_MAX: usize = 100_000;
 /// Maximum number of configs in an import with the mode `Replace`.
-pub const IMPORT_KEPT_MAX: usize = 200_000;
+pub const IMPORT_RETAINED_MAX: usize = 200_000;
 /// The overhead of a record on top of its document, in bytes.
 const RECORD_BYTES: usize = 512;
 
@@ -315,8 +315,9 @@ impl Import {
         if self.mode != ImportMode::Replace {
             return Ok(());
         }
-        if self.configs_to_keep.len() >= IMPORT_KEPT_MAX {
-            let message = format!("mode replace allows at most {IMPORT_KEPT_MAX} configs; use mode merge");
+        if self.configs_to_keep.len() >= IMPORT_RETAINED_MAX {
+            let message =
+                format!("mode replace allows at most {IMPORT_RETAINED_MAX} configs; use mode merge");
             return Err(Error::Invalid { field: "config", message });
         }
         self.configs_to_keep.insert(id.clone());

@@ -14,8 +14,8 @@ mod trial;
 
 pub use export::{Export, ExportLine};
 pub use import::{
-    IMPORT_KEPT_MAX, IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX, Import,
-    ImportMode, ImportRequest,
+    IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
+    Import, ImportMode, ImportRequest,
 };
 pub use report::{Counts, ImportFailure, ImportReport};
 

@@ -22,7 +22,7 @@ const FILES_BYTES: u64 = 2 * LOG_FILE_BYTES_MAX as u64;
 const SNAPSHOT_WAIT: Duration = Duration::from_secs(10);
 /// Maximum number of log entries that are kept for followers; fewer are kept if the snapshot interval is shorter. A
 /// follower that is further behind needs a snapshot file.
-const LOG_KEPT_ENTRIES: u64 = 100_000;
+const LOG_RETAINED_ENTRIES: u64 = 100_000;
 
 /// Starts the tasks that purge the log.
 pub(super) fn spawn(
@@ -38,7 +38,7 @@ pub(super) fn spawn(
 
 /// The number of log entries before the last snapshot that are retained for followers.
 pub(super) fn retained_entries(config: &NodeConfig) -> u64 {
-    LOG_KEPT_ENTRIES.min(config.snapshot_every_entries)
+    LOG_RETAINED_ENTRIES.min(config.snapshot_every_entries)
 }
 
 /// Purges the log after each snapshot, but keeps the last `retained` entries that the snapshot covers.

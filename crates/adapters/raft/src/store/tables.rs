@@ -18,8 +18,8 @@ use std::io;
 use std::ops::{Bound, Range};
 
 /// Number of revisions for which changes are retained. A watcher that is further behind starts with a reset.
-pub(super) const CHANGES_KEPT_REVISIONS: u64 = 1_000_000;
-const _: () = assert!(CHANGES_KEPT_REVISIONS < RESTORED_REVISIONS_SKIPPED);
+pub(super) const CHANGES_RETAINED_REVISIONS: u64 = 1_000_000;
+const _: () = assert!(CHANGES_RETAINED_REVISIONS < RESTORED_REVISIONS_SKIPPED);
 
 /// The one key of the marker table.
 const MARKER_KEY: &[u8] = b"applied";
@@ -107,7 +107,7 @@ pub(super) fn audit_records(view: &dyn EngineView) -> io::Result<Vec<String>> {
 
 /// The first revision whose changes are retained for resumed watches. `newest` is the newest revision.
 pub(super) fn changes_from(newest: Revision) -> Revision {
-    Revision(newest.0.saturating_sub(CHANGES_KEPT_REVISIONS))
+    Revision(newest.0.saturating_sub(CHANGES_RETAINED_REVISIONS))
 }
 
 /// The batch that a checkpoint of `published` writes. The rows of each table are written in order, so that

@@ -189,7 +189,7 @@ fn changes_are_deleted_after_the_retained_number_of_revisions() {
         store.checkpoint().expect("writes");
         // Skips so many revisions that only the changes from version 5 on are retained.
         let mut header = store.published().state.header().clone();
-        header.revision = Revision(7 + tables::CHANGES_KEPT_REVISIONS);
+        header.revision = Revision(7 + tables::CHANGES_RETAINED_REVISIONS);
         let row = crate::codec::row::encode(&domain::Row::Header(header)).expect("encodes");
         let change = (Table::State, domain::RowKey::Header.to_bytes(), Some(row));
         store.engine.commit(&Batch { changes: vec![change] }).expect("writes");
@@ -198,7 +198,7 @@ fn changes_are_deleted_after_the_retained_number_of_revisions() {
     assert_eq!(read(&store, 5), None);
     assert_eq!(read(&store, 6), Some(expected(6, 9)));
     assert_eq!(keys(&store, Table::Changes).len(), 9);
-    let next = 8 + tables::CHANGES_KEPT_REVISIONS;
+    let next = 8 + tables::CHANGES_RETAINED_REVISIONS;
     store.apply(items(&[put(2, "1", Precondition::Absent)], 12)).expect("applies");
     store.checkpoint().expect("writes");
     let kept: Vec<_> = [8, 9, 10, 11, next]
