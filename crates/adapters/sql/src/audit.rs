@@ -152,10 +152,10 @@ impl AuditLog for Database {
             return Ok(0);
         }
         let forget = "DELETE FROM audit WHERE number <= $1";
-        let forgotten = transaction.execute(forget, &values![int(through.number)]).await?;
+        let pruned = transaction.execute(forget, &values![int(through.number)]).await?;
         let update = "UPDATE audit_chain SET pruned_number = $1, pruned_head = $2 WHERE id = 1";
         transaction.execute(update, &place).await?;
         transaction.commit().await?;
-        Ok(forgotten)
+        Ok(pruned)
     }
 }

@@ -176,8 +176,8 @@ impl SessionStore for Database {
 
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError> {
         let mut transaction = self.begin().await?;
-        let forgotten = transaction.execute(PRUNE, &values![before, limit]).await?;
+        let pruned = transaction.execute(PRUNE, &values![before, limit]).await?;
         transaction.commit().await?;
-        Ok(forgotten)
+        Ok(pruned)
     }
 }

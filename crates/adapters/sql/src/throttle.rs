@@ -153,18 +153,18 @@ impl Database {
         }
     }
 
-    /// Ends a pending attempt. For the key given as `forgotten`, deletes all failures. For every other key, deletes the
+    /// Ends a pending attempt. For the key given as `reset`, deletes all failures. For every other key, deletes the
     /// attempt, and records a failure if `failed` is true.
     async fn end(
         &self,
         attempt: &ThrottledAttempt,
-        forgotten: Option<&str>,
+        reset: Option<&str>,
         failed: bool,
     ) -> Result<(), IdentityError> {
         let mut transaction = Database::begin(self).await?;
         for key in in_order(attempt).into_keys() {
             hold(&mut transaction, key, attempt.at).await?;
-            if Some(key) == forgotten {
+            if Some(key) == reset {
                 let forget = "DELETE FROM throttle_failures WHERE key = $1";
                 transaction.execute(forget, &values![key]).await?;
                 continue;
@@ -221,8 +221,8 @@ impl ThrottleStore for Database {
 
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError> {
         let mut transaction = Database::begin(self).await?;
-        let forgotten = transaction.execute(PRUNE, &values![before, limit]).await?;
+        let pruned = transaction.execute(PRUNE, &values![before, limit]).await?;
         transaction.commit().await?;
-        Ok(forgotten)
+        Ok(pruned)
     }
 }

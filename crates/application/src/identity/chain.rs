@@ -87,8 +87,8 @@ pub async fn verify_audit(
     let mut records = 0;
     loop {
         let page = log.chain(last.number + 1, VERIFY_BATCH_MAX).await?;
-        if page.forgotten.number > last.number {
-            last = page.forgotten;
+        if page.pruned.number > last.number {
+            last = page.pruned;
             if let Some(missing) = anchor.and_then(|anchor| missing(anchor, last)) {
                 return Ok(ChainVerification { records, first_bad: Some(missing), last });
             }
@@ -116,18 +116,18 @@ pub async fn verify_audit(
     }
 }
 
-/// Compares `forgotten`, the last pruned record, with the anchor. If more records were pruned than the anchor allows,
-/// returns the number of the first of them. If the head of `forgotten` differs from the anchor, returns its number.
-fn missing(anchor: &AuditAnchor, forgotten: ChainPosition) -> Option<u64> {
-    if forgotten.number > anchor.cut.number {
+/// Compares `pruned`, the last pruned record, with the anchor. If more records were pruned than the anchor allows,
+/// returns the number of the first of them. If the head of `pruned` differs from the anchor, returns its number.
+fn missing(anchor: &AuditAnchor, pruned: ChainPosition) -> Option<u64> {
+    if pruned.number > anchor.cut.number {
         return Some(anchor.cut.number + 1);
     }
-    (forgotten.number == anchor.cut.number && forgotten.head != anchor.cut.head).then_some(forgotten.number)
+    (pruned.number == anchor.cut.number && pruned.head != anchor.cut.head).then_some(pruned.number)
 }
 
 /// Whether the start and the end of the log agree with the anchor.
 pub(super) fn holds(anchor: &AuditAnchor, page: &ChainPage) -> bool {
-    let (cut, end) = (missing(anchor, page.forgotten), page.end);
+    let (cut, end) = (missing(anchor, page.pruned), page.end);
     cut.is_none() && (end == anchor.end || end.number > anchor.end.number)
 }
 

@@ -66,21 +66,21 @@ impl Pruner {
     /// nothing is left or its time limit is reached. Must be called about every minute.
     pub async fn prune(&self) -> Result<PruneCounts, Error> {
         Ok(PruneCounts {
-            sessions: self.forget(RecordKind::Sessions).await?,
-            attempts: self.forget(RecordKind::Attempts).await?,
-            key_uses: self.forget(RecordKind::KeyUses).await?,
-            records: self.forget_records().await?,
+            sessions: self.prune_kind(RecordKind::Sessions).await?,
+            attempts: self.prune_kind(RecordKind::Attempts).await?,
+            key_uses: self.prune_kind(RecordKind::KeyUses).await?,
+            records: self.prune_records().await?,
         })
     }
 
-    async fn forget(&self, kind: RecordKind) -> Result<u64, Error> {
+    async fn prune_kind(&self, kind: RecordKind) -> Result<u64, Error> {
         let until = Timestamp(self.core.env.clock.now().0 + PRUNE_TIME_MAX_MS);
-        let mut forgotten = 0;
+        let mut pruned = 0;
         loop {
             let batch = self.batch(kind).await?;
-            forgotten += batch;
+            pruned += batch;
             if batch < u64::from(PRUNE_BATCH_MAX) || self.core.env.clock.now() >= until {
-                return Ok(forgotten);
+                return Ok(pruned);
             }
         }
     }
@@ -99,7 +99,7 @@ impl Pruner {
 
     /// Anchors the audit log in the replicated state, and prunes expired records. The new start of the log is stored in
     /// the anchor first, and only then are the records before it pruned. Prunes nothing if the chain was altered.
-    async fn forget_records(&self) -> Result<u64, Error> {
+    async fn prune_records(&self) -> Result<u64, Error> {
         let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
         let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;
         // Ignore an anchor that is older than the audit retention period. It may belong to a database that was lost,
@@ -109,13 +109,13 @@ impl Pruner {
             return Ok(0);
         }
         let until = Timestamp(self.core.env.clock.now().0 + PRUNE_TIME_MAX_MS);
-        let mut forgotten = 0;
+        let mut pruned = 0;
         loop {
             let page = self.audit.chain(1, PRUNE_BATCH_MAX).await?;
             if anchor.is_some_and(|anchor| !holds(&anchor, &page)) {
                 return Err(Error::Internal(Box::new(AnchorMismatch)));
             }
-            let mut cut = page.forgotten;
+            let mut cut = page.pruned;
             for record in page.records.iter().take_while(|record| record.record.at < before) {
                 if !follows(cut, record) {
                     return Err(Error::Internal(Box::new(AnchorMismatch)));
@@ -125,12 +125,12 @@ impl Pruner {
             let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
             self.core.commit(&ctx, Command::AnchorAudit { cut, end: page.end }).await?;
             anchor = Some(AuditAnchor { cut, end: page.end, at: self.core.env.clock.now() });
-            if cut == page.forgotten {
-                return Ok(forgotten);
+            if cut == page.pruned {
+                return Ok(pruned);
             }
-            forgotten += self.audit.prune(cut).await?;
+            pruned += self.audit.prune(cut).await?;
             if page.records.len() < PRUNE_BATCH_MAX as usize || self.core.env.clock.now() >= until {
-                return Ok(forgotten);
+                return Ok(pruned);
             }
         }
     }

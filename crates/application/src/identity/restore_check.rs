@@ -42,7 +42,7 @@ pub async fn compare_with_backup(
 async fn has_record(audit: &dyn AuditLog, wanted: ChainPosition) -> Result<bool, IdentityError> {
     let page = audit.chain(wanted.number, 1).await?;
     let found = page.records.first().map(|found| ChainPosition { number: found.number, head: found.head });
-    Ok(page.forgotten.number > wanted.number || page.forgotten == wanted || found == Some(wanted))
+    Ok(page.pruned.number > wanted.number || page.pruned == wanted || found == Some(wanted))
 }
 
 async fn missing_users(state: &State, users: &dyn UserStore) -> Result<usize, IdentityError> {

@@ -19,7 +19,7 @@ struct Tables {
     changes: BTreeMap<ChangePosition, (ConfigId, Version)>,
     audit: BTreeMap<Revision, AuditEntry>,
     /// Changes up to this revision were pruned.
-    forgotten: Revision,
+    pruned: Revision,
     broken: bool,
 }
 
@@ -62,8 +62,8 @@ impl MemoryArchive {
 
     /// Prunes the change log up to this revision, so that watchers cannot resume from an earlier position. The config
     /// versions stay readable.
-    pub fn forget_changes(&self, up_to: Revision) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).forgotten = up_to;
+    pub fn prune_changes(&self, up_to: Revision) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).pruned = up_to;
     }
 
     /// Makes every later read fail, or succeed again.
@@ -101,7 +101,7 @@ impl Archive for MemoryArchive {
 
     fn config_changes(&self, wanted: &ChangeQuery<'_>) -> Result<Changes, ArchiveError> {
         self.read(|tables| {
-            if wanted.after < ChangePosition::end_of(tables.forgotten) {
+            if wanted.after < ChangePosition::end_of(tables.pruned) {
                 return Changes::Gone;
             }
             let mut selection = ChangeSelector::new(wanted);

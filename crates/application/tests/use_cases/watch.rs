@@ -125,7 +125,7 @@ async fn a_watch_behind_the_pruned_changes_is_reset() {
     let first = world.put("a", "1").await;
     let second = world.put("a", "2").await;
     let mut behind = open(&world, "", Some(first.0)).await;
-    world.test.node.archive().forget_changes(second);
+    world.test.node.archive().prune_changes(second);
     let expected =
         [format!("reset {second}"), "a=2".to_owned(), ".".to_owned(), format!("bookmark {second}")];
     assert_eq!(all(&mut behind).await, expected, "a watch that was open");

@@ -99,13 +99,13 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
         Event::ReceiptStored(NewReceipt { key, request, project }) => {
             let receipt = state.receipt(&committed.events);
             let (revision, at) = (committed.revision, committed.at);
-            state.forget_answer(key);
-            state.insert_answer(
+            state.remove_receipt(key);
+            state.insert_receipt(
                 *key,
                 StoredReceipt { request: *request, revision, at, receipt, project: project.clone() },
             );
         }
-        Event::ReceiptExpired { key } => state.forget_answer(key),
+        Event::ReceiptExpired { key } => state.remove_receipt(key),
         // The addresses of members are not part of the state, and an unchanged put changes nothing.
         Event::MemberUpdated { .. } | Event::ConfigUnchanged { .. } => {}
     }

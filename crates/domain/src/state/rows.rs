@@ -175,7 +175,7 @@ impl State {
                 self.retired_schemas.insert(id, version);
             }
             Row::ApiKey(key) => self.insert_api_key(key),
-            Row::Answer(key, answer) => self.insert_answer(key, answer),
+            Row::Answer(key, answer) => self.insert_receipt(key, answer),
             Row::RetiredMember(id, at) => {
                 self.retired_members.insert(id, at);
             }

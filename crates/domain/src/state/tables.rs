@@ -75,14 +75,14 @@ impl State {
         self.api_keys.insert(key.key.clone(), key);
     }
 
-    pub(super) fn insert_answer(&mut self, key: Digest, answer: StoredReceipt) {
+    pub(super) fn insert_receipt(&mut self, key: Digest, answer: StoredReceipt) {
         self.answers_by_age.insert(answer.revision, key);
         let own = self.answers_by_project.entry(answer.project.clone()).or_default();
         own.insert(answer.revision, key);
         self.answers.insert(key, answer);
     }
 
-    pub(super) fn forget_answer(&mut self, key: &Digest) {
+    pub(super) fn remove_receipt(&mut self, key: &Digest) {
         if let Some(answer) = self.answers.remove(key) {
             self.answers_by_age.remove(&answer.revision);
             if let Some(own) = self.answers_by_project.get_mut(&answer.project) {

@@ -45,8 +45,10 @@ pub(crate) struct Lines {
     until: Instant,
     /// Whether the client sent `Expect: 100-continue`.
     waits: bool,
-    /// Start time of the current [`PROGRESS_MAX`] period, and `bytes` at that time.
-    progress: (Instant, usize),
+    /// Start time of the current [`PROGRESS_MAX`] period.
+    period_start: Instant,
+    /// The value of `bytes` at `period_start`.
+    period_start_bytes: usize,
 }
 
 impl Lines {
@@ -100,12 +102,13 @@ impl Lines {
             return Err(problem.with("line", self.line + 1));
         }
         let now = Instant::now();
-        if self.bytes >= self.progress.1 + PROGRESS_BYTES_MIN {
-            self.progress = (now, self.bytes);
+        if self.bytes >= self.period_start_bytes + PROGRESS_BYTES_MIN {
+            self.period_start = now;
+            self.period_start_bytes = self.bytes;
         }
         // The progress deadline may have passed while the node processed earlier lines. That is not the client's fault,
         // so give it at least `PAUSE_MIN`.
-        let waited = (self.progress.0 + PROGRESS_MAX).max(now + PAUSE_MIN);
+        let waited = (self.period_start + PROGRESS_MAX).max(now + PAUSE_MIN);
         let limit = (now + PAUSE_MAX).min(waited).min(self.until);
         let chunk = timeout_at(limit, self.chunks.next()).await.map_err(|_elapsed| too_late())?;
         match chunk {
@@ -152,7 +155,8 @@ impl FromRequest<Api> for Lines {
             ended: false,
             until: Instant::now() + WHOLE_MAX,
             waits: parts.headers.contains_key(EXPECT),
-            progress: (Instant::now(), 0),
+            period_start: Instant::now(),
+            period_start_bytes: 0,
         })
     }
 }

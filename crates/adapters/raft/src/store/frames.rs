@@ -10,6 +10,7 @@ use domain::Digest;
 use std::fs::File;
 use std::io::{self, BufReader, Read, Write};
 use std::ops::Bound;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Approximate size of a frame, in bytes.
@@ -151,8 +152,8 @@ pub(super) struct FrameReader<R = File> {
     /// advance to skip the hashing. The reader then only checks the frame checksums, and that the file ends with this
     /// digest.
     pub(super) digest: Option<Digest>,
-    /// The offsets of the current frame and of the next one, in bytes.
-    offsets: (u64, u64),
+    /// The position of the current frame in the file, in bytes.
+    current: Range<u64>,
 }
 
 impl FrameReader {
@@ -169,8 +170,8 @@ impl FrameReader {
 impl<R: Read> FrameReader<R> {
     /// Reads the head of a file. `path` is used in error messages.
     pub(super) fn new(input: R, path: &Path, format: &'static Format) -> io::Result<(Self, Vec<u8>)> {
-        let (input, hasher, offsets) = (BufReader::new(input), RecordHasher::default(), (0, 8));
-        let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, offsets };
+        let (input, hasher) = (BufReader::new(input), RecordHasher::default());
+        let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, current: 0..8 };
         let mut magic = [0; 8];
         reader.read(&mut magic)?;
         if &magic != format.magic {
@@ -212,7 +213,7 @@ impl<R: Read> FrameReader<R> {
 
     /// The error for a damaged file, with the offset of the current frame.
     pub(super) fn damaged(&self, why: &str) -> io::Error {
-        damaged(self.format, &self.path, &format!("{why} (at byte {})", self.offsets.0))
+        damaged(self.format, &self.path, &format!("{why} (at byte {})", self.current.start))
     }
 
     fn read(&mut self, bytes: &mut [u8]) -> io::Result<()> {
@@ -224,7 +225,7 @@ impl<R: Read> FrameReader<R> {
 
     /// The next frame: its kind and its body.
     pub(super) fn frame(&mut self) -> io::Result<(u8, Vec<u8>)> {
-        self.offsets.0 = self.offsets.1;
+        self.current.start = self.current.end;
         let mut head = [0; 8];
         self.read(&mut head)?;
         let [l0, l1, l2, l3, c0, c1, c2, c3] = head;
@@ -237,7 +238,7 @@ impl<R: Read> FrameReader<R> {
         if crc32fast::hash(&body) != u32::from_le_bytes([c0, c1, c2, c3]) {
             return Err(self.damaged("a frame's checksum does not match"));
         }
-        self.offsets.1 += 8 + u64::from(length);
+        self.current.end += 8 + u64::from(length);
         let kind = body.remove(0);
         Ok((kind, body))
     }

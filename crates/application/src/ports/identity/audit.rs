@@ -63,7 +63,7 @@ pub type ChainPosition = AuditPosition;
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ChainPage {
     /// The last pruned record.
-    pub forgotten: ChainPosition,
+    pub pruned: ChainPosition,
     /// The last record.
     pub end: ChainPosition,
     /// The records, in order.

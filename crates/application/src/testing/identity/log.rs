@@ -43,10 +43,10 @@ async fn yield_now() {
 }
 
 impl Tables {
-    fn end(&mut self, attempt: &ThrottledAttempt, forgotten: Option<&str>, failed: bool) {
+    fn end(&mut self, attempt: &ThrottledAttempt, reset: Option<&str>, failed: bool) {
         for (key, _) in &attempt.keys {
             let failures = self.failures.entry(key.clone()).or_default();
-            if Some(key.as_str()) == forgotten {
+            if Some(key.as_str()) == reset {
                 failures.clear();
                 continue;
             }
@@ -249,7 +249,7 @@ impl AuditLog for MemoryIdentityStore {
         self.read(|tables| {
             let rest = tables.audit.iter().filter(|one| one.number >= from);
             let records = rest.take(limit as usize).cloned().collect();
-            ChainPage { forgotten: tables.forgotten, end: tables.end, records }
+            ChainPage { pruned: tables.pruned, end: tables.end, records }
         })
     }
 
@@ -257,7 +257,7 @@ impl AuditLog for MemoryIdentityStore {
         self.change(|tables| {
             let place = |one: &AuditRecord| ChainPosition { number: one.number, head: one.head };
             let Some(last) = tables.audit.iter().position(|one| place(one) == through) else { return Ok(0) };
-            tables.forgotten = through;
+            tables.pruned = through;
             tables.audit.drain(..=last);
             Ok(last as u64 + 1)
         })

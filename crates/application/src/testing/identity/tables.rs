@@ -76,7 +76,7 @@ pub(super) struct Tables {
     pub(super) failures: BTreeMap<String, Vec<Failure>>,
     pub(super) key_uses: BTreeMap<KeyRef, Timestamp>,
     pub(super) audit: Vec<AuditRecord>,
-    pub(super) forgotten: ChainPosition,
+    pub(super) pruned: ChainPosition,
     pub(super) end: ChainPosition,
     pub(super) projected: ProjectionProgress,
 }

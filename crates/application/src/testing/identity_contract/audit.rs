@@ -57,7 +57,7 @@ fn place(record: &AuditRecord) -> ChainPosition {
 async fn check_records_make_a_chain(stores: &Stores) {
     let begin = ChainPosition::default();
     let none = stores.audit.chain(1, 10).await.expect("the chain");
-    assert_eq!(none, ChainPage { forgotten: begin, end: begin, records: vec![] }, "the empty digest");
+    assert_eq!(none, ChainPage { pruned: begin, end: begin, records: vec![] }, "the empty digest");
     let written = [record("a", 1), of_revision(u64::from(u32::MAX) * 3, u32::MAX), record("c", 3)];
     stores.audit.append(&written).await.expect("written");
     stores.audit.append(&[]).await.expect("nothing to write");
@@ -66,7 +66,7 @@ async fn check_records_make_a_chain(stores: &Stores) {
     assert_eq!(records.iter().map(|one| one.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
     assert_eq!(records[..3].iter().map(|one| one.record.clone()).collect::<Vec<_>>(), written);
     let page = stores.audit.chain(3, 1).await.expect("the chain");
-    assert_eq!((page.forgotten, page.end, &page.records[..]), (begin, place(&records[3]), &records[2..3]));
+    assert_eq!((page.pruned, page.end, &page.records[..]), (begin, place(&records[3]), &records[2..3]));
     let after = stores.audit.chain(5, 1).await.expect("the chain");
     assert_eq!((after.end, after.records), (place(&records[3]), vec![]), "after the end");
 }
@@ -195,11 +195,11 @@ async fn check_pruning_keeps_the_chain(stores: &Stores) {
     assert_eq!(stores.audit.prune(place(&before[0])).await.expect("pruned"), 0, "the record was pruned");
     assert_eq!(stores.audit.prune(place(&before[1])).await.expect("pruned"), 1);
     let page = stores.audit.chain(1, 10).await.expect("the chain");
-    assert_eq!((page.forgotten, &page.records[..]), (place(&before[1]), &before[2..]));
+    assert_eq!((page.pruned, &page.records[..]), (place(&before[1]), &before[2..]));
     assert_eq!(whole(stores).await.len(), 3);
     assert_eq!(stores.audit.prune(place(&before[4])).await.expect("pruned"), 3);
     stores.audit.append(&[record("b", 70)]).await.expect("written");
     let after = whole(stores).await;
     assert_eq!(after[0].number, 6, "numbers continue");
-    assert_eq!(stores.audit.chain(6, 1).await.expect("the chain").forgotten, place(&before[4]));
+    assert_eq!(stores.audit.chain(6, 1).await.expect("the chain").pruned, place(&before[4]));
 }
