@@ -184,7 +184,7 @@ impl ActiveWatch {
     pub async fn idle(&mut self) -> Result<WatchPart, Error> {
         let part = self.ready().await?;
         Ok(part.unwrap_or(WatchPart::Bookmark(match &self.stage {
-            Stage::Following(place) => place.revision,
+            Stage::Following(position) => position.revision,
             Stage::Resetting(at, _) | Stage::ResetDone(at) => *at,
             Stage::ResetDue => Revision(0),
         })))
@@ -195,7 +195,9 @@ impl ActiveWatch {
     /// revision that it received.
     pub fn resume_point(&self) -> Option<Revision> {
         match &self.stage {
-            Stage::Following(place) if place.is_end() && self.pending.is_empty() => Some(place.revision),
+            Stage::Following(position) if position.is_end() && self.pending.is_empty() => {
+                Some(position.revision)
+            }
             _ => None,
         }
     }

@@ -35,7 +35,7 @@ pub(crate) struct Watchers {
 
 /// An encoded event.
 struct CachedEvent {
-    place: ChangePosition,
+    position: ChangePosition,
     last_of_revision: bool,
     /// The config of the event. One change to a base causes events in several environments, all at the same position.
     id: ConfigId,
@@ -116,7 +116,7 @@ impl Watchers {
     /// between revisions.
     pub(crate) fn text(&self, change: &ConfigChange) -> Result<Bytes, Problem> {
         let is_change = |cached: &&CachedEvent| {
-            cached.place == change.place
+            cached.position == change.position
                 && cached.last_of_revision == change.last_of_revision
                 && cached.id == change.config.id
         };
@@ -127,7 +127,7 @@ impl Watchers {
             }
         }
         let (event, data) = changed(&change.config)?;
-        let id = change.last_of_revision.then_some(change.place.revision.0);
+        let id = change.last_of_revision.then_some(change.position.revision.0);
         let text = event_text(event, id, &data);
         let mut texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
         texts.keep(change, &text);
@@ -139,7 +139,7 @@ impl EventCache {
     fn keep(&mut self, change: &ConfigChange, text: &Bytes) {
         self.bytes += text.len();
         self.newest.push_back(CachedEvent {
-            place: change.place,
+            position: change.position,
             last_of_revision: change.last_of_revision,
             id: change.config.id.clone(),
             text: text.clone(),

@@ -50,15 +50,15 @@ pub(crate) async fn layered_changes(
             Err(error) => return Err(error),
         };
         let revision = key.revision;
-        let index = match changes.last_mut().filter(|last| last.place.revision == revision) {
+        let index = match changes.last_mut().filter(|last| last.position.revision == revision) {
             Some(last) => {
                 last.last_of_revision = false;
-                last.place.index + 1
+                last.position.index + 1
             }
             None => 0,
         };
-        let place = ChangePosition { revision, index };
-        changes.push(ConfigChange { place, last_of_revision: true, config });
+        let position = ChangePosition { revision, index };
+        changes.push(ConfigChange { position, last_of_revision: true, config });
     }
     Ok(Changes::Retained { changes, up_to: ChangePosition::end_of(end) })
 }
@@ -76,7 +76,7 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
             for change in changes {
                 let id =
                     ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
-                found.entry(ChangeKey { revision: change.place.revision, id }).or_insert(change.config);
+                found.entry(ChangeKey { revision: change.position.revision, id }).or_insert(change.config);
             }
             // If the read stopped early, end the result at the revision that it reached. The loop reads the rest of
             // that revision.

@@ -59,7 +59,7 @@ impl ChangeQuery<'_> {
 #[derive(Clone, Debug)]
 pub struct ConfigChange {
     /// Its position in the change order.
-    pub place: ChangePosition,
+    pub position: ChangePosition,
     /// Whether it is the last change in its revision that matches the query.
     pub last_of_revision: bool,
     /// The version that the change created.
@@ -105,24 +105,25 @@ impl<'a> ChangeSelector<'a> {
     /// - Returns `false` once the selection is full.
     pub fn offer<E>(
         &mut self,
-        place: ChangePosition,
+        position: ChangePosition,
         id: &ConfigId,
         load: impl FnOnce() -> Result<Option<Arc<ConfigRevision>>, E>,
     ) -> Result<bool, E> {
-        if place.revision > self.wanted.through {
+        if position.revision > self.wanted.through {
             return Ok(false);
         }
         let full = self.picked.len() >= CHANGES_READ_MAX || self.bytes >= CHANGES_READ_BYTES_MAX;
         let enough = full || self.examined >= CHANGES_EXAMINED_MAX;
         // Stop here only at the start of a new revision. Within a revision, keep examining, to find out whether the
         // last selected change is the last match in that revision.
-        if enough && place.revision > self.at.revision {
+        if enough && position.revision > self.at.revision {
             self.cut = true;
             return Ok(false);
         }
         self.examined += 1;
         if self.wanted.cover(id) {
-            if let Some(before) = self.picked.last_mut().filter(|last| last.place.revision == place.revision)
+            if let Some(before) =
+                self.picked.last_mut().filter(|last| last.position.revision == position.revision)
             {
                 before.last_of_revision = false;
             }
@@ -135,9 +136,9 @@ impl<'a> ChangeSelector<'a> {
                 return Ok(false);
             };
             self.bytes += config.content.as_ref().map_or(0, |content| content.as_str().len());
-            self.picked.push(ConfigChange { place, last_of_revision: true, config });
+            self.picked.push(ConfigChange { position, last_of_revision: true, config });
         }
-        self.at = place;
+        self.at = position;
         Ok(true)
     }
 

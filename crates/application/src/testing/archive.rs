@@ -33,8 +33,8 @@ impl MemoryArchive {
     pub fn record(&self, committed: &Commit) {
         let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         for (found, index) in committed.config_revisions().zip(0..) {
-            let place = ChangePosition { revision: found.revision, index };
-            tables.changes.insert(place, (found.id, found.version));
+            let position = ChangePosition { revision: found.revision, index };
+            tables.changes.insert(position, (found.id, found.version));
         }
         tables
             .configs
@@ -106,12 +106,12 @@ impl Archive for MemoryArchive {
             }
             let mut selection = ChangeSelector::new(wanted);
             let range = (Bound::Excluded(wanted.after), Bound::Unbounded);
-            for (place, (id, version)) in tables.changes.range(range) {
+            for (position, (id, version)) in tables.changes.range(range) {
                 let shown = || {
                     let found = tables.configs.get(&(id.clone(), *version)).cloned();
                     Ok::<_, std::convert::Infallible>(found.map(Arc::new))
                 };
-                if !matches!(selection.offer(*place, id, shown), Ok(true)) {
+                if !matches!(selection.offer(*position, id, shown), Ok(true)) {
                     break;
                 }
             }

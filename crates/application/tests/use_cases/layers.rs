@@ -229,7 +229,7 @@ async fn a_change_of_a_base_is_an_event_above() {
                 WatchPart::Bookmark(_) => return found,
                 WatchPart::Changed(change) => {
                     let text = change.config.content.as_ref().map(|text| text.as_str().to_owned());
-                    format!("{}@{}={text:?}", change.config.id.key, change.place.revision)
+                    format!("{}@{}={text:?}", change.config.id.key, change.position.revision)
                 }
                 WatchPart::ResetBegins(at) => format!("reset {at}"),
                 WatchPart::ResetItems(items) => format!("{} items", items.len()),

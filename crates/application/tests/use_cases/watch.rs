@@ -25,9 +25,9 @@ fn short(part: &WatchPart) -> String {
             items.collect::<Vec<_>>().join(" ")
         }
         WatchPart::ResetEnds(_) => ".".to_owned(),
-        WatchPart::Changed(ConfigChange { place, config, .. }) => match text(config) {
-            Some(text) => format!("{}@{}={text}", config.id.key, place.revision),
-            None => format!("-{}@{}", config.id.key, place.revision),
+        WatchPart::Changed(ConfigChange { position, config, .. }) => match text(config) {
+            Some(text) => format!("{}@{}={text}", config.id.key, position.revision),
+            None => format!("-{}@{}", config.id.key, position.revision),
         },
         WatchPart::Bookmark(at) => format!("bookmark {at}"),
     }
@@ -288,17 +288,18 @@ fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool
         let filter = &KeyFilter::prefix("w");
         let wanted = ChangeQuery { environment: &environment, filter, after, through: Revision(through) };
         let mut selection = ChangeSelector::new(&wanted);
-        for (place, (_, key, bytes)) in places.iter().zip(all).filter(|(place, _)| **place > after) {
+        for (position, (_, key, bytes)) in places.iter().zip(all).filter(|(position, _)| **position > after) {
             let shown = change(key, *bytes);
-            let go_on = selection.offer(*place, &shown.id.clone(), || Ok::<_, Infallible>(Some(shown)));
+            let go_on = selection.offer(*position, &shown.id.clone(), || Ok::<_, Infallible>(Some(shown)));
             if !matches!(go_on, Ok(true)) {
                 break;
             }
         }
         let Changes::Retained { changes, up_to } = selection.finish() else { panic!("no change was pruned") };
         assert!(up_to > after, "each piece continues after the previous one");
-        pieces
-            .push(changes.iter().map(|c| (c.place.revision.0, c.place.index, c.last_of_revision)).collect());
+        pieces.push(
+            changes.iter().map(|c| (c.position.revision.0, c.position.index, c.last_of_revision)).collect(),
+        );
         after = up_to;
     }
     pieces

@@ -81,8 +81,9 @@ impl LiveArchive {
             if !go_on {
                 break;
             }
-            for (place, config) in backlog.read().changes_after(selection.at()) {
-                go_on = selection.offer(*place, &config.id, || Ok::<_, io::Error>(Some(config.clone())))?;
+            for (position, config) in backlog.read().changes_after(selection.at()) {
+                go_on =
+                    selection.offer(*position, &config.id, || Ok::<_, io::Error>(Some(config.clone())))?;
                 if !go_on {
                     break;
                 }

@@ -46,12 +46,12 @@ impl Rows {
 
     /// The changes at or after a position, in order.
     pub(super) fn changes_from(&self, first: ChangePosition) -> &[(ChangePosition, Arc<ConfigRevision>)] {
-        &self.changes[self.changes.partition_point(|(place, _)| *place < first)..]
+        &self.changes[self.changes.partition_point(|(position, _)| *position < first)..]
     }
 
     /// The changes after a position, in order.
     pub(super) fn changes_after(&self, after: ChangePosition) -> &[(ChangePosition, Arc<ConfigRevision>)] {
-        &self.changes[self.changes.partition_point(|(place, _)| *place <= after)..]
+        &self.changes[self.changes.partition_point(|(position, _)| *position <= after)..]
     }
 }
 
@@ -68,8 +68,8 @@ pub(super) struct NewRows {
 impl NewRows {
     pub(super) fn rows(&mut self, committed: &Commit) {
         let placed = committed.config_revisions().zip(0..).map(|(row, index)| {
-            let place = ChangePosition { revision: committed.revision, index };
-            (place, Arc::new(row))
+            let position = ChangePosition { revision: committed.revision, index };
+            (position, Arc::new(row))
         });
         self.configs.extend(placed);
         for (id, version) in committed.schemas_gone() {
@@ -93,8 +93,8 @@ impl NewRows {
 impl Backlog {
     pub(super) fn add(&self, added: NewRows) {
         let mut rows = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        for (place, row) in added.configs {
-            rows.changes.push((place, row.clone()));
+        for (position, row) in added.configs {
+            rows.changes.push((position, row.clone()));
             rows.configs.entry(row.id.clone()).or_default().push(row);
         }
         for (id, version) in added.schemas_gone {

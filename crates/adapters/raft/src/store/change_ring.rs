@@ -37,15 +37,15 @@ impl ChangeRing {
     /// Adds the next changes, in order.
     pub(super) fn add(&self, changes: impl Iterator<Item = (ChangePosition, Arc<ConfigRevision>)>) {
         let mut ring = self.write();
-        for (place, config) in changes {
+        for (position, config) in changes {
             #[cfg(feature = "simulation")]
             if crate::planted_faults::is(crate::planted_faults::Fault::DropEvent)
-                && place.revision.0.is_multiple_of(13)
+                && position.revision.0.is_multiple_of(13)
             {
                 continue;
             }
             ring.bytes += bytes(&config);
-            ring.changes.push_back((place, config));
+            ring.changes.push_back((position, config));
         }
         ring.shrink();
     }
@@ -57,10 +57,10 @@ impl ChangeRing {
             return None;
         }
         let mut selection = ChangeSelector::new(wanted);
-        let first = ring.changes.partition_point(|(place, _)| *place <= wanted.after);
-        for (place, config) in ring.changes.range(first..) {
+        let first = ring.changes.partition_point(|(position, _)| *position <= wanted.after);
+        for (position, config) in ring.changes.range(first..) {
             let found = || Ok::<_, Infallible>(Some(config.clone()));
-            if !matches!(selection.offer(*place, &config.id, found), Ok(true)) {
+            if !matches!(selection.offer(*position, &config.id, found), Ok(true)) {
                 break;
             }
         }
@@ -81,7 +81,9 @@ impl Ring {
             if oldest == newest.0.revision {
                 return;
             }
-            while let Some((_, config)) = self.changes.pop_front_if(|(place, _)| place.revision == oldest) {
+            while let Some((_, config)) =
+                self.changes.pop_front_if(|(position, _)| position.revision == oldest)
+            {
                 self.bytes -= bytes(&config);
             }
             self.complete_after = oldest;

@@ -58,10 +58,10 @@ pub(super) struct ChangeRow {
 }
 
 /// The table key: the revision, then the index within that revision. This keeps changes in order.
-pub(super) fn change_key(place: ChangePosition) -> [u8; 12] {
+pub(super) fn change_key(position: ChangePosition) -> [u8; 12] {
     let mut key = [0; 12];
-    key[..8].copy_from_slice(&place.revision.0.to_be_bytes());
-    key[8..].copy_from_slice(&place.index.to_be_bytes());
+    key[..8].copy_from_slice(&position.revision.0.to_be_bytes());
+    key[8..].copy_from_slice(&position.index.to_be_bytes());
     key
 }
 
@@ -73,13 +73,16 @@ pub(super) fn change_place(key: &[u8]) -> io::Result<ChangePosition> {
 }
 
 /// The key and the row of a change.
-pub(super) fn change(place: ChangePosition, row: &ConfigRevision) -> io::Result<(Vec<u8>, Vec<u8>)> {
+pub(super) fn change(position: ChangePosition, row: &ConfigRevision) -> io::Result<(Vec<u8>, Vec<u8>)> {
     let value = ChangeRow { id: row.id.clone(), version: row.version };
-    Ok((change_key(place).to_vec(), row::encode(&value)?))
+    Ok((change_key(position).to_vec(), row::encode(&value)?))
 }
 
-fn change_row(place: ChangePosition, row: &ConfigRevision) -> io::Result<(Table, Vec<u8>, Option<Vec<u8>>)> {
-    let (key, value) = change(place, row)?;
+fn change_row(
+    position: ChangePosition,
+    row: &ConfigRevision,
+) -> io::Result<(Table, Vec<u8>, Option<Vec<u8>>)> {
+    let (key, value) = change(position, row)?;
     Ok((Table::Changes, key, Some(value)))
 }
 
@@ -131,8 +134,8 @@ pub(super) fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::R
     }
     let first = ChangePosition { revision: changes_from(published.state.revision()), index: 0 };
     remove_old_changes(&mut batch, &*view, published.state.revision())?;
-    for (place, row) in sealed.changes_from(first) {
-        batch.changes.push(change_row(*place, row)?);
+    for (position, row) in sealed.changes_from(first) {
+        batch.changes.push(change_row(*position, row)?);
     }
     for (id, version) in &sealed.schemas_gone {
         let keys = schema_key(id, SchemaVersion(0))..schema_key(id, version.next());

@@ -18,7 +18,7 @@ fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
             return None;
         };
         assert!(changes.iter().all(|change| change.config.content.is_some() && change.last_of_revision));
-        found.extend(changes.iter().map(|change| (change.place.revision.0, change.config.version.0)));
+        found.extend(changes.iter().map(|change| (change.position.revision.0, change.config.version.0)));
         after = up_to;
     }
     Some(found)
