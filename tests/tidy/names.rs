@@ -1,4 +1,4 @@
-//! No two crates have a public type or trait of the same name, so a search for a name finds one type.
+//! No two crates have a type or trait of the same name, so a search for a name finds one type.
 
 use crate::sources::rust_files;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,12 +17,20 @@ fn crate_of(path: &Path) -> PathBuf {
     path.iter().take_while(|part| !part.to_str().is_some_and(|name| SOURCE_FOLDERS.contains(&name))).collect()
 }
 
-/// The public type names in one line of a file.
-fn public_names<'a>(path: &Path, line: &'a str) -> Vec<&'a str> {
-    let code = line.split_once("//").map_or(line, |(code, _)| code).trim_start();
+/// Whether a file contains only tests or their helpers.
+fn is_test(path: &Path) -> bool {
+    path.with_extension("").iter().any(|part| part.to_str().is_some_and(|name| name.contains("test")))
+}
+
+/// The type names that one line of a file declares. Types inside of functions and of test modules are indented, and
+/// do not count.
+fn type_names<'a>(path: &Path, line: &'a str) -> Vec<&'a str> {
+    let code = line.split_once("//").map_or(line, |(code, _)| code);
+    let visibilities = ["pub ", "pub(crate) ", "pub(super) "];
+    let code = visibilities.iter().find_map(|visibility| code.strip_prefix(visibility)).unwrap_or(code);
     let words: Vec<&str> = code.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').collect();
     let mut names = match words.as_slice() {
-        ["pub", "struct" | "enum" | "trait" | "type", name, ..] => vec![*name],
+        ["struct" | "enum" | "trait" | "type", name, ..] => vec![*name],
         all if path == Path::new(DOMAIN_EXPORTS) => all.to_vec(),
         _ => Vec::new(),
     };
@@ -34,7 +42,7 @@ fn public_names<'a>(path: &Path, line: &'a str) -> Vec<&'a str> {
 fn duplicates(files: &[(PathBuf, String)]) -> BTreeMap<&str, BTreeSet<PathBuf>> {
     let mut owners: BTreeMap<&str, BTreeSet<PathBuf>> = BTreeMap::new();
     for (path, text) in files {
-        for name in text.lines().flat_map(|line| public_names(path, line)) {
+        for name in text.lines().flat_map(|line| type_names(path, line)) {
             owners.entry(name).or_default().insert(crate_of(path));
         }
     }
@@ -43,8 +51,9 @@ fn duplicates(files: &[(PathBuf, String)]) -> BTreeMap<&str, BTreeSet<PathBuf>> 
 }
 
 #[test]
-fn public_type_names_are_unique_across_crates() {
-    let files = rust_files("crates");
+fn type_names_are_unique_across_crates() {
+    let mut files = rust_files("crates");
+    files.retain(|(path, _)| !is_test(path));
     let found = duplicates(&files);
     assert!(found.is_empty(), "rename the type that is used less: {found:#?}");
 }
@@ -59,11 +68,12 @@ fn check(path: &str, text: &str, refused: bool) {
 }
 
 #[test]
-fn only_public_names_of_other_crates_are_refused() {
+fn only_names_of_other_crates_are_refused() {
     check("crates/b/src/lib.rs", "pub enum Limit {}", true);
-    check("crates/b/tests/main.rs", "    pub trait Limit<T> {}", true);
+    check("crates/b/src/lib.rs", "trait Limit<T> {}", true);
     check(DOMAIN_EXPORTS, "pub use number::{Limit, Version};", true);
-    check("crates/b/src/lib.rs", "pub(crate) struct Limit;", false);
+    check("crates/b/src/lib.rs", "pub(crate) struct Limit;", true);
+    check("crates/b/src/lib.rs", "    type Limit = u64;", false);
     check("crates/b/src/lib.rs", "pub struct Limits;", false);
     check("crates/b/src/lib.rs", "pub struct Error;", false);
     check("crates/a/src/other.rs", "pub struct Limit;", false);

@@ -49,7 +49,7 @@ pub(crate) struct Survey<'a> {
 }
 
 /// A document that follows the schema, and the version of its environment's own layer (0 if there is none).
-type Follower = (ConfigId, Version);
+type FollowingDocument = (ConfigId, Version);
 
 /// The result of checking some of the followers.
 pub(crate) struct Stretch {
@@ -78,7 +78,7 @@ impl Survey<'_> {
         &'a self,
         after: Option<&'a ConfigId>,
         since: Option<Revision>,
-    ) -> Box<dyn Iterator<Item = Follower> + Send + 'a> {
+    ) -> Box<dyn Iterator<Item = FollowingDocument> + Send + 'a> {
         let state = &*self.view.state;
         let follower = |config: &Config| (config.id.clone(), config.version);
         // Checking only the changed keys is not enough if a base was set or removed after `since`, or if an environment
@@ -125,12 +125,12 @@ impl Survey<'_> {
 
     async fn count(
         &self,
-        mut followers: impl Iterator<Item = Follower> + Send,
+        mut followers: impl Iterator<Item = FollowingDocument> + Send,
         bounds: PlanBounds,
     ) -> Result<BrokenDocuments, Error> {
         let mut breaks = BrokenDocuments { total: 0, failures: Vec::new() };
         loop {
-            let batch: Vec<Follower> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
+            let batch: Vec<FollowingDocument> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
             if batch.is_empty() {
                 return Ok(breaks);
             }
@@ -155,7 +155,7 @@ impl Survey<'_> {
         let mut stretch = Stretch { failures: Vec::new(), hidden: 0, more_after: None };
         let (mut followers, mut seen) = (self.followers(after, None).await.peekable(), 0);
         loop {
-            let batch: Vec<Follower> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
+            let batch: Vec<FollowingDocument> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
             let Some(last) = batch.last().map(|(id, _)| id) else { return Ok(stretch) };
             seen += batch.len();
             let failing = self.check(&batch).await?;
@@ -181,7 +181,7 @@ impl Survey<'_> {
     }
 
     /// The failing documents of the batch, in batch order.
-    async fn check(&self, batch: &[Follower]) -> Result<Vec<DocumentFailure>, Error> {
+    async fn check(&self, batch: &[FollowingDocument]) -> Result<Vec<DocumentFailure>, Error> {
         let (view, state) = (self.view, &self.view.state);
         let archive: Arc<dyn Archive> = if self.is_layered() {
             Arc::new(EffectiveArchive { view: view.clone(), cache: self.merged.clone() })

@@ -1,7 +1,7 @@
 //! Backups in an S3 bucket.
 
 use crate::BackupName;
-use crate::upload::Target;
+use crate::upload::UploadTarget;
 use futures_util::TryStreamExt as _;
 use object_store::aws::AmazonS3Builder;
 use object_store::buffered::BufWriter;
@@ -86,9 +86,9 @@ impl Bucket {
         Ok(path)
     }
 
-    pub(crate) fn begin(&self, name: &BackupName) -> Target {
+    pub(crate) fn begin(&self, name: &BackupName) -> UploadTarget {
         let writer = BufWriter::new(self.store.clone(), self.object(name));
-        Target::Object(Box::new(writer.with_max_concurrency(PARTS_AT_ONCE)))
+        UploadTarget::Object(Box::new(writer.with_max_concurrency(PARTS_AT_ONCE)))
     }
 
     pub(crate) async fn remove(&self, name: &BackupName) -> io::Result<()> {

@@ -1,7 +1,7 @@
 //! Backups in a folder.
 
 use crate::BackupName;
-use crate::upload::{PartFile, Target};
+use crate::upload::{PartFile, UploadTarget};
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use tokio::fs::{self, File};
@@ -36,11 +36,11 @@ impl Folder {
         Ok(bytes)
     }
 
-    pub(crate) async fn begin(&self, name: &BackupName, writer: &str) -> io::Result<Target> {
+    pub(crate) async fn begin(&self, name: &BackupName, writer: &str) -> io::Result<UploadTarget> {
         fs::create_dir_all(&self.path).await?;
         let kind = if name.after.is_some() { "increment" } else { "backup" };
         let part = self.path.join(format!("{writer}.{kind}.part"));
-        Ok(Target::File(PartFile::create(part, self.file(name)).await?))
+        Ok(UploadTarget::File(PartFile::create(part, self.file(name)).await?))
     }
 
     pub(crate) async fn remove(&self, name: &BackupName) -> io::Result<()> {

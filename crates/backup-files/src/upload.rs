@@ -10,20 +10,20 @@ use tokio::io::AsyncWriteExt as _;
 /// A file that is being written. It gets its final name only in [`Self::finish`].
 #[derive(Debug)]
 pub struct Upload {
-    target: Target,
+    target: UploadTarget,
     encryptor: Option<Encryptor>,
     bytes: u64,
 }
 
 /// The destination of an upload.
 #[derive(Debug)]
-pub(crate) enum Target {
+pub(crate) enum UploadTarget {
     File(PartFile),
     Object(Box<BufWriter>),
 }
 
 impl Upload {
-    pub(crate) fn new(target: Target, encryptor: Option<Encryptor>) -> Self {
+    pub(crate) fn new(target: UploadTarget, encryptor: Option<Encryptor>) -> Self {
         Self { target, encryptor, bytes: 0 }
     }
 
@@ -38,8 +38,8 @@ impl Upload {
     async fn send(&mut self, bytes: Vec<u8>) -> io::Result<()> {
         self.bytes += bytes.len() as u64;
         match &mut self.target {
-            Target::File(part) => part.file.write_all(&bytes).await,
-            Target::Object(writer) => Ok(writer.put(bytes.into()).await?),
+            UploadTarget::File(part) => part.file.write_all(&bytes).await,
+            UploadTarget::Object(writer) => Ok(writer.put(bytes.into()).await?),
         }
     }
 
@@ -49,15 +49,15 @@ impl Upload {
             self.send(encryptor.finish()?).await?;
         }
         match self.target {
-            Target::File(part) => part.finish().await?,
-            Target::Object(mut writer) => writer.shutdown().await?,
+            UploadTarget::File(part) => part.finish().await?,
+            UploadTarget::Object(mut writer) => writer.shutdown().await?,
         }
         Ok(self.bytes)
     }
 
     /// Removes the partial file. Best effort: leftover data only wastes space.
     pub async fn abort(self) {
-        if let Target::Object(mut writer) = self.target {
+        if let UploadTarget::Object(mut writer) = self.target {
             let _ = writer.abort().await;
         }
     }

@@ -44,7 +44,7 @@ pub struct BackupSchedule {
 
 /// The leader's view of the backup files.
 #[derive(Debug, Default)]
-struct Progress {
+struct BackupProgress {
     /// The time of the newest backup.
     newest: Timestamp,
     /// The log position after which the next increment starts: the end of the last increment, or else of the backup.
@@ -120,15 +120,15 @@ impl BackupSchedule {
     }
 
     /// Reads the backup progress from the existing files.
-    async fn read(&self, node: &RaftNode) -> anyhow::Result<Progress> {
+    async fn read(&self, node: &RaftNode) -> anyhow::Result<BackupProgress> {
         // After this linearizable read, this node has applied all changes that an earlier leader has backed up.
         node.view(Freshness::LINEARIZABLE).await?;
         let names = self.names(node).await?;
         let Some(newest) = names.iter().rfind(|name| name.after.is_none()) else {
-            return Ok(Progress::default());
+            return Ok(BackupProgress::default());
         };
         let Some(origin) = self.origin(newest, BackupOrigin::read).await? else {
-            return Ok(Progress::default());
+            return Ok(BackupProgress::default());
         };
         let end = match chain(&names, newest.revision).last() {
             Some(last) => {
@@ -138,7 +138,7 @@ impl BackupSchedule {
             None => origin.position,
         };
         let end = end.filter(|end| node.has_position(end).unwrap_or(false));
-        Ok(Progress { newest: origin.at, is_based: end.is_some(), end, ..Progress::default() })
+        Ok(BackupProgress { newest: origin.at, is_based: end.is_some(), end, ..BackupProgress::default() })
     }
 
     /// Reads the metadata at the start of a file. `None` if the file is damaged, or encrypted for a key that is no
@@ -171,7 +171,13 @@ impl BackupSchedule {
         Ok(at)
     }
 
-    async fn extend_if_due(&self, node: &RaftNode, known: &mut Progress, now: Timestamp, metrics: &Metrics) {
+    async fn extend_if_due(
+        &self,
+        node: &RaftNode,
+        known: &mut BackupProgress,
+        now: Timestamp,
+        metrics: &Metrics,
+    ) {
         let is_early = known.extended.is_some_and(|last| last.elapsed() < self.increment_every);
         if self.increment_every.is_zero() || is_early {
             return;
@@ -185,7 +191,7 @@ impl BackupSchedule {
     }
 
     /// Writes the changes after the last increment, if there are any.
-    async fn extend(&self, node: &RaftNode, known: &mut Progress) -> anyhow::Result<()> {
+    async fn extend(&self, node: &RaftNode, known: &mut BackupProgress) -> anyhow::Result<()> {
         while let Some(end) = known.end.clone().filter(|end| node.position().revision > end.revision) {
             let replaced = known.last.take().filter(|last| last.bytes < EXTENDED_BYTES_MAX);
             let after = replaced.as_ref().map_or(end, |last| last.after.clone());

@@ -2,7 +2,7 @@
 
 use crate::kubernetes::{self, KubernetesArgs};
 use crate::pki_files::PkiFiles;
-use crate::rotation::Step;
+use crate::rotation::RotationStep;
 use crate::terminal;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
@@ -66,13 +66,13 @@ pub fn run(command: &PkiCommand) -> anyhow::Result<()> {
         }
         PkiCommand::Rotate(folder) => {
             let done = match PkiFiles::open(&folder.cluster)?.rotate()? {
-                Step::NewAuthority => {
+                RotationStep::NewAuthority => {
                     "Step 1 of 3: members also trust a new authority. Repeat the command for step 2."
                 }
-                Step::NewCertificates => {
+                RotationStep::NewCertificates => {
                     "Step 2 of 3: members have certificates from the new authority. Repeat the command for step 3."
                 }
-                Step::DropFormer => "Step 3 of 3: members trust only the new authority.",
+                RotationStep::DropFormer => "Step 3 of 3: members trust only the new authority.",
             };
             terminal::print(done);
             print_copy(folder);

@@ -4,7 +4,7 @@ use crate::certificate::{self, format_time, is_trusted};
 use crate::cluster_files::existing_settings;
 use crate::pki::{ClusterCa, Credentials};
 use crate::private_file;
-use crate::rotation::{self, Step};
+use crate::rotation::{self, RotationStep};
 use adapter_system::SystemClock;
 use anyhow::{Context as _, ensure};
 use application::ports::Clock as _;
@@ -83,17 +83,17 @@ impl PkiFiles {
     }
 
     /// Runs the next step of the authority's rotation.
-    pub(crate) fn rotate(&mut self) -> anyhow::Result<Step> {
+    pub(crate) fn rotate(&mut self) -> anyhow::Result<RotationStep> {
         let chains =
             self.members.iter().map(|member| self.chain(member)).collect::<anyhow::Result<Vec<_>>>()?;
         let step = rotation::next(&self.authorities()?, &chains, self.now);
         match step {
-            Step::NewAuthority => self.ca = self.ca.successor(self.now)?,
-            Step::NewCertificates => {
+            RotationStep::NewAuthority => self.ca = self.ca.successor(self.now)?,
+            RotationStep::NewCertificates => {
                 self.renew(&[])?;
                 return Ok(step);
             }
-            Step::DropFormer => self.ca.drop_former(),
+            RotationStep::DropFormer => self.ca.drop_former(),
         }
         let Credentials { cert_pem, key_pem } = self.ca.credentials();
         for member in &self.members {
@@ -183,7 +183,7 @@ mod tests {
         let outer = tempfile::tempdir().expect("a folder");
         let dir = outer.path().join("c");
         let first = cluster(&dir).authorities().expect("an authority");
-        let steps = [Step::NewAuthority, Step::NewCertificates, Step::DropFormer];
+        let steps = [RotationStep::NewAuthority, RotationStep::NewCertificates, RotationStep::DropFormer];
         for (step, authorities) in steps.into_iter().zip([2, 2, 1]) {
             let mut files = PkiFiles::open(&dir).expect("files");
             assert_eq!(files.rotate().expect("a step"), step);
@@ -205,7 +205,8 @@ mod tests {
             fs::rename(&file, &aside).expect("moved");
             files.rotate().expect_err("the file is missing");
             fs::rename(&aside, &file).expect("moved");
-            for step in [Step::NewAuthority, Step::NewCertificates, Step::DropFormer] {
+            for step in [RotationStep::NewAuthority, RotationStep::NewCertificates, RotationStep::DropFormer]
+            {
                 let mut files = PkiFiles::open(&dir).expect("files");
                 assert_eq!(files.rotate().expect("a step"), step, "{name}");
                 assert!(all_trust_each_other(&files), "{name}: after {step:?}");

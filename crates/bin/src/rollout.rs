@@ -4,7 +4,7 @@
 //! `OnDelete` on these versions, and runs this command after an upgrade. The command uses evictions, because the API
 //! server refuses an eviction while another pod of the `PodDisruptionBudget` is not ready.
 
-use crate::kubernetes::account::{Account, answer};
+use crate::kubernetes::account::{ServiceAccount, answer};
 use crate::terminal;
 use anyhow::bail;
 use clap::Args;
@@ -38,8 +38,11 @@ pub struct RolloutArgs {
 /// If the Kubernetes API refuses a request, or a pod does not become ready in time. The remaining pods are then not
 /// restarted.
 pub fn run(args: &RolloutArgs) -> anyhow::Result<()> {
-    let rollout =
-        Rollout { account: Account::of_pod()?, name: &args.name, timeout: Duration::from_secs(args.timeout) };
+    let rollout = Rollout {
+        account: ServiceAccount::of_pod()?,
+        name: &args.name,
+        timeout: Duration::from_secs(args.timeout),
+    };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let restarted = runtime.block_on(rollout.run())?;
     terminal::print(format_args!("Restarted {restarted} pods."));
@@ -47,14 +50,14 @@ pub fn run(args: &RolloutArgs) -> anyhow::Result<()> {
 }
 
 struct Rollout<'a> {
-    account: Account,
+    account: ServiceAccount,
     name: &'a str,
     /// Maximum duration of the restart of one pod.
     timeout: Duration,
 }
 
 /// The desired state of the `StatefulSet`.
-struct Target {
+struct DesiredState {
     /// The revision that its pods should have.
     revision: String,
     replicas: u64,
@@ -83,7 +86,7 @@ impl Rollout<'_> {
         }
     }
 
-    async fn target(&self) -> anyhow::Result<Target> {
+    async fn target(&self) -> anyhow::Result<DesiredState> {
         let deadline = Instant::now() + self.timeout;
         loop {
             let response = self.account.request(Method::GET, SETS, &format!("statefulsets/{}", self.name));
@@ -91,7 +94,7 @@ impl Rollout<'_> {
             // Until the controller has seen an update, the status still describes the previous version.
             let is_seen = set["status"]["observedGeneration"] == set["metadata"]["generation"];
             if let (true, Some(revision)) = (is_seen, set["status"]["updateRevision"].as_str()) {
-                return Ok(Target {
+                return Ok(DesiredState {
                     revision: revision.to_owned(),
                     replicas: set["spec"]["replicas"].as_u64().unwrap_or(1),
                     settled: Duration::from_secs(set["spec"]["minReadySeconds"].as_u64().unwrap_or(0)),
@@ -102,7 +105,7 @@ impl Rollout<'_> {
     }
 
     /// The next outdated pod to restart. Pods that are not ready come first, then the pod with the highest number.
-    async fn next(&self, target: &Target) -> anyhow::Result<Option<String>> {
+    async fn next(&self, target: &DesiredState) -> anyhow::Result<Option<String>> {
         let mut next = None;
         for number in (0..target.replicas).rev() {
             let name = self.pod_name(number);
@@ -241,7 +244,7 @@ mod tests {
         let url = format!("http://{}", listener.local_addr().expect("an address"));
         tokio::spawn(async move { axum::serve(listener, router).await });
         let http = reqwest::Client::builder().no_proxy().build().expect("a client");
-        let account = Account::new(http, url, "test".to_owned(), "token".to_owned());
+        let account = ServiceAccount::new(http, url, "test".to_owned(), "token".to_owned());
         let mut rollout = Rollout { account, name: "g", timeout: Duration::from_secs(30) };
         assert_eq!(rollout.run().await.expect("all pods are updated"), 3);
         assert_eq!(pods.lock().expect("no panic").evicted, ["g-1", "g-3", "g-0"]);

@@ -7,7 +7,7 @@ use rustls_pki_types::CertificateDer;
 
 /// A step of the replacement.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Step {
+pub(crate) enum RotationStep {
     /// Members trust a new authority in addition to the current one.
     NewAuthority,
     /// Members get certificates from the new authority.
@@ -21,12 +21,12 @@ pub(crate) fn next(
     authorities: &[CertificateDer<'_>],
     members: &[Vec<CertificateDer<'_>>],
     now: Timestamp,
-) -> Step {
+) -> RotationStep {
     match authorities {
-        [] | [_] => Step::NewAuthority,
+        [] | [_] => RotationStep::NewAuthority,
         [newest, ..] if members.iter().all(|chain| is_trusted(chain, std::slice::from_ref(newest), now)) => {
-            Step::DropFormer
+            RotationStep::DropFormer
         }
-        _ => Step::NewCertificates,
+        _ => RotationStep::NewCertificates,
     }
 }

@@ -35,7 +35,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
 
 /// A client command.
 #[derive(Debug, Subcommand)]
-enum Command {
+enum CommandTree {
     /// Print a document
     ///
     /// Pretty-prints to a terminal, and writes the exact bytes to a pipe. `-o json` prints the whole config with its
@@ -203,7 +203,7 @@ pub fn command_names() -> Vec<String> {
         }
     }
     let mut names = Vec::new();
-    collect(&Command::augment_subcommands(clap::Command::new("guardian")), "", &mut names);
+    collect(&CommandTree::augment_subcommands(clap::Command::new("guardian")), "", &mut names);
     names
 }
 
@@ -212,7 +212,7 @@ pub fn command_names() -> Vec<String> {
 #[derive(Debug)]
 pub struct ClientCommand {
     options: Options,
-    command: Command,
+    command: CommandTree,
 }
 
 impl ClientCommand {
@@ -220,7 +220,7 @@ impl ClientCommand {
     /// itself, without a server.
     pub fn offline_audit(&self) -> Option<&audit::VerifyArgs> {
         match &self.command {
-            Command::Audit(audit::AuditCommand::Verify(args)) if args.config.is_some() => Some(args),
+            CommandTree::Audit(audit::AuditCommand::Verify(args)) if args.config.is_some() => Some(args),
             _ => None,
         }
     }
@@ -243,65 +243,65 @@ impl ClientCommand {
     }
 }
 
-async fn run(options: Options, command: Command) -> Result<u8> {
+async fn run(options: Options, command: CommandTree) -> Result<u8> {
     match command {
-        Command::Context(args) => {
+        CommandTree::Context(args) => {
             return context::run(args, &options, &Output::new(options.output)).map(|()| 0);
         }
-        Command::Completion { shell } => {
+        CommandTree::Completion { shell } => {
             let script = complete::completion_script(&shell, "guardian")?;
             return Output::new(options.output).text(&script).map(|()| 0);
         }
-        Command::Agent(args) => return agent::run(&options, args).await.map(|()| 0),
+        CommandTree::Agent(args) => return agent::run(&options, args).await.map(|()| 0),
         _ => {}
     }
     let invocation = Invocation::new(&options).map_err(|mut failure| {
-        if matches!(command, Command::Run(_)) {
+        if matches!(command, CommandTree::Run(_)) {
             failure.status = exit::RUN_FAILED;
         }
         failure
     })?;
     let invocation = &invocation;
     let done = match command {
-        Command::Watch(args) => return process::watch(invocation, args).await,
-        Command::Run(args) => return process::run(invocation, args).await,
-        Command::Get(args) => config::get(invocation, args).await,
-        Command::Set(args) => config::set(invocation, args).await,
-        Command::Edit(args) => config::edit(invocation, args).await,
-        Command::Patch(args) => config::patch(invocation, args).await,
-        Command::Delete(args) => config::delete(invocation, args).await,
-        Command::Undelete(args) => config::undelete(invocation, args).await,
-        Command::List(args) => config::list(invocation, args).await,
-        Command::Search(args) => config::search(invocation, args).await,
-        Command::History(args) => config::history(invocation, args).await,
-        Command::Diff(args) => config::diff(invocation, args).await,
-        Command::Rollback(args) => config::rollback(invocation, args).await,
-        Command::Promote(args) => config::promote(invocation, args).await,
-        Command::Plan(args) => folder::plan(invocation, args).await,
-        Command::Apply(args) => folder::apply(invocation, args).await,
-        Command::Pull(args) => folder::pull(invocation, args).await,
-        Command::Project(command) => project::run(invocation, command).await,
-        Command::Environment(command) => environment::run(invocation, command).await,
-        Command::Schema(command) => schema::run(invocation, command).await,
-        Command::ApiKey(command) => api_key::run(invocation, command).await,
-        Command::Member(command) => member::run(invocation, command).await,
-        Command::Export(args) => transfer::export(invocation, args).await,
-        Command::Import(args) => transfer::import(invocation, args).await,
-        Command::User(command) => user::run(invocation, command).await,
-        Command::Group(command) => group::run(invocation, command).await,
-        Command::Role(command) => role::run(invocation, command).await,
-        Command::Organisation(command) => organisation::run(invocation, command).await,
-        Command::Invitation(command) => invitation::run(invocation, command).await,
-        Command::Session(command) => session::run(invocation, command).await,
-        Command::Audit(command) => audit::run(invocation, command).await,
-        Command::Login(args) => login::login(invocation, args, &options).await,
-        Command::Logout => login::logout(invocation).await,
-        Command::Whoami => login::whoami(invocation).await,
-        Command::Account(command) => account::run(invocation, command).await,
-        Command::Cluster(command) => cluster::run(invocation, command).await,
-        Command::Api(args) => api::run(invocation, args).await,
+        CommandTree::Watch(args) => return process::watch(invocation, args).await,
+        CommandTree::Run(args) => return process::run(invocation, args).await,
+        CommandTree::Get(args) => config::get(invocation, args).await,
+        CommandTree::Set(args) => config::set(invocation, args).await,
+        CommandTree::Edit(args) => config::edit(invocation, args).await,
+        CommandTree::Patch(args) => config::patch(invocation, args).await,
+        CommandTree::Delete(args) => config::delete(invocation, args).await,
+        CommandTree::Undelete(args) => config::undelete(invocation, args).await,
+        CommandTree::List(args) => config::list(invocation, args).await,
+        CommandTree::Search(args) => config::search(invocation, args).await,
+        CommandTree::History(args) => config::history(invocation, args).await,
+        CommandTree::Diff(args) => config::diff(invocation, args).await,
+        CommandTree::Rollback(args) => config::rollback(invocation, args).await,
+        CommandTree::Promote(args) => config::promote(invocation, args).await,
+        CommandTree::Plan(args) => folder::plan(invocation, args).await,
+        CommandTree::Apply(args) => folder::apply(invocation, args).await,
+        CommandTree::Pull(args) => folder::pull(invocation, args).await,
+        CommandTree::Project(command) => project::run(invocation, command).await,
+        CommandTree::Environment(command) => environment::run(invocation, command).await,
+        CommandTree::Schema(command) => schema::run(invocation, command).await,
+        CommandTree::ApiKey(command) => api_key::run(invocation, command).await,
+        CommandTree::Member(command) => member::run(invocation, command).await,
+        CommandTree::Export(args) => transfer::export(invocation, args).await,
+        CommandTree::Import(args) => transfer::import(invocation, args).await,
+        CommandTree::User(command) => user::run(invocation, command).await,
+        CommandTree::Group(command) => group::run(invocation, command).await,
+        CommandTree::Role(command) => role::run(invocation, command).await,
+        CommandTree::Organisation(command) => organisation::run(invocation, command).await,
+        CommandTree::Invitation(command) => invitation::run(invocation, command).await,
+        CommandTree::Session(command) => session::run(invocation, command).await,
+        CommandTree::Audit(command) => audit::run(invocation, command).await,
+        CommandTree::Login(args) => login::login(invocation, args, &options).await,
+        CommandTree::Logout => login::logout(invocation).await,
+        CommandTree::Whoami => login::whoami(invocation).await,
+        CommandTree::Account(command) => account::run(invocation, command).await,
+        CommandTree::Cluster(command) => cluster::run(invocation, command).await,
+        CommandTree::Api(args) => api::run(invocation, args).await,
         // Handled above, because these commands need no context.
-        Command::Agent(_) | Command::Context(_) | Command::Completion { .. } => Ok(()),
+        CommandTree::Agent(_) | CommandTree::Context(_) | CommandTree::Completion { .. } => Ok(()),
     };
     match done {
         Ok(()) => Ok(0),
@@ -316,7 +316,7 @@ impl FromArgMatches for ClientCommand {
             Some((_, own)) => Options::from_arg_matches(own)?,
             None => Options::default(),
         };
-        Ok(Self { options, command: Command::from_arg_matches(matches)? })
+        Ok(Self { options, command: CommandTree::from_arg_matches(matches)? })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> std::result::Result<(), clap::Error> {
@@ -327,7 +327,7 @@ impl FromArgMatches for ClientCommand {
 
 impl Subcommand for ClientCommand {
     fn augment_subcommands(program: clap::Command) -> clap::Command {
-        let own = Command::augment_subcommands(clap::Command::new("guardian"));
+        let own = CommandTree::augment_subcommands(clap::Command::new("guardian"));
         let options = Options::augment_args(clap::Command::new("guardian"));
         let commands = own.get_subcommands().map(|command| command.clone().args(options.get_arguments()));
         program.subcommands(commands.collect::<Vec<_>>())
@@ -338,7 +338,7 @@ impl Subcommand for ClientCommand {
     }
 
     fn has_subcommand(name: &str) -> bool {
-        Command::has_subcommand(name)
+        CommandTree::has_subcommand(name)
     }
 }
 
@@ -357,7 +357,7 @@ mod tests {
 
     #[test]
     fn the_help_of_every_command_has_an_example() {
-        let program = Command::augment_subcommands(clap::Command::new("guardian"));
+        let program = CommandTree::augment_subcommands(clap::Command::new("guardian"));
         assert_eq!(without_example(&program), Vec::<String>::new());
         assert_eq!(without_example(&clap::Command::new("bare")), ["bare"], "the check can fail");
     }

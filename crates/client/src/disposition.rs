@@ -7,7 +7,7 @@ use std::time::Duration;
 
 /// A failed attempt to make a call.
 #[derive(Debug)]
-pub(crate) enum Failure {
+pub(crate) enum AttemptFailure {
     /// The server refused the request.
     Refused {
         problem: Box<ProblemBody>,
@@ -41,7 +41,7 @@ pub(crate) enum Disposition {
     Unknown,
 }
 
-impl Failure {
+impl AttemptFailure {
     /// Whether and where the request can be sent again.
     pub(crate) fn disposition(&self) -> Disposition {
         match self {

@@ -2,7 +2,7 @@
 
 use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};
-use crate::disposition::Failure;
+use crate::disposition::AttemptFailure;
 use crate::endpoints::Endpoints;
 use crate::request::Request;
 use guardian_api::{ProblemBody, Secret};
@@ -40,7 +40,7 @@ impl Nodes {
         request: &Request,
         extra: Extra<'_>,
         read: &impl AsyncFn(Response) -> Result<T, reqwest::Error>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, AttemptFailure> {
         let ((_, endpoint), started, status) = (self.endpoints.current(), Instant::now(), AtomicU16::new(0));
         let mut message = request.to(&self.http, endpoint).header("X-Request-ID", extra.request_id);
         if let Some(token) = extra.token {
@@ -69,11 +69,13 @@ impl Nodes {
                 elapsed: started.elapsed(),
             });
         }
-        answer.unwrap_or_else(|elapsed| Err(Failure::Transport { source: Box::new(elapsed), sent: true }))
+        answer.unwrap_or_else(|elapsed| {
+            Err(AttemptFailure::Transport { source: Box::new(elapsed), sent: true })
+        })
     }
 }
 
-impl From<reqwest::Error> for Failure {
+impl From<reqwest::Error> for AttemptFailure {
     fn from(error: reqwest::Error) -> Self {
         let sent = !error.is_connect();
         // The error message of the call already contains the URL.
@@ -82,7 +84,7 @@ impl From<reqwest::Error> for Failure {
 }
 
 /// The refusal in a response.
-async fn refusal(response: Response) -> Failure {
+async fn refusal(response: Response) -> AttemptFailure {
     let seconds = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
     let elsewhere = response.headers().get(LOCATION).and_then(|value| redirection(value.to_str().ok()?));
     let answer = match ApiResponse::read(response).await {
@@ -90,14 +92,14 @@ async fn refusal(response: Response) -> Failure {
         Err(error) => return error.into(),
     };
     if let Ok(problem) = serde_json::from_slice::<ProblemBody>(&answer.body) {
-        return Failure::Refused {
+        return AttemptFailure::Refused {
             problem: Box::new(problem),
             retry_after: seconds.map(Duration::from_secs),
         };
     }
     let text = elsewhere.unwrap_or_else(|| String::from_utf8_lossy(&answer.body).into_owned());
     let detail = text.trim().chars().take(QUOTED_CHARS_MAX).collect();
-    Failure::Foreign { status: answer.status, detail }
+    AttemptFailure::Foreign { status: answer.status, detail }
 }
 
 /// Explains a redirect. Redirects are not followed, because the other server would receive the credential.

@@ -1,7 +1,7 @@
 //! The session of a user in a file, which several processes may use at the same time.
 
 use crate::answer::ApiResponse;
-use crate::disposition::Failure;
+use crate::disposition::AttemptFailure;
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes};
 use crate::operation;
@@ -161,7 +161,7 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
             Err(failure) => failure,
         };
         match failure {
-            Failure::Refused { problem, .. } if problem.status == 401 => return Err(Error::SignedOut),
+            AttemptFailure::Refused { problem, .. } if problem.status == 401 => return Err(Error::SignedOut),
             failure if Instant::now() + REFRESH_PAUSE > deadline => {
                 return Err(failure.into_error(nodes.endpoints.list(), request_id));
             }

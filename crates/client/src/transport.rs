@@ -2,7 +2,7 @@
 
 use crate::answer::ApiResponse;
 use crate::credential::Credential;
-use crate::disposition::{Disposition, Failure};
+use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes};
 use crate::request::Request;
@@ -33,7 +33,7 @@ pub(crate) struct Transport {
 }
 
 /// The state of a call between its attempts.
-struct Attempts<'a> {
+struct RetryState<'a> {
     transport: &'a Transport,
     request: &'a Request,
     request_id: String,
@@ -56,7 +56,7 @@ impl Transport {
         request: &Request,
         read: impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, Error> {
-        let mut attempts = Attempts::new(self, request);
+        let mut attempts = RetryState::new(self, request);
         loop {
             let token = self.credential.token(&self.nodes).await?;
             let (at, _) = self.nodes.endpoints.current();
@@ -81,7 +81,7 @@ impl Transport {
 
     /// Makes a call without retries, because its body can be read only once.
     pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<ApiResponse, Error> {
-        let mut attempts = Attempts::new(self, request);
+        let mut attempts = RetryState::new(self, request);
         let token = self.credential.token(&self.nodes).await?;
         let request_id = attempts.request_id.as_str();
         let extra = Extra { request_id, token: token.as_ref(), body: Some(body), limit: UPLOAD_TIMEOUT };
@@ -93,7 +93,7 @@ impl Transport {
     }
 }
 
-impl<'a> Attempts<'a> {
+impl<'a> RetryState<'a> {
     fn new(transport: &'a Transport, request: &'a Request) -> Self {
         let pauses = ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX);
         Self {
@@ -116,7 +116,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// Prepares the next attempt after a failure of the node at `at`, or returns the final error.
-    async fn next(&mut self, failure: Failure, at: usize) -> Result<(), Error> {
+    async fn next(&mut self, failure: AttemptFailure, at: usize) -> Result<(), Error> {
         let change = self.request.is_change();
         let disposition = failure.disposition();
         match disposition {
@@ -132,7 +132,7 @@ impl<'a> Attempts<'a> {
             _ => {}
         }
         let now = Instant::now();
-        if matches!(failure, Failure::Transport { sent: false, .. }) {
+        if matches!(failure, AttemptFailure::Transport { sent: false, .. }) {
             if now - *self.unreachable_since.get_or_insert(now) > UNREACHABLE_MAX {
                 return Err(self.error(failure));
             }
@@ -156,7 +156,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// The error of the call after its last failure.
-    fn error(&self, failure: Failure) -> Error {
+    fn error(&self, failure: AttemptFailure) -> Error {
         let request_id = self.request_id.clone();
         if self.unsettled && failure.disposition() != Disposition::Final {
             return failure.into_unknown(request_id);

@@ -14,7 +14,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 /// The effective rights of a principal.
-enum Rights<'a> {
+enum EffectiveRights<'a> {
     /// All permissions everywhere: the system actor.
     All,
     /// The permissions and scope of an API key.
@@ -30,19 +30,19 @@ pub fn identify(state: &State, who: Principal<'_>, at: Timestamp) -> Result<(), 
     rights(state, who, at).map(drop)
 }
 
-fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<Rights<'a>, Denial> {
+fn rights<'a>(state: &'a State, who: Principal<'a>, at: Timestamp) -> Result<EffectiveRights<'a>, Denial> {
     match who.actor {
-        Actor::System => Ok(Rights::All),
+        Actor::System => Ok(EffectiveRights::All),
         Actor::ApiKey(key) => {
             let key = state.api_key(key).ok_or(Denial::UnknownKey)?;
             if key.expires_at.is_some_and(|expiry| expiry <= at) {
                 return Err(Denial::ExpiredKey);
             }
-            Ok(Rights::Key(key))
+            Ok(EffectiveRights::Key(key))
         }
         Actor::User(user) => match who.user_rights {
             Some(user_rights) if user_rights.epoch >= state.epoch(user) => {
-                Ok(Rights::Grants(user_rights.holding(state).collect()))
+                Ok(EffectiveRights::Grants(user_rights.holding(state).collect()))
             }
             _ => Err(Denial::Outdated),
         },
@@ -59,12 +59,16 @@ pub fn authorize(
 ) -> Result<(), Denial> {
     let rights = rights(state, who, at)?;
     let rights = match &rights {
-        Rights::All => return Ok(()),
-        Rights::Key(key) if permission == Permission::DocumentRead && is_unnamed(state, key, resource) => {
+        EffectiveRights::All => return Ok(()),
+        EffectiveRights::Key(key)
+            if permission == Permission::DocumentRead && is_unnamed(state, key, resource) =>
+        {
             return Err(Denial::OutOfScope);
         }
-        Rights::Key(key) => vec![(key.scope(), &key.permissions)],
-        Rights::Grants(grants) => grants.iter().map(|grant| (grant.scope(), &grant.permissions)).collect(),
+        EffectiveRights::Key(key) => vec![(key.scope(), &key.permissions)],
+        EffectiveRights::Grants(grants) => {
+            grants.iter().map(|grant| (grant.scope(), &grant.permissions)).collect()
+        }
     };
     let mut reached = rights.iter().filter(|(scope, _)| reaches(*scope, permission, resource)).peekable();
     if reached.peek().is_none() {
@@ -103,9 +107,9 @@ pub fn authorize_somewhere(
         scope.project.is_none_or(|own| own == project) && permissions.iter().any(|one| held.contains(one))
     };
     let allowed = match rights(state, who, at)? {
-        Rights::All => true,
-        Rights::Key(key) => has(key.scope(), &key.permissions),
-        Rights::Grants(grants) => grants.iter().any(|grant| has(grant.scope(), &grant.permissions)),
+        EffectiveRights::All => true,
+        EffectiveRights::Key(key) => has(key.scope(), &key.permissions),
+        EffectiveRights::Grants(grants) => grants.iter().any(|grant| has(grant.scope(), &grant.permissions)),
     };
     match permissions.first() {
         Some(first) if !allowed => Err(Denial::MissingPermission(*first)),
@@ -145,8 +149,8 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
 /// scope of `child`, and must not expire before `child`. The permissions of a user may come from several roles.
 pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
-        Rights::All => true,
-        Rights::Key(parent) => {
+        EffectiveRights::All => true,
+        EffectiveRights::Key(parent) => {
             let expires_within = match (parent.expires_at, child.expires_at) {
                 (None, _) => true,
                 (Some(_), None) => false,
@@ -156,7 +160,7 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
                 && expires_within
                 && child.scope().is_within(parent.scope())
         }
-        Rights::Grants(grants) => child.permissions.iter().all(|permission| {
+        EffectiveRights::Grants(grants) => child.permissions.iter().all(|permission| {
             let grants_it = |grant: &Cow<'_, Grant>| {
                 grant.permissions.contains(permission) && child.scope().is_within(grant.scope())
             };
@@ -175,13 +179,13 @@ pub fn holds(
     at: Timestamp,
 ) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
-        Rights::All => true,
-        Rights::Key(key) => {
+        EffectiveRights::All => true,
+        EffectiveRights::Key(key) => {
             key.expires_at.is_none()
                 && permissions.is_subset(&key.permissions)
                 && scope.is_within(key.scope())
         }
-        Rights::Grants(grants) => permissions.iter().all(|permission| {
+        EffectiveRights::Grants(grants) => permissions.iter().all(|permission| {
             let gives = |grant: &Cow<'_, Grant>| {
                 grant.permissions.contains(permission) && scope.is_within(grant.scope())
             };

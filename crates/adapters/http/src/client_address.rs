@@ -17,13 +17,13 @@ pub struct TlsConnection {
 
 /// The client's address and use of TLS.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub(crate) struct Client {
+pub(crate) struct ClientAddress {
     pub(crate) address: Option<IpAddr>,
     /// Whether the client connected through TLS.
     pub(crate) https: bool,
 }
 
-impl Client {
+impl ClientAddress {
     /// Determines the client behind `trusted_proxies` proxies, each of which appends the address that it saw. If there
     /// are fewer entries than proxies, the request bypassed the proxies, and the peer address is used.
     pub(crate) fn of(request: &Request, trusted_proxies: usize) -> Self {
@@ -79,8 +79,8 @@ mod tests {
             request.headers_mut().append(name, value);
         }
         request.extensions_mut().insert(ConnectInfo(SocketAddr::from(([10, 0, 0, 9], 4000))));
-        let expected = Client { address: Some(address.parse().expect("an address")), https };
-        assert_eq!(Client::of(&request, proxies), expected, "{proxies} {:?}", request.headers());
+        let expected = ClientAddress { address: Some(address.parse().expect("an address")), https };
+        assert_eq!(ClientAddress::of(&request, proxies), expected, "{proxies} {:?}", request.headers());
     }
 
     #[test]

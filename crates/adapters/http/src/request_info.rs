@@ -1,6 +1,6 @@
 //! Metadata of a request, shared by the `edge` middleware and the extractors.
 
-use crate::client_address::Client;
+use crate::client_address::ClientAddress;
 use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
@@ -20,7 +20,7 @@ const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 pub(crate) struct RequestInfo {
     /// The request id.
     pub(crate) id: RequestId,
-    pub(crate) client: Client,
+    pub(crate) client: ClientAddress,
     /// The `User-Agent` header.
     user_agent: Option<HeaderValue>,
     /// The trace that the request belongs to.
@@ -42,7 +42,7 @@ pub(crate) struct RequestInfo {
 impl RequestInfo {
     pub(crate) fn new(
         id: RequestId,
-        client: Client,
+        client: ClientAddress,
         operation: Option<&'static OperationInfo>,
         method: &Method,
         headers: &HeaderMap,

@@ -32,7 +32,7 @@ const DELAYED_REFUSALS_MAX: usize = 4096;
 
 /// A kind of request with its own slots.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Pool {
+pub(crate) enum SlotPool {
     /// Changes and linearizable reads, which need a leader.
     Leader,
     /// Stale reads that never wait.
@@ -41,7 +41,7 @@ pub(crate) enum Pool {
     StaleAfterWait,
 }
 
-impl Pool {
+impl SlotPool {
     pub(crate) fn of(freshness: Freshness) -> Self {
         match freshness.consistency {
             Consistency::Linearizable => Self::Leader,
@@ -90,7 +90,7 @@ struct TenantLoad {
 }
 
 #[derive(Debug, Default)]
-struct Counts {
+struct SlotCounts {
     tenants: BTreeMap<Tenant, TenantLoad>,
     total: usize,
 }
@@ -101,7 +101,7 @@ pub(crate) struct RequestSlots {
     /// The number of slots; 0 means unlimited.
     max: usize,
     delay_max: Duration,
-    pools: [Arc<Mutex<Counts>>; 3],
+    pools: [Arc<Mutex<SlotCounts>>; 3],
     delayed_refusals: Semaphore,
 }
 
@@ -109,7 +109,7 @@ pub(crate) struct RequestSlots {
 #[derive(Debug)]
 pub(crate) struct RequestSlot {
     tenant: Tenant,
-    counts: Arc<Mutex<Counts>>,
+    counts: Arc<Mutex<SlotCounts>>,
     turn: Option<OwnedSemaphorePermit>,
 }
 
@@ -126,7 +126,7 @@ impl RequestSlots {
 
     /// Takes a slot and waits for the request's turn; `None` if there is no limit. Refuses the request if its tenant
     /// has used up its share, or if the wait times out.
-    pub(crate) async fn take(&self, actor: &Actor, pool: Pool) -> Result<Option<RequestSlot>, Problem> {
+    pub(crate) async fn take(&self, actor: &Actor, pool: SlotPool) -> Result<Option<RequestSlot>, Problem> {
         if self.max == 0 {
             return Ok(None);
         }
@@ -148,9 +148,9 @@ impl RequestSlots {
     }
 
     /// A slot and its tenant's concurrency semaphore, or the time at which to refuse.
-    fn reserve(&self, tenant: Tenant, pool: Pool) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
+    fn reserve(&self, tenant: Tenant, pool: SlotPool) -> Result<(RequestSlot, Arc<Semaphore>), Instant> {
         let (now, all) = (Instant::now(), &self.pools[pool as usize]);
-        let Counts { tenants, total } = &mut *lock(all);
+        let SlotCounts { tenants, total } = &mut *lock(all);
         let share = SHARE * self.max.saturating_sub(*total);
         if share == 0 && !tenants.contains_key(&tenant) {
             return Err(now);
@@ -184,7 +184,7 @@ impl Drop for RequestSlot {
     }
 }
 
-fn lock(counts: &Mutex<Counts>) -> MutexGuard<'_, Counts> {
+fn lock(counts: &Mutex<SlotCounts>) -> MutexGuard<'_, SlotCounts> {
     counts.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -202,7 +202,7 @@ mod tests {
 
     /// Takes slots until one is refused.
     fn all(slots: &RequestSlots, actor: &Actor) -> Vec<RequestSlot> {
-        std::iter::from_fn(|| slots.reserve(Tenant::of(actor), Pool::Leader).ok())
+        std::iter::from_fn(|| slots.reserve(Tenant::of(actor), SlotPool::Leader).ok())
             .map(|(slot, _)| slot)
             .collect()
     }
@@ -212,13 +212,15 @@ mod tests {
         let slots = RequestSlots::new(100, TIMEOUT);
         let first = all(&slots, &key("a", "k1"));
         assert_eq!(first.len(), 80);
-        let refused =
-            slots.take(&key("a", "k2"), Pool::Leader).await.expect_err("another API key of the same project");
+        let refused = slots
+            .take(&key("a", "k2"), SlotPool::Leader)
+            .await
+            .expect_err("another API key of the same project");
         assert_eq!((refused.code(), refused.limit()), (Code::Overloaded, "requests"));
         let second = all(&slots, &key("b", "k1"));
         assert_eq!(second.len(), 16);
         let user = Actor::User(UserId::parse("u").expect("an id"));
-        assert!(slots.take(&user, Pool::Leader).await.is_ok(), "a few slots are always free");
+        assert!(slots.take(&user, SlotPool::Leader).await.is_ok(), "a few slots are always free");
         drop((first, second));
         assert_eq!(all(&slots, &user).len(), 80, "released slots are free again");
         let counts = lock(&slots.pools[0]);
@@ -229,14 +231,14 @@ mod tests {
     async fn the_queue_of_a_tenant_delays_no_other_tenant() {
         let (slots, busy, began) =
             (RequestSlots::new(SLOTS_PER_TURN, TIMEOUT), key("a", "k"), Instant::now());
-        let running = slots.take(&busy, Pool::Leader).await.expect("the only turn");
-        let mut next = Box::pin(slots.take(&busy, Pool::Leader));
+        let running = slots.take(&busy, SlotPool::Leader).await.expect("the only turn");
+        let mut next = Box::pin(slots.take(&busy, SlotPool::Leader));
         assert!(futures::poll!(&mut next).is_pending());
-        slots.take(&key("b", "k"), Pool::Leader).await.expect("another turn");
+        slots.take(&key("b", "k"), SlotPool::Leader).await.expect("another turn");
         drop(running);
         let _running = next.await.expect("the free turn");
         assert_eq!(began.elapsed(), Duration::ZERO);
-        slots.take(&busy, Pool::Leader).await.expect_err("no turn in time");
+        slots.take(&busy, SlotPool::Leader).await.expect_err("no turn in time");
         assert_eq!((began.elapsed(), lock(&slots.pools[0]).total), (DELAY_MAX, 1));
     }
 
@@ -248,7 +250,7 @@ mod tests {
         for (requests, delay) in [(1, Duration::ZERO), (10, REFUSAL_INTERVAL * 10), (2000, DELAY_MAX)] {
             let began = Instant::now();
             let results =
-                futures::future::join_all((0..requests).map(|_| slots.take(&busy, Pool::Leader))).await;
+                futures::future::join_all((0..requests).map(|_| slots.take(&busy, SlotPool::Leader))).await;
             assert!(results.iter().all(Result::is_err));
             assert_eq!(began.elapsed(), delay, "{requests} requests");
         }
@@ -258,21 +260,21 @@ mod tests {
     async fn a_request_is_refused_before_its_timeout() {
         let (timeout, busy, began) = (Duration::from_secs(1), key("a", "k"), Instant::now());
         let slots = RequestSlots::new(SLOTS_PER_TURN, timeout);
-        let _running = slots.take(&busy, Pool::Leader).await.expect("the only turn");
-        let results = futures::future::join_all((0..1000).map(|_| slots.take(&busy, Pool::Leader))).await;
+        let _running = slots.take(&busy, SlotPool::Leader).await.expect("the only turn");
+        let results = futures::future::join_all((0..1000).map(|_| slots.take(&busy, SlotPool::Leader))).await;
         assert!(results.iter().all(Result::is_err) && began.elapsed() < timeout);
     }
 
     #[test]
     fn reads_that_may_wait_are_not_in_the_pool_of_stale_reads() {
         for (query, pool) in [
-            ("", Pool::Leader),
-            ("consistency=linearizable&min_revision=9", Pool::Leader),
-            ("limit=1&consistency=stale", Pool::Stale),
-            ("min_revision=9&consistency=stale", Pool::StaleAfterWait),
-            ("consistency=linearizable-or-stale", Pool::StaleAfterWait),
+            ("", SlotPool::Leader),
+            ("consistency=linearizable&min_revision=9", SlotPool::Leader),
+            ("limit=1&consistency=stale", SlotPool::Stale),
+            ("min_revision=9&consistency=stale", SlotPool::StaleAfterWait),
+            ("consistency=linearizable-or-stale", SlotPool::StaleAfterWait),
         ] {
-            assert_eq!(Pool::of_query(query), pool, "{query}");
+            assert_eq!(SlotPool::of_query(query), pool, "{query}");
         }
     }
 
@@ -280,7 +282,7 @@ mod tests {
     async fn without_a_limit_nothing_is_counted() {
         assert!(
             RequestSlots::new(0, TIMEOUT)
-                .take(&Actor::System, Pool::Leader)
+                .take(&Actor::System, SlotPool::Leader)
                 .await
                 .expect("admitted")
                 .is_none()

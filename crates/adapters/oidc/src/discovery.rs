@@ -3,7 +3,7 @@
 //! Concurrent callers share one request and its result, even if the request fails.
 
 use crate::fault::{invalid, unavailable, unreachable};
-use crate::http::ProviderClient;
+use crate::http::RestrictedClient;
 use crate::keys::KeySet;
 use application::ports::identity::ProviderError;
 use reqwest::StatusCode;
@@ -45,7 +45,7 @@ pub(crate) struct DiscoveredProvider {
     pub(crate) metadata: Metadata,
     pub(crate) keys: KeySet,
     /// The client for the endpoints of this provider.
-    pub(crate) client: ProviderClient,
+    pub(crate) client: RestrictedClient,
     fetched: Instant,
     keys_fetched: Instant,
 }
@@ -61,12 +61,12 @@ struct CachedDiscovery {
 #[derive(Debug)]
 pub(crate) struct Discovery {
     issuer: String,
-    client: ProviderClient,
+    client: RestrictedClient,
     known: Mutex<CachedDiscovery>,
 }
 
 impl Discovery {
-    pub(crate) fn new(issuer: String, client: ProviderClient) -> Self {
+    pub(crate) fn new(issuer: String, client: RestrictedClient) -> Self {
         Self { issuer, client, known: Mutex::default() }
     }
 
@@ -119,7 +119,7 @@ impl Discovery {
     }
 
     /// Fetches metadata and keys. The metadata must come from the issuer's host; the endpoints that it names
-    /// are checked by [`ProviderClient::permit`].
+    /// are checked by [`RestrictedClient::permit`].
     async fn fetch(&self) -> Result<DiscoveredProvider, ProviderError> {
         let metadata = self.metadata().await?;
         let mut client = self.client.clone();
@@ -154,7 +154,7 @@ impl Discovery {
     }
 }
 
-async fn keys(client: &ProviderClient, metadata: &Metadata) -> Result<KeySet, ProviderError> {
+async fn keys(client: &RestrictedClient, metadata: &Metadata) -> Result<KeySet, ProviderError> {
     let response = client.get(&metadata.jwks_uri, None).await.map_err(unreachable)?;
     if response.status != StatusCode::OK {
         return Err(unavailable("its key set does not exist"));

@@ -14,7 +14,7 @@ use url::form_urlencoded;
 
 /// The response of the token endpoint.
 #[derive(Deserialize)]
-pub(crate) struct Tokens {
+pub(crate) struct TokenResponse {
     pub(crate) access_token: String,
     pub(crate) id_token: Option<String>,
 }
@@ -25,7 +25,7 @@ pub(crate) async fn exchange(
     settings: &ProviderSettings,
     code: &str,
     verifier: &str,
-) -> Result<Tokens, ProviderError> {
+) -> Result<TokenResponse, ProviderError> {
     let mut form = vec![
         ("grant_type", "authorization_code"),
         ("code", code),

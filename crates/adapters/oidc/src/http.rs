@@ -51,7 +51,7 @@ pub(crate) fn client(settings: &OidcSettings) -> Result<Client, SettingsFault> {
 
 /// A client restricted to known hosts.
 #[derive(Clone, Debug)]
-pub(crate) struct ProviderClient {
+pub(crate) struct RestrictedClient {
     client: Client,
     hosts: BTreeSet<String>,
     loopback_http: bool,
@@ -62,7 +62,7 @@ fn authority(url: &Url) -> Option<String> {
     Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?))
 }
 
-impl ProviderClient {
+impl RestrictedClient {
     /// A client for the host of the issuer.
     pub(crate) fn new(client: Client, issuer: &Url, loopback_http: bool) -> Self {
         Self { client, hosts: authority(issuer).into_iter().collect(), loopback_http }
@@ -136,7 +136,7 @@ mod tests {
     fn check(issuer: &str, endpoint: &str, loopback_http: bool, expected: bool) {
         let url = |text: &str| Url::parse(text).expect("an address");
         let http = client(&OidcSettings::default()).expect("valid settings");
-        let mut client = ProviderClient::new(http, &url(issuer), loopback_http);
+        let mut client = RestrictedClient::new(http, &url(issuer), loopback_http);
         assert_eq!(client.permit(&url(endpoint)), expected, "{issuer} {endpoint}");
     }
 

@@ -1,7 +1,7 @@
 //! The configured providers.
 
 use crate::discovery::Discovery;
-use crate::http::{ProviderClient, client};
+use crate::http::{RestrictedClient, client};
 use crate::settings::{OidcSettings, SettingsFault};
 use crate::sign_in::Provider;
 use application::ports::identity::{ExternalProfile, IdentityProviders, PendingSignIn, ProviderError};
@@ -29,7 +29,7 @@ impl OidcProviders {
         for provider in settings.providers {
             let issuer = Url::parse(&provider.issuer)
                 .map_err(|_| SettingsFault::Address(provider.name.clone(), "issuer"))?;
-            let client = ProviderClient::new(client.clone(), &issuer, settings.loopback_http);
+            let client = RestrictedClient::new(client.clone(), &issuer, settings.loopback_http);
             let discovery = Discovery::new(provider.issuer.clone(), client);
             by_name.insert(provider.name.clone(), Provider { settings: provider, discovery });
         }

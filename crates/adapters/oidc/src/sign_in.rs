@@ -2,7 +2,7 @@
 
 use crate::claims::CollectedClaims;
 use crate::discovery::{DiscoveredProvider, Discovery};
-use crate::endpoints::{Tokens, exchange, userinfo};
+use crate::endpoints::{TokenResponse, exchange, userinfo};
 use crate::fault::{refused, unavailable};
 use crate::id_token::{ExpectedClaims, IdTokenClaims, IdTokenFault, verify_id_token};
 use crate::settings::ProviderSettings;
@@ -111,7 +111,7 @@ impl Provider {
     fn verify(
         &self,
         discovered: &DiscoveredProvider,
-        tokens: &Tokens,
+        tokens: &TokenResponse,
         pending: &PendingSignIn,
         at: Timestamp,
     ) -> Result<IdTokenClaims, IdTokenFault> {

@@ -44,7 +44,7 @@ pub(crate) struct VerifiedPayload {
 
 /// The token header. Embedded keys, certificates and key URLs are ignored, because the sender controls them.
 #[derive(Deserialize)]
-struct Header {
+struct TokenHeader {
     alg: String,
     kid: Option<String>,
     typ: Option<String>,
@@ -52,7 +52,7 @@ struct Header {
     crit: Option<Value>,
 }
 
-impl Header {
+impl TokenHeader {
     /// Whether this is the header of a plain JWT without extensions. The type may have the prefix `application/` (RFC
     /// 7515 section 4.1.9).
     fn is_plain(&self) -> bool {
@@ -72,7 +72,7 @@ pub(crate) fn verify(token: &str, keys: &KeySet) -> Result<VerifiedPayload, Sign
     if !header.starts_with(b"{") {
         return Err(SignedFault::Malformed);
     }
-    let header: Header = serde_json::from_slice(&header).map_err(|_| SignedFault::Malformed)?;
+    let header: TokenHeader = serde_json::from_slice(&header).map_err(|_| SignedFault::Malformed)?;
     if !header.is_plain() {
         return Err(SignedFault::Header);
     }

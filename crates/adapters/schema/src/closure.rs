@@ -55,14 +55,14 @@ pub(crate) struct UnloadedSchema {
 }
 
 /// The source of referenced schemas: only the schemas of the same project.
-pub(crate) struct Source<'a> {
+pub(crate) struct SchemaSource<'a> {
     pub project: &'a ProjectName,
     pub archive: &'a dyn Archive,
     /// For a schema that is not registered yet: its id, and the state in which its references are resolved.
     pub offered: Option<(&'a SchemaId, &'a State)>,
 }
 
-impl Source<'_> {
+impl SchemaSource<'_> {
     /// Loads the wanted schema and appends it to `documents`.
     pub(crate) fn load(
         &self,

@@ -23,7 +23,7 @@ pub const IN_PLACE_DEPTH_MAX: usize = 32;
 const STEPS_MAX: usize = 400_000;
 
 /// For each member or element of a value: the sub-schemas that apply to it, and how often each is applied.
-type Inner = BTreeMap<ValuePart, BTreeMap<usize, u64>>;
+type ChildSchemas = BTreeMap<ValuePart, BTreeMap<usize, u64>>;
 
 /// Refuses a schema whose checks could take too many evaluations or too much stack.
 pub(crate) fn bound(program: &Program) -> Result<(), Violation> {
@@ -40,7 +40,7 @@ struct Costs<'a> {
     /// elements.
     here: Vec<u64>,
     depth: Vec<usize>,
-    inner: Vec<Inner>,
+    inner: Vec<ChildSchemas>,
     steps: usize,
 }
 
@@ -60,7 +60,7 @@ impl<'a> Costs<'a> {
             in_place,
             here: vec![1; nodes],
             depth: vec![1; nodes],
-            inner: vec![Inner::new(); nodes],
+            inner: vec![ChildSchemas::new(); nodes],
             steps: 0,
         }
     }
@@ -96,7 +96,7 @@ impl<'a> Costs<'a> {
 
     fn fold(&mut self, number: usize) -> Result<(), Violation> {
         let node = &self.program.nodes[number];
-        let mut inner = Inner::new();
+        let mut inner = ChildSchemas::new();
         if !self.program.is_bundled(number) {
             for (slot, target) in &node.inner {
                 *inner.entry(slot.clone()).or_default().entry(*target).or_default() += 1;
@@ -157,7 +157,7 @@ impl<'a> Costs<'a> {
 }
 
 /// The maximum number of evaluations of one member or element.
-fn worst(inner: &Inner, level: &[u64]) -> u64 {
+fn worst(inner: &ChildSchemas, level: &[u64]) -> u64 {
     let sum = |applied: &BTreeMap<usize, u64>| {
         applied
             .iter()

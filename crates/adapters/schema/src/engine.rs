@@ -1,7 +1,7 @@
 //! The schema engine: compiles schemas, caches them, and validates documents. All work runs on a dedicated thread pool,
 //! except short checks of small documents.
 
-use crate::closure::{ClosureSchema, Source};
+use crate::closure::{ClosureSchema, SchemaSource};
 use crate::compile::{CompileStep, CompiledProgram, compile};
 use crate::evaluate::{CHECK_STEPS_MAX, Stop};
 use crate::pool::Pool;
@@ -69,7 +69,7 @@ impl JsonSchemaEngine {
     async fn compile_closure(
         &self,
         first: ClosureSchema,
-        source: &Source<'_>,
+        source: &SchemaSource<'_>,
     ) -> Result<CachedValidator, SchemaFault> {
         let mut documents = vec![first];
         loop {
@@ -99,7 +99,7 @@ impl SchemaEngine for JsonSchemaEngine {
         view: &View,
     ) -> Result<CompiledSchema, SchemaFault> {
         let source =
-            Source { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
+            SchemaSource { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
         let validator = self.compile_closure(ClosureSchema::first(schema.clone(), &[]), &source).await?;
         let (dialect, uses) = (validator.compiled.dialect, validator.compiled.uses.clone());
         #[cfg(feature = "simulation")]
@@ -125,7 +125,7 @@ impl SchemaEngine for JsonSchemaEngine {
         self.misses.fetch_add(1, Ordering::Relaxed);
         let found = archive.schema_revision(id, version)?;
         let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
-        let source = Source { project: &id.project, archive, offered: None };
+        let source = SchemaSource { project: &id.project, archive, offered: None };
         let first = ClosureSchema::first(found.schema, &found.uses);
         let compiled = Arc::new(self.compile_closure(first, &source).await?);
         self.cache.insert(key, compiled.clone());

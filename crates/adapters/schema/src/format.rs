@@ -2,7 +2,7 @@
 //! other formats.
 
 use crate::pattern;
-use crate::program::{Format, KeywordCheck, KeywordRule};
+use crate::program::{FormatCheck, KeywordCheck, KeywordRule};
 use crate::value::{Json, member};
 use domain::Dialect;
 use jsonschema::Validator;
@@ -34,12 +34,12 @@ pub const FORMATS: [&str; 19] = [
 ];
 
 /// The check of a format; `None` if the format is not checked.
-pub(crate) fn of(name: &str, dialect: Dialect) -> Option<Format> {
+pub(crate) fn of(name: &str, dialect: Dialect) -> Option<FormatCheck> {
     if !FORMATS.contains(&name) {
         return None;
     }
     let library = if name == "regex" { None } else { Some(library(&json!({ "format": name }), dialect)?) };
-    Some(Format { name: name.into(), library })
+    Some(FormatCheck { name: name.into(), library })
 }
 
 /// The check of `contentEncoding` and `contentMediaType`, in drafts 6 and 7 only.
@@ -62,7 +62,10 @@ pub(crate) fn content(members: &[(Box<str>, Json)], dialect: Dialect) -> Option<
         ),
     };
     let library = Some(library(&schema, dialect)?);
-    Some(KeywordRule { keyword, check: KeywordCheck::Format(Format { name: "content".into(), library }) })
+    Some(KeywordRule {
+        keyword,
+        check: KeywordCheck::Format(FormatCheck { name: "content".into(), library }),
+    })
 }
 
 /// A cached validator of the library.
@@ -84,7 +87,7 @@ fn library(schema: &Value, dialect: Dialect) -> Option<Arc<Validator>> {
     Some(validator)
 }
 
-impl Format {
+impl FormatCheck {
     pub(crate) fn holds(&self, text: &str) -> bool {
         match &self.library {
             Some(library) => library.is_valid(&Value::String(text.to_owned())),

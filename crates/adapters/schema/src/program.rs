@@ -2,7 +2,7 @@
 
 use crate::closure::ClosureSchema;
 use crate::number::Number;
-use crate::pattern::Pattern;
+use crate::pattern::CompiledPattern;
 use crate::uri;
 use crate::value::Json;
 use application::ports::Violation;
@@ -85,8 +85,8 @@ pub(crate) enum KeywordCheck {
         least: bool,
         limit: u64,
     },
-    Pattern(Arc<Pattern>, Box<str>),
-    Format(Format),
+    Pattern(Arc<CompiledPattern>, Box<str>),
+    Format(FormatCheck),
     Unique,
     Required(Vec<Box<str>>),
     /// If a member with this name exists, the listed members are required.
@@ -130,7 +130,7 @@ pub(crate) enum KeywordCheck {
 pub(crate) struct MemberRules {
     /// `properties`.
     pub named: BTreeMap<Box<str>, usize>,
-    pub matching: Vec<(Arc<Pattern>, usize)>,
+    pub matching: Vec<(Arc<CompiledPattern>, usize)>,
     pub others: Option<usize>,
 }
 
@@ -158,13 +158,13 @@ pub(crate) enum Anchor {
 }
 
 /// A format check.
-pub(crate) struct Format {
+pub(crate) struct FormatCheck {
     pub name: Box<str>,
     /// `None` for regular expressions, which this crate checks itself.
     pub library: Option<Arc<jsonschema::Validator>>,
 }
 
-impl fmt::Debug for Format {
+impl fmt::Debug for FormatCheck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Format").field(&self.name).finish()
     }

@@ -1,11 +1,11 @@
 //! Registration, invitations, and the epoch outbox. Raising a user's epoch in the cluster invalidates the rights that
 //! were resolved earlier. The outbox queues the users whose epoch must be raised.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::raise_user;
 use crate::error::SqlError;
 use crate::role_columns::{actor_column, check_role_fits, read_actor, read_scope, scope_columns};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use crate::{Database, users};
 use application::identity::INVITATIONS_MAX;
@@ -17,7 +17,7 @@ use application::{IdentityLimit, ResourceKind, UniqueField};
 use async_trait::async_trait;
 use domain::{Actor, BuiltInRole, Digest, Email, RoleName, Timestamp, UserId};
 
-fn invitation(row: &Row) -> Result<Invitation, SqlError> {
+fn invitation(row: &SqlRow) -> Result<Invitation, SqlError> {
     let role = row.parsed_option("role", RoleName::parse)?;
     Ok(Invitation {
         token: row.digest("token")?,
@@ -31,7 +31,7 @@ fn invitation(row: &Row) -> Result<Invitation, SqlError> {
 
 /// Deletes and returns the invitation of a token, if it is for this address and has not expired.
 async fn take_invitation(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     token: Digest,
     new: &NewUser,
 ) -> Result<Invitation, IdentityError> {

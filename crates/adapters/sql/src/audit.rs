@@ -1,7 +1,7 @@
 //! The audit log: one chain of records. Writers lock the row that stores the end of the chain.
 
 use crate::audit_insert::{ROWS_MAX, insert};
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{for_update, int, values};
 use crate::{Database, audit_search};
@@ -20,7 +20,7 @@ struct Chain {
     projected: Revision,
 }
 
-async fn hold(transaction: &mut Connection) -> Result<Chain, SqlError> {
+async fn hold(transaction: &mut PooledConnection) -> Result<Chain, SqlError> {
     let statement = for_update!("SELECT number, head, projected FROM audit_chain WHERE id = 1");
     let row = transaction.row(statement, &[]).await?.ok_or_else(|| SqlError::corrupt("audit_chain"))?;
     Ok(Chain {
@@ -55,7 +55,7 @@ fn storable_record(record: &NewAuditRecord) -> NewAuditRecord {
 
 /// Appends records to the chain and stores its new end.
 async fn write(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     mut chain: Chain,
     records: &[NewAuditRecord],
 ) -> Result<(), SqlError> {

@@ -1,6 +1,6 @@
 //! Appending records to the audit log, many rows with one statement.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{Statement, Value};
 use std::sync::LazyLock;
@@ -68,7 +68,7 @@ impl RowsInsert {
 
 /// Inserts records in order.
 pub(crate) async fn insert(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     mut records: &[RecordValues],
 ) -> Result<(), SqlError> {
     while let Some(next) = STATEMENTS.iter().find(|next| next.rows <= records.len()) {

@@ -2,7 +2,7 @@
 
 use crate::Database;
 use crate::error::SqlError;
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::{int, values};
 use application::ports::identity::{
     ActionName, ActorName, AuditCursor, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition,
@@ -21,7 +21,7 @@ macro_rules! select_records {
     };
 }
 
-fn record(row: &Row) -> Result<AuditRecord, SqlError> {
+fn record(row: &SqlRow) -> Result<AuditRecord, SqlError> {
     let outcome = row.text("outcome")?;
     let revision: Option<i64> = row.get("revision")?;
     let revision = match revision {

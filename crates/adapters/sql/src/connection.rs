@@ -2,7 +2,7 @@
 
 use crate::error::SqlError;
 use crate::query_observer::QueryObserver;
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::{Statement, Value, bind_all};
 use sqlx::pool::PoolConnection;
 use sqlx::{Postgres, Sqlite};
@@ -11,12 +11,12 @@ use tokio::time::Instant;
 use tracing::{Instrument as _, trace_span};
 
 /// A connection of the pool.
-enum Kind {
+enum DriverConnection {
     Postgres(PoolConnection<Postgres>),
     Sqlite(PoolConnection<Sqlite>),
 }
 
-impl Kind {
+impl DriverConnection {
     async fn execute(&mut self, statement: Statement, values: &[Value]) -> Result<u64, sqlx::Error> {
         match self {
             Self::Postgres(one) => {
@@ -30,17 +30,17 @@ impl Kind {
         }
     }
 
-    async fn rows(&mut self, statement: Statement, values: &[Value]) -> Result<Vec<Row>, sqlx::Error> {
+    async fn rows(&mut self, statement: Statement, values: &[Value]) -> Result<Vec<SqlRow>, sqlx::Error> {
         match self {
             Self::Postgres(one) => {
                 let query = bind_all!(sqlx::query::<Postgres>(statement.postgres), values);
                 let rows = query.fetch_all(&mut **one).await?;
-                Ok(rows.into_iter().map(Row::Postgres).collect())
+                Ok(rows.into_iter().map(SqlRow::Postgres).collect())
             }
             Self::Sqlite(one) => {
                 let query = bind_all!(sqlx::query::<Sqlite>(statement.sqlite), values);
                 let rows = query.fetch_all(&mut **one).await?;
-                Ok(rows.into_iter().map(Row::Sqlite).collect())
+                Ok(rows.into_iter().map(SqlRow::Sqlite).collect())
             }
         }
     }
@@ -63,9 +63,9 @@ const ROLLBACK: Statement = Statement { postgres: "ROLLBACK", sqlite: "ROLLBACK"
 ///
 /// If a running statement is cancelled (dropped request or timeout), the connection is closed, because its state is
 /// unknown. A dropped transaction is rolled back.
-pub(crate) struct Connection {
+pub(crate) struct PooledConnection {
     /// `None` only during `drop`.
-    kind: Option<Kind>,
+    kind: Option<DriverConnection>,
     answer_limit: Duration,
     observer: QueryObserver,
     in_transaction: bool,
@@ -75,13 +75,13 @@ pub(crate) struct Connection {
 /// The advisory lock for changes to users, groups, organisations and roles.
 const DIRECTORY: i64 = 0x6775_6172_0001;
 
-impl Connection {
+impl PooledConnection {
     pub(crate) fn postgres(
         connection: PoolConnection<Postgres>,
         answer_limit: Duration,
         observer: QueryObserver,
     ) -> Self {
-        let kind = Some(Kind::Postgres(connection));
+        let kind = Some(DriverConnection::Postgres(connection));
         Self { kind, answer_limit, observer, in_transaction: false, busy: false }
     }
 
@@ -90,7 +90,7 @@ impl Connection {
         answer_limit: Duration,
         observer: QueryObserver,
     ) -> Self {
-        let kind = Some(Kind::Sqlite(connection));
+        let kind = Some(DriverConnection::Sqlite(connection));
         Self { kind, answer_limit, observer, in_transaction: false, busy: false }
     }
 
@@ -123,7 +123,7 @@ impl Connection {
         &mut self,
         statement: impl Into<Statement>,
         values: &[Value],
-    ) -> Result<Vec<Row>, SqlError> {
+    ) -> Result<Vec<SqlRow>, SqlError> {
         let statement = statement.into();
         self.guarded(statement.kind(), async |kind| kind.rows(statement, values).await).await
     }
@@ -133,7 +133,7 @@ impl Connection {
         &mut self,
         statement: impl Into<Statement>,
         values: &[Value],
-    ) -> Result<Option<Row>, SqlError> {
+    ) -> Result<Option<SqlRow>, SqlError> {
         Ok(self.rows(statement, values).await?.into_iter().next())
     }
 
@@ -158,7 +158,7 @@ impl Connection {
     /// Takes the lock for changes to users, groups, organisations and roles, until the transaction ends. SQLite needs
     /// no lock, because it has one writer at a time.
     pub(crate) async fn lock_directory(&mut self) -> Result<(), SqlError> {
-        if matches!(self.kind, Some(Kind::Postgres(_))) {
+        if matches!(self.kind, Some(DriverConnection::Postgres(_))) {
             self.rows("SELECT pg_advisory_xact_lock($1)", &[Value::from(DIRECTORY)]).await?;
         }
         Ok(())
@@ -167,7 +167,7 @@ impl Connection {
     async fn guarded<T>(
         &mut self,
         statement: &'static str,
-        work: impl AsyncFnOnce(&mut Kind) -> Result<T, sqlx::Error>,
+        work: impl AsyncFnOnce(&mut DriverConnection) -> Result<T, sqlx::Error>,
     ) -> Result<T, SqlError> {
         let kind = self.kind.as_mut().expect("the connection exists until it is dropped");
         self.busy = true;
@@ -187,7 +187,7 @@ impl Connection {
 
 // Transactions use plain statements instead of sqlx's `Transaction` type. A connection that hangs must be closed, and
 // `Transaction` does not allow closing its connection.
-impl Drop for Connection {
+impl Drop for PooledConnection {
     fn drop(&mut self) {
         let Some(mut kind) = self.kind.take() else { return };
         if self.busy {

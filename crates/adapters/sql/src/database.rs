@@ -1,11 +1,11 @@
 //! The database: its pools, reads and transactions.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::{OpenError, SqlError};
 use crate::migrations;
 use crate::query_observer::QueryObserver;
-use crate::row::Row;
-use crate::settings::{ANSWER_SLACK, DatabaseSettings, Target};
+use crate::row::SqlRow;
+use crate::settings::{ANSWER_SLACK, DatabaseSettings, DatabaseTarget};
 use crate::statement::{Statement, Value};
 use crate::wait_slots::WaitSlots;
 use secrecy::ExposeSecret;
@@ -74,8 +74,8 @@ impl Database {
     /// [`IdentityError::Unavailable`](application::ports::identity::IdentityError::Unavailable).
     pub fn open_later(settings: &DatabaseSettings, migrate: bool) -> Result<Self, OpenError> {
         let pools = match settings.target()? {
-            Target::Postgres => Pools::Postgres(postgres_pool(settings)?),
-            Target::Sqlite(path) => {
+            DatabaseTarget::Postgres => Pools::Postgres(postgres_pool(settings)?),
+            DatabaseTarget::Sqlite(path) => {
                 let options = sqlite_options(settings, &path);
                 let pool = |connections| {
                     let options = SqlitePoolOptions::new().max_connections(connections);
@@ -153,7 +153,7 @@ impl Database {
         &self,
         statement: impl Into<Statement>,
         values: &[Value],
-    ) -> Result<Vec<Row>, SqlError> {
+    ) -> Result<Vec<SqlRow>, SqlError> {
         let statement = statement.into();
         let mut retries = 0;
         loop {
@@ -173,37 +173,41 @@ impl Database {
         &self,
         statement: impl Into<Statement>,
         values: &[Value],
-    ) -> Result<Option<Row>, SqlError> {
+    ) -> Result<Option<SqlRow>, SqlError> {
         Ok(self.read(statement, values).await?.into_iter().next())
     }
 
     /// Begins a transaction that may write.
-    pub(crate) async fn begin(&self) -> Result<Connection, SqlError> {
+    pub(crate) async fn begin(&self) -> Result<PooledConnection, SqlError> {
         let mut connection = self.writer().await?;
         connection.begin().await?;
         Ok(connection)
     }
 
     /// Begins a transaction that changes users, groups, organisations or roles. Such transactions run one at a time.
-    pub(crate) async fn begin_directory(&self) -> Result<Connection, SqlError> {
+    pub(crate) async fn begin_directory(&self) -> Result<PooledConnection, SqlError> {
         let mut transaction = self.begin().await?;
         transaction.lock_directory().await?;
         Ok(transaction)
     }
 
-    async fn reader(&self) -> Result<Connection, SqlError> {
+    async fn reader(&self) -> Result<PooledConnection, SqlError> {
         self.must_be_prepared()?;
         match &self.pools {
-            Pools::Postgres(pool) => {
-                Ok(Connection::postgres(pool.acquire().await?, self.answer_limit(), self.observer.clone()))
-            }
-            Pools::Sqlite { readers, .. } => {
-                Ok(Connection::sqlite(readers.acquire().await?, self.answer_limit(), self.observer.clone()))
-            }
+            Pools::Postgres(pool) => Ok(PooledConnection::postgres(
+                pool.acquire().await?,
+                self.answer_limit(),
+                self.observer.clone(),
+            )),
+            Pools::Sqlite { readers, .. } => Ok(PooledConnection::sqlite(
+                readers.acquire().await?,
+                self.answer_limit(),
+                self.observer.clone(),
+            )),
         }
     }
 
-    async fn writer(&self) -> Result<Connection, SqlError> {
+    async fn writer(&self) -> Result<PooledConnection, SqlError> {
         self.must_be_prepared()?;
         self.any_writer().await
     }
@@ -216,14 +220,18 @@ impl Database {
     }
 
     /// A connection that may write, without checking the schema version.
-    async fn any_writer(&self) -> Result<Connection, SqlError> {
+    async fn any_writer(&self) -> Result<PooledConnection, SqlError> {
         match &self.pools {
-            Pools::Postgres(pool) => {
-                Ok(Connection::postgres(pool.acquire().await?, self.answer_limit(), self.observer.clone()))
-            }
-            Pools::Sqlite { writer, .. } => {
-                Ok(Connection::sqlite(writer.acquire().await?, self.answer_limit(), self.observer.clone()))
-            }
+            Pools::Postgres(pool) => Ok(PooledConnection::postgres(
+                pool.acquire().await?,
+                self.answer_limit(),
+                self.observer.clone(),
+            )),
+            Pools::Sqlite { writer, .. } => Ok(PooledConnection::sqlite(
+                writer.acquire().await?,
+                self.answer_limit(),
+                self.observer.clone(),
+            )),
         }
     }
 

@@ -4,7 +4,7 @@
 //! users for whom this must be done. Users are added to the outbox in the same transaction as the change. If the change
 //! deletes the rows through which the affected users are found, the users are added first.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::values;
 use application::ports::identity::{IdentityError, RoleScope, Subject};
@@ -55,34 +55,40 @@ const BY_ORGANISATION: &str = raise_touched!(
 );
 
 /// Adds a user to the outbox.
-pub(crate) async fn raise_user(transaction: &mut Connection, user: &UserId) -> Result<(), SqlError> {
+pub(crate) async fn raise_user(transaction: &mut PooledConnection, user: &UserId) -> Result<(), SqlError> {
     transaction.execute("INSERT INTO epoch_outbox (user_id) VALUES ($1)", &values![user.as_str()]).await?;
     Ok(())
 }
 
 /// Adds a user, or all members of a group and its subgroups.
-pub(crate) async fn raise_subject(transaction: &mut Connection, subject: &Subject) -> Result<(), SqlError> {
+pub(crate) async fn raise_subject(
+    transaction: &mut PooledConnection,
+    subject: &Subject,
+) -> Result<(), SqlError> {
     let (kind, name) = crate::role_columns::subject_columns(subject);
     transaction.execute(BY_SUBJECT, &values![kind, name]).await?;
     Ok(())
 }
 
 /// Adds all users with a role in exactly this scope.
-pub(crate) async fn raise_scope(transaction: &mut Connection, scope: &RoleScope) -> Result<(), SqlError> {
+pub(crate) async fn raise_scope(
+    transaction: &mut PooledConnection,
+    scope: &RoleScope,
+) -> Result<(), SqlError> {
     let (kind, name) = crate::role_columns::scope_columns(scope);
     transaction.execute(BY_SCOPE, &values![kind, name]).await?;
     Ok(())
 }
 
 /// Adds all users with this role in any scope.
-pub(crate) async fn raise_role(transaction: &mut Connection, role: &RoleName) -> Result<(), SqlError> {
+pub(crate) async fn raise_role(transaction: &mut PooledConnection, role: &RoleName) -> Result<(), SqlError> {
     transaction.execute(BY_ROLE, &values![role.as_str()]).await?;
     Ok(())
 }
 
 /// Adds all users with a role in a project or in the organisation that owns it.
 pub(crate) async fn raise_project(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     project: &ProjectName,
 ) -> Result<(), SqlError> {
     transaction.execute(BY_PROJECT, &values![project.as_str()]).await?;
@@ -91,7 +97,7 @@ pub(crate) async fn raise_project(
 
 /// Adds all users with a role in an organisation or in a project that it owns.
 pub(crate) async fn raise_organisation(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     organisation: &OrganisationName,
 ) -> Result<(), SqlError> {
     transaction.execute(BY_ORGANISATION, &values![organisation.as_str()]).await?;
@@ -124,12 +130,12 @@ pub(crate) struct AdministratorCheck {
 
 impl AdministratorCheck {
     /// Must be called before the change.
-    pub(crate) async fn before(transaction: &mut Connection) -> Result<Self, SqlError> {
+    pub(crate) async fn before(transaction: &mut PooledConnection) -> Result<Self, SqlError> {
         Ok(Self { had_one: transaction.any(ADMINISTRATORS, &[]).await? })
     }
 
     /// Must be called after the change. Fails with `LastAdministrator` if no administrator is left.
-    pub(crate) async fn after(self, transaction: &mut Connection) -> Result<(), IdentityError> {
+    pub(crate) async fn after(self, transaction: &mut PooledConnection) -> Result<(), IdentityError> {
         if self.had_one && !transaction.any(ADMINISTRATORS, &[]).await? {
             return Err(IdentityError::LastAdministrator);
         }

@@ -1,9 +1,9 @@
 //! External identities, and pending sign-ins at identity providers.
 
 use crate::Database;
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::{Meaning, SqlError};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::{int, values};
 use application::UniqueField;
 use application::identity::PENDING_MAX;
@@ -16,7 +16,7 @@ use secrecy::ExposeSecret;
 /// been lowered.
 const EVICTED_MAX: i64 = 1000;
 
-fn pending(row: &Row) -> Result<PendingSignIn, SqlError> {
+fn pending(row: &SqlRow) -> Result<PendingSignIn, SqlError> {
     Ok(PendingSignIn {
         state: row.digest("state")?,
         provider: row.parsed("provider", ProviderName::parse)?,
@@ -28,7 +28,7 @@ fn pending(row: &Row) -> Result<PendingSignIn, SqlError> {
 
 /// Stores the external identity of a new user.
 pub(crate) async fn insert(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     identity: &ExternalIdentity,
     user: &UserId,
 ) -> Result<(), IdentityError> {

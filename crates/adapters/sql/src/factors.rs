@@ -1,6 +1,6 @@
 //! Second factors and recovery codes.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::raise_user;
 use crate::error::{Meaning, SqlError};
 use crate::statement::{for_update, values};
@@ -30,7 +30,7 @@ const REQUIRED: &str = "
     LIMIT 1";
 
 /// Locks the row of a user's second factor and returns whether it is confirmed; `None` if there is none.
-async fn hold(transaction: &mut Connection, user: &UserId) -> Result<Option<bool>, SqlError> {
+async fn hold(transaction: &mut PooledConnection, user: &UserId) -> Result<Option<bool>, SqlError> {
     let statement = for_update!("SELECT confirmed FROM second_factors WHERE user_id = $1");
     let row = transaction.row(statement, &values![user.as_str()]).await?;
     row.map(|row| row.get("confirmed")).transpose()
@@ -38,7 +38,7 @@ async fn hold(transaction: &mut Connection, user: &UserId) -> Result<Option<bool
 
 /// Replaces all recovery codes of a user.
 async fn replace_codes(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     user: &UserId,
     codes: &[Digest],
 ) -> Result<(), SqlError> {

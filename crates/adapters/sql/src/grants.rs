@@ -4,7 +4,7 @@
 use crate::Database;
 use crate::error::SqlError;
 use crate::roles::{limits, permissions};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use application::ports::identity::{GrantHorizon, IdentityError};
 use domain::{BuiltInRole, Grant, ProjectName, RoleName, UserId};
@@ -46,7 +46,7 @@ pub(crate) async fn grants(
     Ok(grants)
 }
 
-fn grant(row: &Row) -> Result<Grant, SqlError> {
+fn grant(row: &SqlRow) -> Result<Grant, SqlError> {
     let role = row.parsed("role", RoleName::parse)?;
     let (environments, key_prefixes) = limits(row)?;
     let permissions = match BuiltInRole::parse(role.as_str()) {

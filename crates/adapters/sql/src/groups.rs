@@ -1,9 +1,9 @@
 //! Groups of users, which may be nested.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::{AdministratorCheck, raise_subject, raise_user};
 use crate::error::{Meaning, SqlError};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use crate::{Database, users};
 use application::identity::{GROUP_DEPTH_MAX, GROUPS_MAX};
@@ -12,7 +12,7 @@ use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
 use domain::{GroupName, KeyLabel, UserId};
 
-fn group(row: &Row) -> Result<Group, SqlError> {
+fn group(row: &SqlRow) -> Result<Group, SqlError> {
     Ok(Group {
         name: row.parsed("name", GroupName::parse)?,
         label: row.parsed("label", KeyLabel::parse)?,
@@ -44,7 +44,7 @@ const HEIGHT: &str = "
 
 /// Checks that a group may be inside this parent. Fails with `Missing(Group)` or `Nesting`.
 async fn fits(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     name: &GroupName,
     parent: &GroupName,
 ) -> Result<(), IdentityError> {
@@ -65,18 +65,18 @@ async fn fits(
 }
 
 /// Adds a user; false if already a member.
-async fn add(transaction: &mut Connection, name: &GroupName, user: &UserId) -> Result<bool, SqlError> {
+async fn add(transaction: &mut PooledConnection, name: &GroupName, user: &UserId) -> Result<bool, SqlError> {
     let add = "INSERT INTO group_members (group_name, user_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
     Ok(transaction.execute(add, &values![name.as_str(), user.as_str()]).await? > 0)
 }
 
 /// Removes a user; false if not a member.
-async fn take(transaction: &mut Connection, name: &GroupName, user: &UserId) -> Result<bool, SqlError> {
+async fn take(transaction: &mut PooledConnection, name: &GroupName, user: &UserId) -> Result<bool, SqlError> {
     let take = "DELETE FROM group_members WHERE group_name = $1 AND user_id = $2";
     Ok(transaction.execute(take, &values![name.as_str(), user.as_str()]).await? > 0)
 }
 
-async fn exists(transaction: &mut Connection, name: &GroupName) -> Result<bool, SqlError> {
+async fn exists(transaction: &mut PooledConnection, name: &GroupName) -> Result<bool, SqlError> {
     transaction.any("SELECT name FROM user_groups WHERE name = $1", &values![name.as_str()]).await
 }
 

@@ -1,9 +1,9 @@
 //! The database schema and its versions. Forward only: a released migration is never edited.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::database::{postgres_options, sqlite_options};
 use crate::error::{OpenError, SqlError};
-use crate::settings::{DatabaseSettings, Target};
+use crate::settings::{DatabaseSettings, DatabaseTarget};
 use crate::statement::Statement;
 use sqlx::migrate::{Migrate, MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{ConnectOptions, Connection as _, SqlSafeStr};
@@ -62,7 +62,7 @@ fn migrator(text: fn(&Statement) -> &'static str) -> Migrator {
 /// concurrently.
 pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
     match settings.target()? {
-        Target::Postgres => {
+        DatabaseTarget::Postgres => {
             // A separate connection without time limits, because migrations may take long. The migrator takes
             // an advisory lock.
             let mut connection = tokio::time::timeout(
@@ -77,7 +77,7 @@ pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
             connection.close().await.ok();
             done.map_err(meaning)
         }
-        Target::Sqlite(path) => migrate_file(settings, &path).await,
+        DatabaseTarget::Sqlite(path) => migrate_file(settings, &path).await,
     }
 }
 
@@ -134,7 +134,7 @@ const HAS_TABLE: Statement = Statement {
 /// Checks that this release can use the schema. The schema version must be the newest that the release knows, or one
 /// higher. A version that is one higher is safe, because no migration breaks the previous release
 /// (`migrations/README.md`).
-pub(crate) async fn check(connection: &mut Connection) -> Result<(), OpenError> {
+pub(crate) async fn check(connection: &mut PooledConnection) -> Result<(), OpenError> {
     let mut found = Vec::new();
     if connection.any(HAS_TABLE, &[]).await? {
         let applied = "SELECT version FROM _sqlx_migrations WHERE success ORDER BY version";

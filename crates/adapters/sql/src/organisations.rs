@@ -1,9 +1,9 @@
 //! Organisations, which own projects.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::{raise_organisation, raise_project, raise_scope};
 use crate::error::{Meaning, SqlError};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use crate::{Database, roles};
 use application::identity::ORGANISATIONS_MAX;
@@ -14,7 +14,7 @@ use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
 use domain::{KeyLabel, OrganisationName, ProjectName};
 
-fn organisation(row: &Row) -> Result<Organisation, SqlError> {
+fn organisation(row: &SqlRow) -> Result<Organisation, SqlError> {
     Ok(Organisation {
         name: row.parsed("name", OrganisationName::parse)?,
         label: row.parsed("label", KeyLabel::parse)?,
@@ -24,7 +24,7 @@ fn organisation(row: &Row) -> Result<Organisation, SqlError> {
 }
 
 /// Whether an organisation requires a second factor; false if it does not exist.
-async fn requires(transaction: &mut Connection, name: &OrganisationName) -> Result<bool, SqlError> {
+async fn requires(transaction: &mut PooledConnection, name: &OrganisationName) -> Result<bool, SqlError> {
     let find = "SELECT name FROM organisations WHERE name = $1 AND second_factor_required";
     transaction.any(find, &values![name.as_str()]).await
 }

@@ -1,9 +1,9 @@
 //! Converts subjects, scopes and actors to and from columns. A subject or a scope takes two columns (kind and name),
 //! and an actor takes one. Also checks that roles and organisations exist.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::SqlError;
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use application::ResourceKind;
 use application::ports::identity::{IdentityError, RoleScope, Subject};
@@ -20,7 +20,7 @@ pub(crate) fn subject_columns(subject: &Subject) -> (&'static str, &str) {
 }
 
 /// Reads a subject.
-pub(crate) fn subject(row: &Row) -> Result<Subject, SqlError> {
+pub(crate) fn subject(row: &SqlRow) -> Result<Subject, SqlError> {
     match row.text("subject_kind")?.as_str() {
         "user" => row.parsed("subject", UserId::parse).map(Subject::User),
         "group" => row.parsed("subject", GroupName::parse).map(Subject::Group),
@@ -38,7 +38,7 @@ pub(crate) fn scope_columns(scope: &RoleScope) -> (&'static str, &str) {
 }
 
 /// Reads a scope; `None` for the empty kind.
-pub(crate) fn read_scope(row: &Row) -> Result<Option<RoleScope>, SqlError> {
+pub(crate) fn read_scope(row: &SqlRow) -> Result<Option<RoleScope>, SqlError> {
     match row.text("scope_kind")?.as_str() {
         "" => Ok(None),
         "platform" => Ok(Some(RoleScope::Platform)),
@@ -59,7 +59,7 @@ pub(crate) fn actor_column(actor: &Actor) -> String {
 }
 
 /// Reads an actor.
-pub(crate) fn read_actor(row: &Row, column: &str) -> Result<Actor, SqlError> {
+pub(crate) fn read_actor(row: &SqlRow, column: &str) -> Result<Actor, SqlError> {
     let text = row.text(column)?;
     let corrupt = |_| SqlError::corrupt(column);
     match text.split_once(':') {
@@ -77,7 +77,7 @@ pub(crate) fn read_actor(row: &Row, column: &str) -> Result<Actor, SqlError> {
 /// Checks that this role may be granted in this scope. Fails with `Missing(Role | Organisation)`. Does
 /// not check projects, which are not in the database.
 pub(crate) async fn check_role_fits(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     role: &RoleName,
     scope: &RoleScope,
 ) -> Result<(), IdentityError> {

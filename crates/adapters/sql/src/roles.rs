@@ -1,12 +1,12 @@
 //! Custom roles and role bindings.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::{AdministratorCheck, raise_role, raise_subject};
 use crate::error::SqlError;
 use crate::role_columns::{
     actor_column, check_role_fits, read_actor, read_scope, scope_columns, subject, subject_columns,
 };
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::values;
 use crate::{Database, grants, users};
 use application::identity::{BINDINGS_MAX, ROLES_MAX};
@@ -25,7 +25,7 @@ pub(crate) fn list<'a>(texts: impl Iterator<Item = &'a str>) -> String {
 
 /// Reads a list of texts; `None` for `NULL`.
 pub(crate) fn set<T: Ord>(
-    row: &Row,
+    row: &SqlRow,
     column: &str,
     read: impl Fn(&str) -> Option<T>,
 ) -> Result<Option<BTreeSet<T>>, SqlError> {
@@ -38,19 +38,19 @@ pub(crate) fn set<T: Ord>(
 /// Reads the environments and key prefixes to which a role binding is limited.
 #[expect(clippy::type_complexity, reason = "the same field types as in a role binding and a grant")]
 pub(crate) fn limits(
-    row: &Row,
+    row: &SqlRow,
 ) -> Result<(Option<BTreeSet<EnvironmentName>>, Option<BTreeSet<String>>), SqlError> {
     let environments = set(row, "environments", |text| EnvironmentName::parse(text).ok())?;
     Ok((environments, set(row, "key_prefixes", |text| Some(text.to_owned()))?))
 }
 
 /// Reads permissions. Permissions of newer releases are ignored.
-pub(crate) fn permissions(row: &Row, column: &str) -> Result<BTreeSet<Permission>, SqlError> {
+pub(crate) fn permissions(row: &SqlRow, column: &str) -> Result<BTreeSet<Permission>, SqlError> {
     let texts = set(row, column, |text| Some(text.to_owned()))?.unwrap_or_default();
     Ok(texts.iter().filter_map(|text| Permission::parse(text)).collect())
 }
 
-fn binding(row: &Row) -> Result<RoleBinding, SqlError> {
+fn binding(row: &SqlRow) -> Result<RoleBinding, SqlError> {
     let (environments, key_prefixes) = limits(row)?;
     Ok(RoleBinding {
         subject: subject(row)?,
@@ -64,7 +64,10 @@ fn binding(row: &Row) -> Result<RoleBinding, SqlError> {
 }
 
 /// Stores a role binding and replaces an earlier one. Needs the directory lock.
-pub(crate) async fn insert(transaction: &mut Connection, binding: &RoleBinding) -> Result<(), IdentityError> {
+pub(crate) async fn insert(
+    transaction: &mut PooledConnection,
+    binding: &RoleBinding,
+) -> Result<(), IdentityError> {
     check_role_fits(transaction, &binding.role, &binding.scope).await?;
     let (subject_kind, subject) = subject_columns(&binding.subject);
     let (scope_kind, scope) = scope_columns(&binding.scope);
@@ -100,7 +103,10 @@ pub(crate) async fn insert(transaction: &mut Connection, binding: &RoleBinding) 
 
 /// Removes an environment from the role bindings of its project. Deletes bindings that have no environment left. Needs
 /// the directory lock.
-pub(crate) async fn narrow(transaction: &mut Connection, id: &EnvironmentId) -> Result<(), IdentityError> {
+pub(crate) async fn narrow(
+    transaction: &mut PooledConnection,
+    id: &EnvironmentId,
+) -> Result<(), IdentityError> {
     let find = "SELECT subject_kind, subject, environments, key_prefixes FROM bindings
                 WHERE scope_kind = 'project' AND scope = $1 AND environments IS NOT NULL";
     for row in transaction.rows(find, &values![id.project.as_str()]).await? {
@@ -125,7 +131,7 @@ pub(crate) async fn narrow(transaction: &mut Connection, id: &EnvironmentId) -> 
     Ok(())
 }
 
-async fn must_exist(transaction: &mut Connection, subject: &Subject) -> Result<(), IdentityError> {
+async fn must_exist(transaction: &mut PooledConnection, subject: &Subject) -> Result<(), IdentityError> {
     let (find, name, kind) = match subject {
         Subject::User(user) => ("SELECT id FROM users WHERE id = $1", user.as_str(), ResourceKind::User),
         Subject::Group(group) => {

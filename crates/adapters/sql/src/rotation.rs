@@ -4,10 +4,10 @@
 //! replaced. A token only identifies its session.
 
 use crate::Database;
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::raise_user;
 use crate::error::{Meaning, SqlError};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::sessions::session;
 use crate::statement::{for_update, values};
 use application::UniqueField;
@@ -16,7 +16,7 @@ use domain::{Digest, SessionId};
 
 /// Stores which session a token belongs to.
 pub(crate) async fn remember(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     token: Digest,
     session: &SessionId,
 ) -> Result<(), IdentityError> {
@@ -66,7 +66,7 @@ pub(crate) async fn rotate(database: &Database, rotate: &Rotate) -> Result<Rotat
 
 /// Whether this use repeats the last rotation: the same client presents the previous token again within the grace
 /// period, and the successor of that token is still the current token.
-fn within_grace(row: &Row, session: &Session, rotate: &Rotate) -> Result<bool, SqlError> {
+fn within_grace(row: &SqlRow, session: &Session, rotate: &Rotate) -> Result<bool, SqlError> {
     let previous: Option<Vec<u8>> = row.get("previous")?;
     let address: Option<String> = row.get("rotated_address")?;
     let agent: Option<String> = row.get("rotated_agent")?;
@@ -78,7 +78,7 @@ fn within_grace(row: &Row, session: &Session, rotate: &Rotate) -> Result<bool, S
 }
 
 async fn advance(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     session: Session,
     rotate: &Rotate,
 ) -> Result<Session, IdentityError> {

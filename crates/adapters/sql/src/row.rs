@@ -7,12 +7,12 @@ use sqlx::sqlite::SqliteRow;
 use sqlx::{Decode, Postgres, Row as _, Sqlite, Type};
 
 /// A row of either database.
-pub(crate) enum Row {
+pub(crate) enum SqlRow {
     Postgres(PgRow),
     Sqlite(SqliteRow),
 }
 
-impl Row {
+impl SqlRow {
     /// The value of a column: `i64`, `bool`, `String`, `Vec<u8>`, or an `Option` of one of these.
     pub(crate) fn get<T>(&self, column: &str) -> Result<T, SqlError>
     where

@@ -1,9 +1,9 @@
 //! Sessions. Ending a session deletes it and its refresh tokens.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::raise_user;
 use crate::error::{Meaning, SqlError};
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::{Statement, values};
 use crate::{Database, rotation, users};
 use application::ports::identity::{
@@ -15,7 +15,7 @@ use async_trait::async_trait;
 use domain::{SessionId, Timestamp, UserId};
 
 /// Reads a session.
-pub(crate) fn session(row: &Row) -> Result<Session, SqlError> {
+pub(crate) fn session(row: &SqlRow) -> Result<Session, SqlError> {
     Ok(Session {
         id: row.parsed("id", SessionId::parse)?,
         user: row.parsed("user_id", UserId::parse)?,
@@ -45,7 +45,7 @@ const PRUNE: Statement = Statement {
 /// Checks that the presented credentials are current. Fails with `StaleCredentials`. The caller must lock the user's
 /// row. Every change to the password or the second factor takes the same lock.
 async fn still_holds(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     user: &UserId,
     credentials: &PresentedCredentials,
 ) -> Result<(), IdentityError> {
@@ -65,7 +65,7 @@ async fn still_holds(
 }
 
 /// Stores the networks from which the user signed in, and evicts the least recently used networks.
-async fn remember_networks(transaction: &mut Connection, new: &NewSession) -> Result<(), SqlError> {
+async fn remember_networks(transaction: &mut PooledConnection, new: &NewSession) -> Result<(), SqlError> {
     let (user, at) = (new.session.user.as_str(), new.session.created_at);
     for network in &new.networks {
         let upsert = "INSERT INTO sign_in_networks (user_id, network, seen_at) VALUES ($1, $2, $3)

@@ -43,7 +43,7 @@ impl DatabaseSettings {
 
     /// Whether the database is a file, which only processes on one machine can share.
     pub fn is_file(&self) -> bool {
-        matches!(self.target(), Ok(Target::Sqlite(_)))
+        matches!(self.target(), Ok(DatabaseTarget::Sqlite(_)))
     }
 
     /// Checks the URL without connecting. For a remote host, refuses `sslmode=prefer`, which is the default: an
@@ -74,7 +74,7 @@ impl DatabaseSettings {
 
     /// The TLS mode for a server on another host; `None` for local databases.
     fn remote_ssl_mode(&self) -> Result<Option<PgSslMode>, OpenError> {
-        if self.target()? != Target::Postgres {
+        if self.target()? != DatabaseTarget::Postgres {
             return Ok(None);
         }
         let options = postgres_options(self)?;
@@ -87,10 +87,10 @@ impl DatabaseSettings {
     }
 
     /// The database that the URL names.
-    pub(crate) fn target(&self) -> Result<Target, OpenError> {
+    pub(crate) fn target(&self) -> Result<DatabaseTarget, OpenError> {
         let url = self.url.expose_secret();
         if url.starts_with("postgres://") || url.starts_with("postgresql://") {
-            return Ok(Target::Postgres);
+            return Ok(DatabaseTarget::Postgres);
         }
         let path = url.strip_prefix("sqlite:").map(|rest| rest.strip_prefix("//").unwrap_or(rest));
         match path {
@@ -101,7 +101,7 @@ impl DatabaseSettings {
             Some(path) if path.contains('?') => {
                 Err(OpenError::Settings("the URL of a SQLite database takes no parameters"))
             }
-            Some(path) => Ok(Target::Sqlite(PathBuf::from(path))),
+            Some(path) => Ok(DatabaseTarget::Sqlite(PathBuf::from(path))),
             None => Err(OpenError::Settings("the URL must begin with postgres:// or sqlite:")),
         }
     }
@@ -109,7 +109,7 @@ impl DatabaseSettings {
 
 /// The kinds of database.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub(crate) enum Target {
+pub(crate) enum DatabaseTarget {
     /// A PostgreSQL server.
     Postgres,
     /// A file.
@@ -120,17 +120,17 @@ pub(crate) enum Target {
 mod tests {
     use super::*;
 
-    fn check(url: &str, expected: Option<&Target>) {
+    fn check(url: &str, expected: Option<&DatabaseTarget>) {
         let settings = DatabaseSettings::new(url.into());
         assert_eq!(settings.target().ok().as_ref(), expected, "{url}");
     }
 
     #[test]
     fn the_url_selects_the_kind_of_database() {
-        check("postgres://u:p@h/d", Some(&Target::Postgres));
-        check("postgresql://h/d", Some(&Target::Postgres));
-        check("sqlite:/var/lib/x.db", Some(&Target::Sqlite("/var/lib/x.db".into())));
-        check("sqlite:///var/lib/x.db", Some(&Target::Sqlite("/var/lib/x.db".into())));
+        check("postgres://u:p@h/d", Some(&DatabaseTarget::Postgres));
+        check("postgresql://h/d", Some(&DatabaseTarget::Postgres));
+        check("sqlite:/var/lib/x.db", Some(&DatabaseTarget::Sqlite("/var/lib/x.db".into())));
+        check("sqlite:///var/lib/x.db", Some(&DatabaseTarget::Sqlite("/var/lib/x.db".into())));
         for bad in ["", "mysql://h/d", "sqlite::memory:", "sqlite:", "sqlite:x.db?mode=memory", "/x.db"] {
             check(bad, None);
         }

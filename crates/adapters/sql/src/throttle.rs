@@ -4,7 +4,7 @@
 //! their names, which avoids deadlocks.
 
 use crate::Database;
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{Statement, Value, values};
 use application::ports::identity::{
@@ -22,7 +22,7 @@ const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_millis(320);
 
 /// Locks the row of a key, and creates it if necessary.
-async fn hold(transaction: &mut Connection, key: &str, at: Timestamp) -> Result<(), SqlError> {
+async fn hold(transaction: &mut PooledConnection, key: &str, at: Timestamp) -> Result<(), SqlError> {
     let hold = "INSERT INTO throttle_keys (key, newest_at) VALUES ($1, $2)
                 ON CONFLICT (key) DO UPDATE SET newest_at =
                     CASE WHEN excluded.newest_at > throttle_keys.newest_at
@@ -40,14 +40,14 @@ struct Waits {
 }
 
 async fn waits(
-    transaction: &mut Connection,
+    transaction: &mut PooledConnection,
     key: &str,
     rule: &ThrottleRule,
     at: Timestamp,
 ) -> Result<Waits, SqlError> {
     let forget = "DELETE FROM throttle_failures WHERE key = $1 AND failed_at <= $2";
     transaction.execute(forget, &values![key, at.0.saturating_sub(rule.window_ms)]).await?;
-    let of = async |transaction: &mut Connection, select: &'static str, values: &[Value]| {
+    let of = async |transaction: &mut PooledConnection, select: &'static str, values: &[Value]| {
         let Some(row) = transaction.row(select, values).await? else { return Ok(0) };
         Ok::<_, SqlError>(wait(row.count("n")?, row.get("newest")?, rule, at))
     };

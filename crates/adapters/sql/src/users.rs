@@ -1,10 +1,10 @@
 //! User accounts.
 
-use crate::connection::Connection;
+use crate::connection::PooledConnection;
 use crate::epoch_outbox::{AdministratorCheck, raise_user};
 use crate::error::{Meaning, SqlError};
 use crate::role_columns::actor_column;
-use crate::row::Row;
+use crate::row::SqlRow;
 use crate::statement::{for_update, values};
 use crate::{Database, external};
 use application::identity::USERS_MAX;
@@ -27,7 +27,7 @@ macro_rules! select_users {
 }
 
 /// Reads a user.
-pub(crate) fn user(row: &Row) -> Result<User, SqlError> {
+pub(crate) fn user(row: &SqlRow) -> Result<User, SqlError> {
     Ok(User {
         id: row.parsed("id", UserId::parse)?,
         email: row.parsed("email", Email::parse)?,
@@ -40,7 +40,7 @@ pub(crate) fn user(row: &Row) -> Result<User, SqlError> {
 }
 
 /// Creates a user. Needs the directory lock to enforce the limit on users.
-pub(crate) async fn insert(transaction: &mut Connection, new: &NewUser) -> Result<User, IdentityError> {
+pub(crate) async fn insert(transaction: &mut PooledConnection, new: &NewUser) -> Result<User, IdentityError> {
     if transaction.count("SELECT COUNT(*) AS n FROM users", &[]).await? >= USERS_MAX {
         return Err(IdentityError::Full(IdentityLimit::Users, USERS_MAX));
     }
@@ -74,7 +74,7 @@ pub(crate) async fn insert(transaction: &mut Connection, new: &NewUser) -> Resul
 }
 
 /// Finds a user and locks its row.
-pub(crate) async fn hold(transaction: &mut Connection, id: &UserId) -> Result<Option<User>, SqlError> {
+pub(crate) async fn hold(transaction: &mut PooledConnection, id: &UserId) -> Result<Option<User>, SqlError> {
     let statement = for_update!(
         "SELECT id, email, name, active, second_factor_required, created_at, updated_at
          FROM users WHERE id = $1"

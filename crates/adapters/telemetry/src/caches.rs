@@ -5,13 +5,13 @@ use prometheus::{IntCounter, IntCounterVec};
 use std::sync::{Mutex, PoisonError};
 
 #[derive(Debug)]
-pub(crate) struct Caches {
+pub(crate) struct CacheMetrics {
     requests: IntCounterVec,
     /// Held during a report, so that two concurrent scrapes do not count the same look-ups twice.
     reporting: Mutex<()>,
 }
 
-impl Caches {
+impl CacheMetrics {
     pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let requests = counters(
             registry,

@@ -22,14 +22,14 @@ const OPERATIONS: &[&str] = &[
 ];
 
 #[derive(Debug)]
-pub(crate) struct Configs {
+pub(crate) struct ConfigMetrics {
     operations: IntCounterVec,
     dry_runs: IntCounterVec,
     version_conflicts: IntCounter,
     validation_errors: IntCounter,
 }
 
-impl Configs {
+impl ConfigMetrics {
     pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             operations: counters(

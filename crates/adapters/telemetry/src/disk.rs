@@ -17,14 +17,14 @@ pub struct DiskGauges {
 }
 
 #[derive(Debug)]
-pub(crate) struct Disk {
+pub(crate) struct DiskMetrics {
     free: IntGauge,
     limit: IntGauge,
     low: IntGauge,
     refusing: IntGauge,
 }
 
-impl Disk {
+impl DiskMetrics {
     pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         let gauge = |name, help| gauge(registry, name, help);
         Ok(Self {

@@ -1,18 +1,18 @@
 //! All metrics of one node, in a separate registry, so that tests can run several nodes in a process.
 
 use crate::backups::Backups;
-use crate::caches::Caches;
-use crate::configs::Configs;
+use crate::caches::CacheMetrics;
+use crate::configs::ConfigMetrics;
 use crate::database::{DatabaseGauges, DatabaseMetrics};
-use crate::disk::{Disk, DiskGauges};
+use crate::disk::{DiskGauges, DiskMetrics};
 use crate::http::Http;
 use crate::identity::{IdentityGauges, IdentityMetrics};
 use crate::openmetrics::openmetrics;
-use crate::peers::Peers;
+use crate::peers::PeerMetrics;
 use crate::raft::{Raft, RaftGauges};
 use crate::register::{MetricInfo, MetricsError, Registry, gauges};
 use crate::storage::{FileSizes, Storage};
-use crate::watch::Watch;
+use crate::watch::WatchMetrics;
 use prometheus::IntGaugeVec;
 
 /// The metrics of one node.
@@ -20,15 +20,15 @@ use prometheus::IntGaugeVec;
 pub struct Metrics {
     registry: Registry,
     http: Http,
-    configs: Configs,
+    configs: ConfigMetrics,
     raft: Raft,
-    peers: Peers,
-    watch: Watch,
+    peers: PeerMetrics,
+    watch: WatchMetrics,
     identity: IdentityMetrics,
     database: DatabaseMetrics,
     storage: Storage,
-    disk: Disk,
-    caches: Caches,
+    disk: DiskMetrics,
+    caches: CacheMetrics,
     certificates: IntGaugeVec,
     backups: Backups,
 }
@@ -46,15 +46,15 @@ impl Metrics {
         build.with_label_values(&[version, commit]).set(1);
         Ok(Self {
             http: Http::new(&registry)?,
-            configs: Configs::new(&registry)?,
+            configs: ConfigMetrics::new(&registry)?,
             raft: Raft::new(&registry)?,
-            peers: Peers::new(&registry)?,
-            watch: Watch::new(&registry)?,
+            peers: PeerMetrics::new(&registry)?,
+            watch: WatchMetrics::new(&registry)?,
             identity: IdentityMetrics::new(&registry)?,
             database: DatabaseMetrics::new(&registry)?,
             storage: Storage::new(&registry)?,
-            disk: Disk::new(&registry)?,
-            caches: Caches::new(&registry)?,
+            disk: DiskMetrics::new(&registry)?,
+            caches: CacheMetrics::new(&registry)?,
             certificates: gauges(
                 &registry,
                 "guardian_certificate_not_after_seconds",

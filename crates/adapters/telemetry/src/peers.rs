@@ -10,14 +10,14 @@ const BUCKETS_SECONDS: [f64; 12] =
     [1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 1.0];
 
 #[derive(Debug)]
-pub(crate) struct Peers {
+pub(crate) struct PeerMetrics {
     lag: IntGaugeVec,
     round_trip: HistogramVec,
     /// The members of the last report.
     known: Mutex<BTreeSet<String>>,
 }
 
-impl Peers {
+impl PeerMetrics {
     pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             lag: gauges(

@@ -4,13 +4,13 @@ use crate::register::{MetricsResult, Registry, counter, counters, gauge};
 use prometheus::{IntCounter, IntCounterVec, IntGauge};
 
 #[derive(Debug)]
-pub(crate) struct Watch {
+pub(crate) struct WatchMetrics {
     watchers: IntGauge,
     events: IntCounterVec,
     resets: IntCounter,
 }
 
-impl Watch {
+impl WatchMetrics {
     pub(crate) fn new(registry: &Registry) -> MetricsResult<Self> {
         Ok(Self {
             watchers: gauge(

@@ -1,7 +1,7 @@
 //! The text that `guardian dev` prints when the cluster is ready: the addresses and the first commands to try.
 
 use super::CONTEXT_FILE;
-use super::folder::{Folder, quoted};
+use super::folder::{DevFolder, quoted};
 use super::nodes::Pids;
 use anyhow::Context as _;
 use std::fmt::Write as _;
@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 const SCHEMA: &str = r#"{"type": "object", "required": ["port"], "properties": {"port": {"type": "integer", "maximum": 65535}}}"#;
 
 /// Composes the text. `leader` is the id of the current leader.
-pub(super) fn text(folder: &Folder, pids: &Pids, leader: &str) -> anyhow::Result<String> {
+pub(super) fn text(folder: &DevFolder, pids: &Pids, leader: &str) -> anyhow::Result<String> {
     let leads = |id: u64| id.to_string() == leader;
     let leading =
         folder.nodes.iter().find(|node| leads(node.id)).context("the leader is not one of the nodes")?;

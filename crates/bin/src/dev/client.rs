@@ -14,12 +14,12 @@ const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// A client with the administrator key.
 #[derive(Debug)]
-pub(super) struct Client {
+pub(super) struct AdminClient {
     http: reqwest::Client,
     key: String,
 }
 
-impl Client {
+impl AdminClient {
     /// `ca_file` is the CA certificate of the nodes, if they use TLS.
     pub(super) fn new(key: &str, ca_file: Option<&Path>) -> anyhow::Result<Self> {
         let mut http = reqwest::Client::builder().no_proxy().timeout(REQUEST_TIMEOUT);

@@ -1,7 +1,7 @@
 //! `dev.json`: the addresses of the running cluster, for programs. It exists only while the cluster is ready.
 
 use super::demo::{ENVIRONMENT, PROJECT};
-use super::folder::Folder;
+use super::folder::DevFolder;
 use super::nodes::Pids;
 use crate::private_file;
 use anyhow::Context as _;
@@ -40,7 +40,7 @@ struct NodeEntry<'a> {
 }
 
 /// Writes `dev.json` atomically.
-pub(super) fn write(folder: &Folder, pids: &Pids) -> anyhow::Result<()> {
+pub(super) fn write(folder: &DevFolder, pids: &Pids) -> anyhow::Result<()> {
     let content = DevFile {
         nodes: folder
             .nodes

@@ -55,7 +55,7 @@ impl Admin {
 
 /// The folder of a cluster that can be started.
 #[derive(Debug)]
-pub(super) struct Folder {
+pub(super) struct DevFolder {
     pub(super) dir: PathBuf,
     pub(super) program: PathBuf,
     pub(super) admin_key: String,
@@ -67,7 +67,7 @@ pub(super) struct Folder {
     _lock: File,
 }
 
-impl Folder {
+impl DevFolder {
     /// Creates or resumes the folder, locks it, and checks that its ports are free.
     pub(super) fn open(args: &DevArgs) -> anyhow::Result<Self> {
         let dir = std::path::absolute(&args.data_dir)?;
@@ -226,18 +226,18 @@ mod tests {
     fn an_existing_folder_is_resumed_unchanged() {
         let outer = tempfile::tempdir().expect("a folder");
         let dir = outer.path().join("dev");
-        let first = Folder::open(&args(&dir, Some(2), Some(23_480))).expect("a new folder");
+        let first = DevFolder::open(&args(&dir, Some(2), Some(23_480))).expect("a new folder");
         let (key, ids) =
             (first.admin_key.clone(), first.nodes.iter().map(|node| node.id).collect::<Vec<_>>());
-        assert!(Folder::open(&args(&dir, None, None)).is_err(), "the folder is in use");
+        assert!(DevFolder::open(&args(&dir, None, None)).is_err(), "the folder is in use");
         drop(first);
-        let again = Folder::open(&args(&dir, None, None)).expect("the same folder");
+        let again = DevFolder::open(&args(&dir, None, None)).expect("the same folder");
         assert_eq!(again.admin_key, key);
         assert_eq!(again.nodes.iter().map(|node| node.id).collect::<Vec<_>>(), ids);
         drop(again);
-        let other = Folder::open(&args(&dir, Some(3), None)).expect_err("another number of nodes");
+        let other = DevFolder::open(&args(&dir, Some(3), None)).expect_err("another number of nodes");
         assert!(other.to_string().contains("has 2 nodes, not 3"), "{other}");
-        let other = Folder::open(&args(&dir, None, Some(9_000))).expect_err("another port");
+        let other = DevFolder::open(&args(&dir, None, Some(9_000))).expect_err("another port");
         assert!(other.to_string().contains("23480, not 9000"), "{other}");
     }
 
@@ -246,15 +246,15 @@ mod tests {
         let outer = tempfile::tempdir().expect("a folder");
         let dir = outer.path().join("dev");
         let with_tls = DevArgs { tls: true, ..args(&dir, Some(1), Some(23_490)) };
-        let folder = Folder::open(&with_tls).expect("a new folder");
+        let folder = DevFolder::open(&with_tls).expect("a new folder");
         assert_eq!(folder.nodes[0].url, "https://127.0.0.1:23490");
         let settings = load(&folder.settings_file("node1"), &[]).expect("valid settings");
         assert!(settings.client_tls.is_some());
         drop(folder);
-        assert!(Folder::open(&args(&dir, None, None)).expect("the same folder").ca_file.is_some());
+        assert!(DevFolder::open(&args(&dir, None, None)).expect("the same folder").ca_file.is_some());
         let other = outer.path().join("other");
-        drop(Folder::open(&args(&other, Some(1), Some(23_491))).expect("a new folder"));
-        let refused = Folder::open(&DevArgs { tls: true, ..args(&other, None, None) });
+        drop(DevFolder::open(&args(&other, Some(1), Some(23_491))).expect("a new folder"));
+        let refused = DevFolder::open(&DevArgs { tls: true, ..args(&other, None, None) });
         assert!(refused.expect_err("no TLS").to_string().contains("without TLS"));
     }
 

@@ -13,10 +13,10 @@ use crate::cli::DevArgs;
 use crate::lifecycle::StopSignals;
 use crate::{parent_process, terminal};
 use anyhow::Context as _;
-use client::Client;
+use client::AdminClient;
 use demo::{ENVIRONMENT, PROJECT};
-use folder::{ADMIN_KEY_FILE, Folder};
-use nodes::{Nodes, Pids};
+use folder::{ADMIN_KEY_FILE, DevFolder};
+use nodes::{NodeProcesses, Pids};
 use std::time::Duration;
 
 /// Timeout of the start of the cluster.
@@ -40,8 +40,8 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
         parent_process::terminate_with(pid).context("cannot watch the parent process")?;
     }
     let mut signals = StopSignals::listen().context("cannot install signal handlers")?;
-    let folder = Folder::open(args)?;
-    let mut nodes = Nodes::start(&folder)?;
+    let folder = DevFolder::open(args)?;
+    let mut nodes = NodeProcesses::start(&folder)?;
     let pids = nodes.pids().clone();
     let started = tokio::select! {
         started = tokio::time::timeout(READY_TIMEOUT, make_ready(&folder, &pids)) => {
@@ -83,7 +83,7 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
 }
 
 /// Stores the context `dev`, which client commands use to find the cluster.
-fn store_context(folder: &Folder) -> anyhow::Result<()> {
+fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
     let context = guardian_cli::Context {
         servers: folder.nodes.iter().map(|node| node.url.clone()).collect(),
         project: Some(PROJECT.to_owned()),
@@ -97,8 +97,8 @@ fn store_context(folder: &Folder) -> anyhow::Result<()> {
 }
 
 /// Waits for every node, creates the first project, writes `dev.json` and composes the banner.
-async fn make_ready(folder: &Folder, pids: &Pids) -> anyhow::Result<String> {
-    let client = Client::new(&folder.admin_key, folder.ca_file.as_deref())?;
+async fn make_ready(folder: &DevFolder, pids: &Pids) -> anyhow::Result<String> {
+    let client = AdminClient::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {
         client.wait_until_ready(&node.url).await;
     }

@@ -1,6 +1,6 @@
 //! The processes of a development cluster: start, supervision, stop.
 
-use super::folder::{Folder, LOG_FILE};
+use super::folder::{DevFolder, LOG_FILE};
 use anyhow::Context as _;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fmt;
@@ -42,15 +42,15 @@ impl Pids {
 
 /// The running processes. They are killed on drop.
 #[derive(Debug)]
-pub(super) struct Nodes {
+pub(super) struct NodeProcesses {
     pids: Pids,
     tasks: JoinSet<NodeExit>,
     stop: CancellationToken,
 }
 
-impl Nodes {
+impl NodeProcesses {
     /// Starts one process per node.
-    pub(super) fn start(folder: &Folder) -> anyhow::Result<Self> {
+    pub(super) fn start(folder: &DevFolder) -> anyhow::Result<Self> {
         let (mut pids, mut tasks, stop) = (Pids::default(), JoinSet::new(), CancellationToken::new());
         let threads = threads_each(folder.nodes.len());
         for node in &folder.nodes {
@@ -91,7 +91,7 @@ fn threads_each(nodes: usize) -> String {
     std::env::var("TOKIO_WORKER_THREADS").unwrap_or_else(|_| each.to_string())
 }
 
-fn spawn(folder: &Folder, name: &str, threads: &str) -> anyhow::Result<Child> {
+fn spawn(folder: &DevFolder, name: &str, threads: &str) -> anyhow::Result<Child> {
     let log = File::options().create(true).append(true).open(folder.of(name).join(LOG_FILE))?;
     let child = Command::new(&folder.program)
         .args(["server", "--config"])

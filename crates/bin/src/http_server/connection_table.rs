@@ -126,11 +126,11 @@ impl ConnectionState {
 #[derive(Debug)]
 pub(super) struct ConnectionTable {
     slots: ConnectionLimits,
-    inner: Mutex<Inner>,
+    inner: Mutex<TableState>,
 }
 
 #[derive(Debug, Default)]
-struct Inner {
+struct TableState {
     clients: HashMap<IpAddr, Vec<Arc<ConnectionState>>>,
     /// For each address that evicts its own connections: the start of the current second, and the number of evictions
     /// in that second.
@@ -204,12 +204,12 @@ impl ConnectionTable {
         Some(ConnectionSlot { table: self.clone(), state })
     }
 
-    fn lock(&self) -> MutexGuard<'_, Inner> {
+    fn lock(&self) -> MutexGuard<'_, TableState> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Inner {
+impl TableState {
     /// Evicts the address's connection with the highest eviction priority; false if all have pending requests.
     fn evict(&mut self, key: IpAddr) -> bool {
         let links = self.clients.get(&key).into_iter().flatten();

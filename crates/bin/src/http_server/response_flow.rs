@@ -82,7 +82,7 @@ impl ResponseFlow {
         }
         self.state.chunk_handed_over();
         self.bytes.fetch_add(bytes.len() as u64, Ordering::AcqRel);
-        Bytes::from_owner(Chunk { bytes, flow: self.clone() })
+        Bytes::from_owner(ResponseChunk { bytes, flow: self.clone() })
     }
 
     fn sent(&self) {
@@ -134,18 +134,18 @@ impl Drop for ResponseFlow {
 }
 
 /// A part of a response. The connection drops the part after sending it.
-struct Chunk {
+struct ResponseChunk {
     bytes: Bytes,
     flow: Arc<ResponseFlow>,
 }
 
-impl AsRef<[u8]> for Chunk {
+impl AsRef<[u8]> for ResponseChunk {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }
 }
 
-impl Drop for Chunk {
+impl Drop for ResponseChunk {
     fn drop(&mut self) {
         self.flow.sent();
     }

@@ -12,7 +12,7 @@ const FILES: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A service account and the address of the Kubernetes API.
-pub(crate) struct Account {
+pub(crate) struct ServiceAccount {
     http: Client,
     /// The URL of the API, without a path.
     server: String,
@@ -20,7 +20,7 @@ pub(crate) struct Account {
     token: String,
 }
 
-impl Account {
+impl ServiceAccount {
     /// `server` is the URL of the API, without a path.
     pub(crate) fn new(http: Client, server: String, namespace: String, token: String) -> Self {
         Self { http, server, namespace, token }

@@ -1,6 +1,6 @@
 //! The Secrets of a namespace.
 
-use super::account::{Account, answer};
+use super::account::{ServiceAccount, answer};
 use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -10,10 +10,10 @@ use serde_json::json;
 use std::collections::BTreeMap;
 
 /// The Secrets of the namespace of an account.
-pub(super) struct SecretsApi(pub(super) Account);
+pub(super) struct SecretsApi(pub(super) ServiceAccount);
 
 /// A Secret that exists.
-pub(super) struct Secret {
+pub(super) struct StoredSecret {
     name: String,
     data: BTreeMap<String, String>,
     /// The `resourceVersion` at the time of the read. It is sent with a change, so that Kubernetes refuses the change
@@ -21,7 +21,7 @@ pub(super) struct Secret {
     version: String,
 }
 
-impl Secret {
+impl StoredSecret {
     /// The text of an entry.
     pub(super) fn text(&self, key: &str) -> anyhow::Result<&str> {
         let text = self.data.get(key).map(String::as_str);
@@ -31,7 +31,7 @@ impl Secret {
 
 impl SecretsApi {
     /// A Secret; `None` if it does not exist.
-    pub(super) async fn get(&self, name: &str) -> anyhow::Result<Option<Secret>> {
+    pub(super) async fn get(&self, name: &str) -> anyhow::Result<Option<StoredSecret>> {
         let response = self.request(Method::GET, &format!("/{name}")).send().await?;
         if response.status() == StatusCode::NOT_FOUND {
             return Ok(None);
@@ -43,7 +43,7 @@ impl SecretsApi {
             data.insert(key.clone(), String::from_utf8(bytes)?);
         }
         let version = body["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned();
-        Ok(Some(Secret { name: name.to_owned(), data, version }))
+        Ok(Some(StoredSecret { name: name.to_owned(), data, version }))
     }
 
     /// Creates a Secret. Fails if it exists.
@@ -61,7 +61,7 @@ impl SecretsApi {
     }
 
     /// Replaces some entries. Fails if the Secret has changed since it was read.
-    pub(super) async fn change(&self, secret: &Secret, entries: &[(&str, &str)]) -> anyhow::Result<()> {
+    pub(super) async fn change(&self, secret: &StoredSecret, entries: &[(&str, &str)]) -> anyhow::Result<()> {
         let body =
             json!({ "stringData": object(entries), "metadata": { "resourceVersion": secret.version } });
         let request = self.request(Method::PATCH, &format!("/{}", secret.name));

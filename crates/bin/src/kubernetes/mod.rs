@@ -11,9 +11,9 @@ mod tests;
 
 use crate::certificate::{self, Certificate};
 use crate::pki::{ClusterCa, Credentials};
-use crate::rotation::{self, Step};
+use crate::rotation::{self, RotationStep};
 use crate::terminal;
-use account::Account;
+use account::ServiceAccount;
 use adapter_security::{ApiKeyMint, new_secrets};
 use adapter_system::SystemClock;
 use anyhow::Context as _;
@@ -50,7 +50,7 @@ pub struct KubernetesArgs {
 
 /// Runs the command in a pod.
 pub(crate) fn run(args: &KubernetesArgs) -> anyhow::Result<()> {
-    let api = SecretsApi(Account::of_pod()?);
+    let api = SecretsApi(ServiceAccount::of_pod()?);
     let secrets = ClusterSecrets {
         api: &api,
         name: &args.name,
@@ -128,9 +128,9 @@ impl ClusterSecrets<'_> {
             return Ok(());
         };
         match step {
-            Step::NewAuthority => authority = authority.successor(self.now)?,
-            Step::DropFormer => authority.drop_former(),
-            Step::NewCertificates => {
+            RotationStep::NewAuthority => authority = authority.successor(self.now)?,
+            RotationStep::DropFormer => authority.drop_former(),
+            RotationStep::NewCertificates => {
                 let own = authority.issue("*")?;
                 let entries = [("tls.crt", &*own.cert_pem), ("tls.key", &*own.key_pem)];
                 return self.change(&peers, &entries, "the certificate of the members").await;
@@ -141,7 +141,7 @@ impl ClusterSecrets<'_> {
         self.change(&peers, &[("ca.crt", &cert_pem)], "the trusted authorities").await
     }
 
-    fn load(&self, ca: &api::Secret) -> anyhow::Result<ClusterCa> {
+    fn load(&self, ca: &api::StoredSecret) -> anyhow::Result<ClusterCa> {
         Ok(ClusterCa::load(&self.cluster_id, ca.text("ca.crt")?, ca.text("ca.key")?, self.now)?)
     }
 
@@ -151,7 +151,12 @@ impl ClusterSecrets<'_> {
         Ok(())
     }
 
-    async fn change(&self, secret: &api::Secret, entries: &[(&str, &str)], what: &str) -> anyhow::Result<()> {
+    async fn change(
+        &self,
+        secret: &api::StoredSecret,
+        entries: &[(&str, &str)],
+        what: &str,
+    ) -> anyhow::Result<()> {
         self.api.change(secret, entries).await?;
         terminal::print(format_args!("Replaced {what}"));
         Ok(())
@@ -169,15 +174,15 @@ fn due(
     authorities: &[CertificateDer<'static>],
     members: &[CertificateDer<'static>],
     now: Timestamp,
-) -> anyhow::Result<Option<Step>> {
+) -> anyhow::Result<Option<RotationStep>> {
     let (authority, own) = (Certificate::first(authorities)?, Certificate::first(members)?);
     let is_settled = |certificate: &Certificate| now.0 - certificate.not_before.0 >= SETTLED_MS;
     let ends_soon = |certificate: &Certificate| certificate.not_after.0 - now.0 < RENEWED_MS;
     Ok(match rotation::next(authorities, &[members.to_vec()], now) {
-        Step::NewAuthority if ends_soon(&authority) => Some(Step::NewAuthority),
-        Step::NewAuthority if ends_soon(&own) => Some(Step::NewCertificates),
-        Step::NewCertificates if is_settled(&authority) => Some(Step::NewCertificates),
-        Step::DropFormer if is_settled(&own) => Some(Step::DropFormer),
+        RotationStep::NewAuthority if ends_soon(&authority) => Some(RotationStep::NewAuthority),
+        RotationStep::NewAuthority if ends_soon(&own) => Some(RotationStep::NewCertificates),
+        RotationStep::NewCertificates if is_settled(&authority) => Some(RotationStep::NewCertificates),
+        RotationStep::DropFormer if is_settled(&own) => Some(RotationStep::DropFormer),
         _ => None,
     })
 }

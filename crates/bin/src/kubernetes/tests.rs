@@ -70,7 +70,7 @@ impl Namespace {
         let url = format!("http://{}", listener.local_addr().expect("an address"));
         tokio::spawn(async move { axum::serve(listener, router).await });
         let http = reqwest::Client::builder().no_proxy().build().expect("a client");
-        let account = Account::new(http, url, "test".to_owned(), "token".to_owned());
+        let account = ServiceAccount::new(http, url, "test".to_owned(), "token".to_owned());
         Self { all, api: SecretsApi(account) }
     }
 

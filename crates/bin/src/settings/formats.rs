@@ -21,17 +21,17 @@ pub(super) const PLACE: &str = "place";
 pub(super) const SHA256: &str = "sha256";
 
 /// A format: a description of valid values, and a validation function.
-pub(super) struct Format {
+pub(super) struct SettingFormat {
     pub(super) name: &'static str,
     pub(super) expected: &'static str,
     pub(super) matches: fn(&str) -> bool,
 }
 
-const fn format(name: &'static str, matches: fn(&str) -> bool, expected: &'static str) -> Format {
-    Format { name, expected, matches }
+const fn format(name: &'static str, matches: fn(&str) -> bool, expected: &'static str) -> SettingFormat {
+    SettingFormat { name, expected, matches }
 }
 
-pub(super) const FORMATS: &[Format] = &[
+pub(super) const FORMATS: &[SettingFormat] = &[
     format(
         ADDRESS,
         |text| text.parse::<SocketAddr>().is_ok(),
@@ -68,7 +68,7 @@ pub(super) const FORMATS: &[Format] = &[
 ];
 
 /// Looks up a format by its name.
-pub(super) fn find(name: &str) -> Option<&'static Format> {
+pub(super) fn find(name: &str) -> Option<&'static SettingFormat> {
     FORMATS.iter().find(|format| format.name == name)
 }
 

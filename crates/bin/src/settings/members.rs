@@ -14,7 +14,7 @@ use std::path::Path;
 
 /// This node and the declared members.
 #[derive(Debug)]
-pub(super) struct Members {
+pub(super) struct DeclaredMembers {
     /// The id of this node.
     pub(super) node_id: u64,
     /// This node, and the members whose ids are known.
@@ -27,7 +27,7 @@ pub(super) struct Members {
 
 /// Checks the settings of this node and the members; `None` if they are not valid. The id of this node may be read from
 /// `data_dir`.
-pub(super) fn members(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<Members> {
+pub(super) fn members(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<DeclaredMembers> {
     let declared = &settings.cluster.members;
     check_distinct(faults, declared);
     if declared.is_empty() {
@@ -56,7 +56,7 @@ fn check_distinct(faults: &mut Faults, declared: &[MemberEntry]) {
     }
 }
 
-fn by_id(faults: &mut Faults, settings: &Settings) -> Option<Members> {
+fn by_id(faults: &mut Faults, settings: &Settings) -> Option<DeclaredMembers> {
     let (node, declared) = (&settings.node, &settings.cluster.members);
     if settings.cluster.join && declared.len() == 1 {
         faults.add("cluster.join", "needs at least one other member in cluster.members");
@@ -71,10 +71,10 @@ fn by_id(faults: &mut Faults, settings: &Settings) -> Option<Members> {
     let id = |text: &str| MemberId::parse(text).map_or(0, MemberId::get);
     let node_id = faults.check("node.id", MemberId::parse(&node.id))?.get();
     let known = declared.iter().map(|member| with_id(id(&member.id), info(member))).collect();
-    Some(Members { node_id, known, named: Vec::new(), join: settings.cluster.join })
+    Some(DeclaredMembers { node_id, known, named: Vec::new(), join: settings.cluster.join })
 }
 
-fn by_name(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<Members> {
+fn by_name(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<DeclaredMembers> {
     let node = &settings.node;
     let (own, others): (Vec<&MemberEntry>, Vec<&MemberEntry>) =
         settings.cluster.members.iter().partition(|member| member.name == node.name);
@@ -98,7 +98,7 @@ fn by_name(faults: &mut Faults, settings: &Settings, data_dir: &Path) -> Option<
         Some(id) => id,
         None => faults.check("node.id", node_id::random())?,
     };
-    Some(Members {
+    Some(DeclaredMembers {
         node_id,
         known: vec![with_id(node_id, own)],
         named: others.into_iter().map(info).collect(),

@@ -39,7 +39,7 @@ pub struct Plan {
 
 /// A running agent. Dropping it ends the agent.
 #[derive(Debug)]
-pub struct Core {
+pub struct RunningAgent {
     /// The environments by name.
     pub followed: BTreeMap<String, FollowedEnvironment>,
     /// The state of the targets, in the order of the plan.
@@ -69,7 +69,7 @@ struct Start {
     copy: Option<(LastKnownGood, Duration)>,
 }
 
-impl Core {
+impl RunningAgent {
     /// Starts an agent. `upstream` creates the source of events for an environment.
     pub fn start<U: Upstream + 'static>(
         plan: &Plan,

@@ -178,10 +178,10 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     let processes: Arc<dyn Processes> = commands.clone();
     let start = || {
         let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: opened.clone() });
-        Core::start(&plan(home.path()), &folder, &processes, upstream).expect("it starts")
+        RunningAgent::start(&plan(home.path()), &folder, &processes, upstream).expect("it starts")
     };
     let mut core = start();
-    let state = |core: &Core| core.board.subscribe().borrow()[0].status.state;
+    let state = |core: &RunningAgent| core.board.subscribe().borrow()[0].status.state;
     let file = home.path().join("web.json");
     let text = || fs::read_to_string(&file).unwrap_or_default();
     let newest = || format!("{}\n", cluster.borrow().revision);

@@ -15,7 +15,7 @@ mod target;
 mod template;
 mod tree;
 
-use self::core::{Core, Plan};
+use self::core::{Plan, RunningAgent};
 use crate::context::{Options, Target as Origin};
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -53,7 +53,7 @@ pub struct AgentArgs {
 /// A running agent.
 #[derive(Debug)]
 struct Agent {
-    core: Core,
+    core: RunningAgent,
     source: Arc<Source>,
     /// The tasks of the local API.
     _servers: JoinSet<()>,
@@ -110,7 +110,7 @@ impl Agent {
         };
         let (client, project) = (origin.client()?, plan.project.clone());
         let processes: Arc<dyn Processes> = Arc::new(RealProcesses);
-        let core = Core::start(&plan, &folder, &processes, |environment, selection| {
+        let core = RunningAgent::start(&plan, &folder, &processes, |environment, selection| {
             Ok((client.environment(&project, environment), selection))
         })?;
         let (followed, board) = (core.followed.clone(), core.board.clone());

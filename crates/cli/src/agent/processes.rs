@@ -40,9 +40,9 @@ pub trait Processes: Send + Sync {
 pub struct RealProcesses;
 
 /// A process group. Dropping it kills the group, unless its command has exited.
-struct Group(Option<Pid>);
+struct ProcessGroup(Option<Pid>);
 
-impl Drop for Group {
+impl Drop for ProcessGroup {
     fn drop(&mut self) {
         if let Some(group) = self.0 {
             // The error is ignored: all processes of the group may have exited already.
@@ -75,7 +75,7 @@ async fn execute(command: CommandLine) -> Result<(), String> {
         .stderr(Stdio::piped());
     let mut child =
         memory::spawn(&mut command).map_err(|error| format!("cannot start `{program}`: {error}"))?;
-    let mut group = Group(child.id().and_then(|id| Pid::from_raw(i32::try_from(id).ok()?)));
+    let mut group = ProcessGroup(child.id().and_then(|id| Pid::from_raw(i32::try_from(id).ok()?)));
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let ended = {
         let mut output =

@@ -21,7 +21,7 @@ const PAGE_TIMEOUT: Duration = Duration::from_mins(1);
 /// A response of etcd's JSON gateway. `etcdctl get -w json` prints the same format.
 #[derive(Deserialize)]
 struct Range {
-    header: Option<Header>,
+    header: Option<EtcdHeader>,
     #[serde(default)]
     kvs: Vec<Pair>,
     #[serde(default)]
@@ -29,7 +29,7 @@ struct Range {
 }
 
 #[derive(Deserialize)]
-struct Header {
+struct EtcdHeader {
     /// The gateway returns a string, `etcdctl` a number.
     revision: Value,
 }

@@ -63,32 +63,32 @@ pub struct UpdateArgs {
     display_name: Option<String>,
     /// Number of versions to keep per config, or `default`
     #[arg(long, value_name = "N", value_parser = limit)]
-    keep_versions: Option<Limit>,
+    keep_versions: Option<LimitArgument>,
     /// Keep versions that were current within this number of days, or `default`
     #[arg(long, value_name = "DAYS", value_parser = limit)]
-    keep_days: Option<Limit>,
+    keep_days: Option<LimitArgument>,
     /// Quota, such as documents=5000 or documents=default. May be repeated
     #[arg(long = "quota", value_name = "NAME=NUMBER", value_parser = quota)]
-    quotas: Vec<(String, Limit)>,
+    quotas: Vec<(String, LimitArgument)>,
     #[command(flatten)]
     change: ChangeArgs,
 }
 
 /// A number, or the default of the platform.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-enum Limit {
+enum LimitArgument {
     Number(u64),
     Default,
 }
 
-fn limit(text: &str) -> std::result::Result<Limit, String> {
+fn limit(text: &str) -> std::result::Result<LimitArgument, String> {
     if text == "default" {
-        return Ok(Limit::Default);
+        return Ok(LimitArgument::Default);
     }
-    text.parse().map(Limit::Number).map_err(|_| format!("`{text}` is neither a number nor `default`"))
+    text.parse().map(LimitArgument::Number).map_err(|_| format!("`{text}` is neither a number nor `default`"))
 }
 
-fn quota(text: &str) -> std::result::Result<(String, Limit), String> {
+fn quota(text: &str) -> std::result::Result<(String, LimitArgument), String> {
     let (name, number) = text.split_once('=').ok_or("expected NAME=NUMBER")?;
     Ok((name.to_owned(), limit(number)?))
 }
@@ -146,11 +146,11 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
     invocation.change(call, &change, done).await
 }
 
-fn changed(present: Option<u64>, limit: Option<Limit>) -> Option<u64> {
+fn changed(present: Option<u64>, limit: Option<LimitArgument>) -> Option<u64> {
     match limit {
         None => present,
-        Some(Limit::Number(number)) => Some(number),
-        Some(Limit::Default) => None,
+        Some(LimitArgument::Number(number)) => Some(number),
+        Some(LimitArgument::Default) => None,
     }
 }
 
@@ -177,7 +177,7 @@ async fn quotas_with(invocation: &Invocation, project: &str, own: &Value) -> Res
 }
 
 /// Applies `changes` to the quotas in `own`. A misspelt name is refused.
-fn quotas_of(mut own: Value, changes: Vec<(String, Limit)>) -> Result<QuotasChange> {
+fn quotas_of(mut own: Value, changes: Vec<(String, LimitArgument)>) -> Result<QuotasChange> {
     for (name, limit) in changes {
         own[name] = changed(None, Some(limit)).into();
     }
@@ -194,7 +194,7 @@ mod tests {
         let quotas =
             quotas_of(json!({ "bytes": 2, "api_keys": 3 }), Vec::from(changes)).expect("valid names");
         assert_eq!((quotas.documents, quotas.bytes, quotas.api_keys), (Some(10), None, Some(3)));
-        let wrong = quotas_of(json!({}), vec![("document".to_owned(), Limit::Number(1))]);
+        let wrong = quotas_of(json!({}), vec![("document".to_owned(), LimitArgument::Number(1))]);
         assert!(wrong.expect_err("misspelt").message().contains("unknown field `document`"));
         assert!(quota("documents=many").is_err());
     }

@@ -2,7 +2,7 @@
 
 use super::child::Child;
 use super::followed_values::FollowedValues;
-use super::signals::{Signals, comes_from_terminal, exit_status, parse};
+use super::signals::{ProcessSignals, comes_from_terminal, exit_status, parse};
 use super::variables::Variables;
 use crate::complete;
 use crate::exit;
@@ -70,7 +70,7 @@ async fn supervise(invocation: &Invocation, args: RunArgs) -> Result<u8> {
     if args.keys.is_empty() && args.prefixes.is_empty() {
         return Err(Failure::usage("which configs?").advise("use --key KEY or --prefix PREFIX"));
     }
-    let mut signals = Signals::listen()?;
+    let mut signals = ProcessSignals::listen()?;
     let mut values = tokio::select! {
         values = FollowedValues::open(invocation, &args) => values?,
         signal = signals.next() => return Ok(exit_status(signal)),

@@ -17,9 +17,9 @@ const FORWARDED: [(Signal, fn() -> SignalKind); 6] = [
 
 /// The signals that this process receives.
 #[derive(Debug)]
-pub struct Signals(Vec<(Signal, tokio::signal::unix::Signal)>);
+pub struct ProcessSignals(Vec<(Signal, tokio::signal::unix::Signal)>);
 
-impl Signals {
+impl ProcessSignals {
     /// Installs the signal handlers. From then on, these signals no longer terminate this process.
     pub fn listen() -> Result<Self> {
         let failed = |error| Failure::io("cannot receive signals", &error);

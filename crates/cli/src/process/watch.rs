@@ -2,7 +2,7 @@
 
 use super::child::Child;
 use super::journal::Journal;
-use super::signals::{Signals, comes_from_terminal, exit_status};
+use super::signals::{ProcessSignals, comes_from_terminal, exit_status};
 use crate::complete;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
@@ -76,7 +76,7 @@ struct WatchedChange {
 pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     let selection =
         Selection { keys: args.keys.clone(), prefixes: args.prefix.clone().into_iter().collect() };
-    let mut signals = if args.command.is_empty() { None } else { Some(Signals::listen()?) };
+    let mut signals = if args.command.is_empty() { None } else { Some(ProcessSignals::listen()?) };
     let mut journal = args.state_dir.as_deref().map(Journal::open).transpose()?;
     let environment = invocation.environment()?;
     let mut events = tokio::select! {
@@ -176,7 +176,7 @@ async fn open(environment: &EnvironmentClient, selection: &Selection, is_patient
     }
 }
 
-async fn next(signals: &mut Option<Signals>) -> Signal {
+async fn next(signals: &mut Option<ProcessSignals>) -> Signal {
     match signals {
         Some(signals) => signals.next().await,
         None => std::future::pending().await,
@@ -234,7 +234,7 @@ impl WatchedChange {
 }
 
 /// Runs the command for one change, and passes signals on to it. A termination signal also ends the watch.
-async fn execute(command: &[String], change: &WatchedChange, signals: &mut Signals) -> Result<u8> {
+async fn execute(command: &[String], change: &WatchedChange, signals: &mut ProcessSignals) -> Result<u8> {
     let mut process = Command::new(&command[0]);
     process
         .args(&command[1..])

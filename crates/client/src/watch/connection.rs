@@ -19,7 +19,7 @@ const PAUSE_MIN: Duration = Duration::from_millis(50);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
 
 /// A watch with its position.
-pub(super) struct Connection {
+pub(super) struct WatchConnection {
     call: Call,
     delivered: DeliveredConfigs,
     ready: VecDeque<WatchUpdate>,
@@ -28,7 +28,7 @@ pub(super) struct Connection {
     pauses: ExponentialBackoff,
 }
 
-impl Connection {
+impl WatchConnection {
     pub(super) fn new(call: Call) -> Self {
         Self {
             call,

@@ -7,7 +7,7 @@ mod silence;
 
 use crate::call::Call;
 use crate::error::Error;
-use connection::Connection;
+use connection::WatchConnection;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt as _};
 use guardian_api::WatchPut;
@@ -87,7 +87,7 @@ pub struct Watch(BoxStream<'static, Result<WatchUpdate, Error>>);
 
 impl Watch {
     pub(crate) async fn start(call: Call) -> Result<Self, Error> {
-        let mut connection = Connection::new(call);
+        let mut connection = WatchConnection::new(call);
         connection.connect().await?;
         let events = stream::unfold(Some(connection), async |connection| {
             let mut connection = connection?;

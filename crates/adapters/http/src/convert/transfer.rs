@@ -23,7 +23,7 @@ use guardian_api::{
 const FORMAT: u32 = 1;
 
 /// The content of a line.
-pub(crate) enum Item {
+pub(crate) enum LineContent {
     Header(ExportHeader),
     Record(ExportRecord),
     End(Totals),
@@ -84,7 +84,7 @@ fn line(item: &ExportLine) -> ExportLineBody {
 }
 
 /// Parses a line of a file.
-pub(crate) fn read_line(text: &[u8]) -> Result<Item, Problem> {
+pub(crate) fn read_line(text: &[u8]) -> Result<LineContent, Problem> {
     let line: ExportLineBody = strict::from_slice(text).map_err(|error| {
         let code = if error.is_data() { Code::InvalidBody } else { Code::InvalidJson };
         Problem::new(code, error.to_string())
@@ -93,19 +93,21 @@ pub(crate) fn read_line(text: &[u8]) -> Result<Item, Problem> {
         ExportLineBody::Export(header) if header.format != FORMAT => {
             return Err(invalid("export.format", &format!("must be {FORMAT}")));
         }
-        ExportLineBody::Export(header) => Item::Header(ExportHeader {
+        ExportLineBody::Export(header) => LineContent::Header(ExportHeader {
             project: ProjectName::parse(&header.project)?,
             own: header.own.unwrap_or(header.environment.is_none()),
             environment: header.environment.map(|name| EnvironmentName::parse(&name)).transpose()?,
             revision: Revision(header.revision),
         }),
-        ExportLineBody::Environment(line) => Item::Record(ExportRecord::Environment(EnvironmentRecord {
-            name: EnvironmentName::parse(&line.name)?,
-            base: line.base.as_deref().map(EnvironmentName::parse).transpose()?,
-            is_abstract: line.is_abstract.unwrap_or_default(),
-            description: Description::parse(line.description.as_deref().unwrap_or_default())?,
-        })),
-        ExportLineBody::Schema(line) => Item::Record(ExportRecord::Schema(SchemaRecord {
+        ExportLineBody::Environment(line) => {
+            LineContent::Record(ExportRecord::Environment(EnvironmentRecord {
+                name: EnvironmentName::parse(&line.name)?,
+                base: line.base.as_deref().map(EnvironmentName::parse).transpose()?,
+                is_abstract: line.is_abstract.unwrap_or_default(),
+                description: Description::parse(line.description.as_deref().unwrap_or_default())?,
+            }))
+        }
+        ExportLineBody::Schema(line) => LineContent::Record(ExportRecord::Schema(SchemaRecord {
             name: SchemaName::parse(&line.name)?,
             version: numbered(line.version)?,
             mode: schema_mode(line.mode),
@@ -114,7 +116,7 @@ pub(crate) fn read_line(text: &[u8]) -> Result<Item, Problem> {
         })),
         ExportLineBody::Config(line) => {
             let mode = line.mode.map(layer_mode);
-            Item::Record(ExportRecord::Config(ConfigRecord {
+            LineContent::Record(ExportRecord::Config(ConfigRecord {
                 environment: EnvironmentName::parse(&line.environment)?,
                 key: ConfigKey::parse(&line.key)?,
                 binding: line.schema.as_ref().map(binding).transpose()?,
@@ -124,7 +126,7 @@ pub(crate) fn read_line(text: &[u8]) -> Result<Item, Problem> {
             }))
         }
         ExportLineBody::End(EndLine { environments, schemas, configs }) => {
-            Item::End(Totals { environments, schemas, configs })
+            LineContent::End(Totals { environments, schemas, configs })
         }
     })
 }

@@ -12,7 +12,7 @@ pub use access_log::{AccessRecord, LoggedRequest, LoggedResponse};
 pub(crate) use guard::GuardLayer;
 pub use guard::ProbesOnly;
 
-use crate::client_address::{Client, is_forwarded};
+use crate::client_address::{ClientAddress, is_forwarded};
 use crate::compress::{self, Coding};
 use crate::problem::Problem;
 use crate::request_info::RequestInfo;
@@ -79,7 +79,7 @@ where
         let observer = RequestObserver::new(ports.observer.clone(), self.api.operations, &request);
         let info = Arc::new(RequestInfo::new(
             request_id(&self.api, request.headers()),
-            Client::of(&request, self.api.ports.edge.trusted_proxies),
+            ClientAddress::of(&request, self.api.ports.edge.trusted_proxies),
             observer.operation(),
             request.method(),
             request.headers(),

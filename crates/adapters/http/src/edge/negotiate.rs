@@ -34,8 +34,8 @@ fn came_by_http11(request: &Request) -> bool {
 /// empty for a response without a body.
 pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Problem> {
     let lines: Vec<&str> = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok()).collect();
-    let ranges: Vec<Range<'_>> =
-        lines.iter().flat_map(|line| line.split(',')).filter_map(Range::parse).collect();
+    let ranges: Vec<MediaRange<'_>> =
+        lines.iter().flat_map(|line| line.split(',')).filter_map(MediaRange::parse).collect();
     if ranges.is_empty() || produces.is_empty() || produces.iter().any(|kind| is_accepted(&ranges, kind)) {
         return Ok(());
     }
@@ -45,13 +45,13 @@ pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Pro
 }
 
 /// A media range of an `Accept` header.
-struct Range<'a> {
+struct MediaRange<'a> {
     kind: &'a str,
     subkind: &'a str,
     is_refused: bool,
 }
 
-impl<'a> Range<'a> {
+impl<'a> MediaRange<'a> {
     fn parse(text: &'a str) -> Option<Self> {
         let mut parts = text.split(';').map(str::trim);
         let (kind, subkind) = match parts.next()? {
@@ -76,7 +76,7 @@ impl<'a> Range<'a> {
 }
 
 /// Whether the most specific matching range accepts the type (RFC 9110 section 12.5.1).
-fn is_accepted(ranges: &[Range<'_>], produced: &str) -> bool {
+fn is_accepted(ranges: &[MediaRange<'_>], produced: &str) -> bool {
     let essence = produced.split(';').next().unwrap_or_default().trim();
     let (kind, subkind) = essence.split_once('/').unwrap_or((essence, ""));
     let fitting = ranges.iter().filter_map(|range| Some((range.fits(kind, subkind)?, range)));

@@ -8,7 +8,7 @@ use crate::limit::Class;
 use crate::openapi::Handling;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
-use crate::request_slots::Pool;
+use crate::request_slots::SlotPool;
 use crate::state::Api;
 use application::identity;
 use application::{Error, RequestContext};
@@ -142,7 +142,7 @@ async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Resu
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
         && let Some(slot) =
-            api.request_slots.take(actor, Pool::of_query(uri.query().unwrap_or_default())).await?
+            api.request_slots.take(actor, SlotPool::of_query(uri.query().unwrap_or_default())).await?
     {
         info.keep_slot(slot);
     }

@@ -45,4 +45,4 @@ pub(crate) use query::{
     OwnLayerQuery, PageQuery, Query, ReadQuery, check_parameters,
 };
 pub(crate) use ready::ReadyQuery;
-pub(crate) use watch::{LastEventId, Snapshot, WaitQuery, WatchQuery, asked_wait};
+pub(crate) use watch::{LastEventId, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

@@ -36,12 +36,12 @@ pub(crate) struct WatchQuery {
     /// `reset`, in one line of any length.
     #[param(value_type = Option<String>, pattern = "^(many|one)$", example = "many")]
     #[serde(deserialize_with = "snapshot")]
-    pub(crate) snapshot: Snapshot,
+    pub(crate) snapshot: SnapshotForm,
 }
 
 /// The form of the initial state of a watch.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub(crate) enum Snapshot {
+pub(crate) enum SnapshotForm {
     /// `reset`, one `put` for each config, `synced`.
     #[default]
     Many,
@@ -65,8 +65,8 @@ pub(crate) struct WaitQuery {
 /// Extractor: the revision to resume after (`Last-Event-ID`).
 pub(crate) struct LastEventId(pub(crate) Option<Revision>);
 
-fn snapshot<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Snapshot, D::Error> {
-    one_of(deserializer, &[("many", Snapshot::Many), ("one", Snapshot::One)])
+fn snapshot<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SnapshotForm, D::Error> {
+    one_of(deserializer, &[("many", SnapshotForm::Many), ("one", SnapshotForm::One)])
 }
 
 fn wait<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Duration, D::Error> {

@@ -30,7 +30,7 @@ pub(crate) struct Problem {
 
 /// The body of a problem.
 #[derive(Serialize)]
-struct Document<'a> {
+struct ProblemDocument<'a> {
     r#type: String,
     title: &'static str,
     status: u16,
@@ -116,7 +116,7 @@ impl Problem {
             tracing::error!(request_id = instance, code = self.code.as_str(), error = chain(&**cause));
         }
         let status = self.status();
-        let document = Document {
+        let document = ProblemDocument {
             r#type: format!("/problems/{}", self.code.as_str()),
             title: self.code.title(),
             status: status.as_u16(),

@@ -110,7 +110,7 @@ async fn answer(
         audit
             .record_bulk_read(&ctx, BulkRead::AuditFile(uri.query().unwrap_or_default().to_owned()), project)
             .await;
-        return Ok(file(form, slot, Export { audit, ctx, query, next: Some(first), sent: 0 }));
+        return Ok(file(form, slot, AuditExport { audit, ctx, query, next: Some(first), sent: 0 }));
     }
     let list = Listing::new(uri.path(), &format!("{query:?}"));
     let (size, before) = list.plain(page, |text| text.parse::<AuditCursor>().ok())?;
@@ -128,7 +128,7 @@ async fn answer(
 }
 
 /// The state of a file export.
-struct Export {
+struct AuditExport {
     audit: Audit,
     ctx: RequestContext,
     query: AuditQuery,
@@ -138,7 +138,7 @@ struct Export {
 }
 
 /// The response with a file.
-fn file(form: AuditFormat, slot: ExportSlot, export: Export) -> Response {
+fn file(form: AuditFormat, slot: ExportSlot, export: AuditExport) -> Response {
     let chunks = futures::stream::try_unfold(export, move |mut export| async move {
         let Some(batch) = export.next.take() else { return Ok::<_, io::Error>(None) };
         let mut text = String::new();

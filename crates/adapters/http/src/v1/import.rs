@@ -1,6 +1,6 @@
 //! Imports: a file of lines, processed while it is received.
 
-use crate::convert::transfer::{Item, import_answer, read_line};
+use crate::convert::transfer::{LineContent, import_answer, read_line};
 use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query};
 use crate::import_slots::ImportSlot;
 use crate::openapi::{COMMON, IN_PROJECT, refusals};
@@ -121,8 +121,8 @@ fn header(text: &[u8]) -> Result<ExportHeader, Problem> {
         return Err(missing());
     }
     match read_line(text)? {
-        Item::Header(header) => Ok(header),
-        Item::Record(_) | Item::End(_) => Err(missing()),
+        LineContent::Header(header) => Ok(header),
+        LineContent::Record(_) | LineContent::End(_) => Err(missing()),
     }
 }
 
@@ -154,15 +154,15 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
         let misplaced = |what| Problem::new(Code::InvalidBody, format!("{what} is not expected here"));
         let fault = match read_line(&text) {
             _ if end.is_some() => Some(misplaced("a line after the end line")),
-            Ok(Item::Record(record)) => {
+            Ok(LineContent::Record(record)) => {
                 import.add(line, record).await;
                 None
             }
-            Ok(Item::End(totals)) => {
+            Ok(LineContent::End(totals)) => {
                 end = Some((line, totals));
                 None
             }
-            Ok(Item::Header(_)) => Some(misplaced("a second export line")),
+            Ok(LineContent::Header(_)) => Some(misplaced("a second export line")),
             Err(problem) => Some(problem),
         };
         if let Some(problem) = fault {

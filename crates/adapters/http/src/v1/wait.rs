@@ -3,7 +3,7 @@
 use super::watch::enter;
 use crate::extract::{IfNoneMatch, ReadQuery, WaitQuery};
 use crate::problem::Problem;
-use crate::request_slots::{Pool, RequestSlot};
+use crate::request_slots::{RequestSlot, SlotPool};
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
 use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
@@ -58,7 +58,7 @@ pub(super) async fn first_read(
     if wait.wait.is_zero() {
         return Ok(None);
     }
-    api.request_slots.take(actor, Pool::of(asked)).await
+    api.request_slots.take(actor, SlotPool::of(asked)).await
 }
 
 fn is_known(first: &Result<AtRevision<ResolvedConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {

@@ -1,7 +1,7 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
 use crate::convert::watch::changed;
-use crate::extract::{Caller, EnvironmentPath, KeyQuery, LastEventId, Query, Snapshot, WatchQuery};
+use crate::extract::{Caller, EnvironmentPath, KeyQuery, LastEventId, Query, SnapshotForm, WatchQuery};
 use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -78,7 +78,7 @@ async fn watch_configs(
     let asked = if after.is_some() { Consistency::Stale } else { consistency };
     let freshness = Freshness { consistency: asked, min_revision: after };
     let snapshot = query.snapshot;
-    let events = Events { api, watch, watching, snapshot, items: 0, inside: false, stopped: false };
+    let events = EventSource { api, watch, watching, snapshot, items: 0, inside: false, stopped: false };
     let body = futures::stream::unfold(Box::new(events), async |mut events| {
         let text = events.next().await?;
         Some((Ok::<_, Infallible>(text), events))
@@ -96,12 +96,12 @@ pub(super) async fn enter(api: &Api, actor: &Actor, project: &ProjectName) -> Re
 }
 
 /// The event stream of one watch.
-struct Events {
+struct EventSource {
     api: Api,
     watch: ActiveWatch,
     watching: WatchSlot,
     /// The form of the initial state.
-    snapshot: Snapshot,
+    snapshot: SnapshotForm,
     /// The number of items already sent in the reset.
     items: usize,
     /// Whether more events of the current revision follow.
@@ -110,7 +110,7 @@ struct Events {
     stopped: bool,
 }
 
-impl Events {
+impl EventSource {
     /// The next piece of the stream; `None` at the end.
     async fn next(&mut self) -> Option<Bytes> {
         if self.stopped {
@@ -143,12 +143,12 @@ impl Events {
 
     fn text(&mut self, part: WatchPart) -> Result<Bytes, Problem> {
         Ok(match part {
-            WatchPart::ResetBegins(revision) if self.snapshot == Snapshot::Many => {
+            WatchPart::ResetBegins(revision) if self.snapshot == SnapshotForm::Many => {
                 self.watching.sent("reset");
                 revision_event("reset", None, revision)?
             }
-            WatchPart::ResetItems(configs) if self.snapshot == Snapshot::Many => self.puts(&configs)?,
-            WatchPart::ResetEnds(revision) if self.snapshot == Snapshot::Many => {
+            WatchPart::ResetItems(configs) if self.snapshot == SnapshotForm::Many => self.puts(&configs)?,
+            WatchPart::ResetEnds(revision) if self.snapshot == SnapshotForm::Many => {
                 self.watching.sent("synced");
                 revision_event("synced", Some(revision), revision)?
             }

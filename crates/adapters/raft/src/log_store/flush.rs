@@ -11,7 +11,7 @@ use raft_log::api::raft_log_writer::RaftLogWriter as _;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
 
-use super::{Inner, LOG_UNFLUSHED_BYTES_MAX, LogHandle, OnFatal};
+use super::{LOG_UNFLUSHED_BYTES_MAX, LogHandle, OnFatal, OpenLog};
 use crate::observe::{AppendSize, Observer, TracedStep};
 use crate::type_config::TypeConfig;
 
@@ -57,7 +57,7 @@ pub(super) struct FlushQueue {
 impl FlushQueue {
     /// Requests a flush of the written records. Starts the flush immediately unless another flush is running.
     pub(super) fn request(
-        inner: &mut Inner,
+        inner: &mut OpenLog,
         shared: &Arc<LogHandle>,
         waiter: Option<FlushWaiter>,
         appended: AppendSize,
@@ -72,7 +72,7 @@ impl FlushQueue {
         Self::start(inner, &shared.gate, Arc::downgrade(shared))
     }
 
-    fn start(inner: &mut Inner, gate: &Arc<Gate>, shared: Weak<LogHandle>) -> io::Result<()> {
+    fn start(inner: &mut OpenLog, gate: &Arc<Gate>, shared: Weak<LogHandle>) -> io::Result<()> {
         inner.queue.running = true;
         inner.queue.wanted = false;
         let done = FlushCompletion {

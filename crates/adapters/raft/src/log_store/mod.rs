@@ -113,23 +113,23 @@ pub enum LogOpenError {
 
 /// The state shared between the store, its readers and the flush thread.
 struct LogHandle {
-    inner: RwLock<Inner>,
+    inner: RwLock<OpenLog>,
     gate: Arc<Gate>,
 }
 
 /// The log and the requests for its next flush.
-struct Inner {
+struct OpenLog {
     log: raft_log::RaftLog<Wal>,
     queue: FlushQueue,
 }
 
 impl LogHandle {
     // A panic while the lock is held cannot leave a partial change, because every change is one record.
-    fn read(&self) -> RwLockReadGuard<'_, Inner> {
+    fn read(&self) -> RwLockReadGuard<'_, OpenLog> {
         self.inner.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn write(&self) -> RwLockWriteGuard<'_, Inner> {
+    fn write(&self) -> RwLockWriteGuard<'_, OpenLog> {
         self.inner.write().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -14,8 +14,8 @@ use raft_log::{RaftLog, RaftWalTypes};
 use super::flush::{FlushQueue, Gate};
 use super::wal::{Wal, WalIdentity};
 use super::{
-    Inner, LOG_CACHE_BYTES_MAX, LOG_CACHE_ENTRIES_MAX, LOG_FILE_BYTES_MAX, LogHandle, LogOpenError, LogStore,
-    LogStoreConfig,
+    LOG_CACHE_BYTES_MAX, LOG_CACHE_ENTRIES_MAX, LOG_FILE_BYTES_MAX, LogHandle, LogOpenError, LogStore,
+    LogStoreConfig, OpenLog,
 };
 
 /// Size of the buffer for reading a log file at start, in bytes.
@@ -44,7 +44,7 @@ impl LogStore {
         check_first_entry(&log, &config.dir)?;
         claim(&mut log, &config)?;
         let gate = Arc::new(Gate::new(config.on_fatal, config.observer));
-        let inner = RwLock::new(Inner { log, queue: FlushQueue::default() });
+        let inner = RwLock::new(OpenLog { log, queue: FlushQueue::default() });
         Ok(Self { shared: Arc::new(LogHandle { inner, gate }) })
     }
 }

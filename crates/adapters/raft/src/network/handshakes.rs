@@ -20,11 +20,11 @@ pub(super) const LOG_INTERVAL: Duration = Duration::from_mins(1);
 #[derive(Debug)]
 pub(super) struct Handshakes {
     observer: Arc<dyn Observer>,
-    inner: Mutex<Inner>,
+    inner: Mutex<HandshakeState>,
 }
 
 #[derive(Debug, Default)]
-struct Inner {
+struct HandshakeState {
     /// The handshakes by address, the oldest first.
     under_way: HashMap<IpAddr, Vec<(u64, CancellationToken)>>,
     count: usize,
@@ -82,12 +82,12 @@ impl Handshakes {
         tracing::warn!(failed, %address, cause, "TLS handshakes failed on the peer port; the last address and cause are shown");
     }
 
-    fn lock(&self) -> MutexGuard<'_, Inner> {
+    fn lock(&self) -> MutexGuard<'_, HandshakeState> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Inner {
+impl HandshakeState {
     fn largest(&self) -> Option<IpAddr> {
         self.under_way.iter().max_by_key(|(_, own)| own.len()).map(|(key, _)| *key)
     }

@@ -26,9 +26,10 @@ pub struct SnapshotFile {
 }
 
 /// Writes a snapshot file, unless the token is cancelled.
-type Write = dyn FnOnce(Option<DeltaStart>, &CancellationToken) -> io::Result<SnapshotFile> + Send + Sync;
+type SnapshotFileWriter =
+    dyn FnOnce(Option<DeltaStart>, &CancellationToken) -> io::Result<SnapshotFile> + Send + Sync;
 
-struct WriteFile(Box<Write>);
+struct WriteFile(Box<SnapshotFileWriter>);
 
 impl fmt::Debug for WriteFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

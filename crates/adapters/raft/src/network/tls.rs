@@ -89,11 +89,11 @@ pub struct PeerIdentity {
 #[derive(Clone, Debug)]
 pub struct PeerTls {
     own: PeerIdentity,
-    credentials: Arc<ArcSwap<Credentials>>,
+    credentials: Arc<ArcSwap<PeerCredentials>>,
 }
 
 #[derive(Debug)]
-struct Credentials {
+struct PeerCredentials {
     client: ClientConfig,
     verifier: Arc<WebPkiServerVerifier>,
     server: Arc<ServerConfig>,
@@ -103,14 +103,14 @@ impl PeerTls {
     /// Takes the CAs, the node's certificate chain and its key, all as PEM. Fails if the certificate is not for
     /// this member of this cluster.
     pub fn from_pem(own: PeerIdentity, ca: &[u8], chain: &[u8], key: &[u8]) -> Result<Self, TlsError> {
-        let credentials = Credentials::from_pem(&own, ca, chain, key)?;
+        let credentials = PeerCredentials::from_pem(&own, ca, chain, key)?;
         Ok(Self { own, credentials: Arc::new(ArcSwap::from_pointee(credentials)) })
     }
 
     /// Replaces the credentials for new connections. Takes the same files as [`Self::from_pem`]. On error, the current
     /// credentials stay in use.
     pub fn replace(&self, ca: &[u8], chain: &[u8], key: &[u8]) -> Result<(), TlsError> {
-        self.credentials.store(Arc::new(Credentials::from_pem(&self.own, ca, chain, key)?));
+        self.credentials.store(Arc::new(PeerCredentials::from_pem(&self.own, ca, chain, key)?));
         Ok(())
     }
 
@@ -150,7 +150,7 @@ impl PeerTls {
     }
 }
 
-impl Credentials {
+impl PeerCredentials {
     fn from_pem(own: &PeerIdentity, ca: &[u8], chain: &[u8], key: &[u8]) -> Result<Self, TlsError> {
         let ca = certificates("the CA file", ca)?;
         let chain = certificates("the peer certificate file", chain)?;

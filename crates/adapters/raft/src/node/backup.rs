@@ -15,7 +15,7 @@ const CHUNK_BYTES: usize = 256 * 1024;
 const CHUNKS_WAITING_MAX: usize = 4;
 
 /// A chunk of the file. An empty chunk marks the end.
-type Chunk = io::Result<Vec<u8>>;
+type BackupChunk = io::Result<Vec<u8>>;
 
 #[async_trait]
 impl BackupSource for RaftNode {
@@ -46,7 +46,7 @@ impl BackupSource for RaftNode {
 }
 
 struct ChunkWriter {
-    sender: mpsc::Sender<Chunk>,
+    sender: mpsc::Sender<BackupChunk>,
     chunk: Vec<u8>,
 }
 
@@ -68,7 +68,7 @@ impl Write for ChunkWriter {
     }
 }
 
-struct ChunkReader(mpsc::Receiver<Chunk>);
+struct ChunkReader(mpsc::Receiver<BackupChunk>);
 
 #[async_trait]
 impl BackupContent for ChunkReader {

@@ -4,7 +4,7 @@
 //! satisfy those schemas.
 
 use super::audit_chain::AuditChain;
-use super::frames::{Format, FrameReader, FrameWriter, Record, each_record};
+use super::frames::{FrameFormat, FrameReader, FrameWriter, Record, each_record};
 use super::log_position::LogPosition;
 use super::marker::Marker;
 use super::{Engine, EngineView, Table, snapshot, tables};
@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// The format. The head is a [`BackupOrigin`] as JSON.
-static FORMAT: Format = Format { magic: b"GDNBACK1", name: "backup" };
+static FORMAT: FrameFormat = FrameFormat { magic: b"GDNBACK1", name: "backup" };
 
 /// The tables in the order of a backup.
 const TABLES: [Table; 5] = [Table::State, Table::Schemas, Table::Configs, Table::Audit, Table::Changes];

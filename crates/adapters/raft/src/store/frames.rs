@@ -24,7 +24,7 @@ pub(super) const KIND_END: u8 = 2;
 
 /// The kind of a file.
 #[derive(Debug)]
-pub(super) struct Format {
+pub(super) struct FrameFormat {
     /// The first bytes of a file.
     pub(super) magic: &'static [u8; 8],
     /// The name of this kind of file, for messages.
@@ -80,7 +80,7 @@ pub(super) struct FrameWriter<W> {
 
 impl<W: Write> FrameWriter<W> {
     /// Begins a file with this head.
-    pub(super) fn begin(mut out: W, format: &Format, head: &[u8]) -> io::Result<Self> {
+    pub(super) fn begin(mut out: W, format: &FrameFormat, head: &[u8]) -> io::Result<Self> {
         out.write_all(format.magic)?;
         write_frame(&mut out, KIND_HEAD, head)?;
         Ok(Self { out, frame: Vec::with_capacity(FRAME_BYTES * 2), hasher: RecordHasher::default() })
@@ -143,7 +143,7 @@ pub(super) fn write_frame(out: &mut impl Write, kind: u8, body: &[u8]) -> io::Re
 
 /// Reads a file. Checks each frame, and the digest at the end.
 pub(super) struct FrameReader<R = File> {
-    format: &'static Format,
+    format: &'static FrameFormat,
     /// The name of the file, for messages.
     path: PathBuf,
     input: BufReader<R>,
@@ -158,7 +158,7 @@ pub(super) struct FrameReader<R = File> {
 
 impl FrameReader {
     /// Opens a file and reads its head.
-    pub(super) fn open(path: &Path, format: &'static Format) -> io::Result<(Self, Vec<u8>)> {
+    pub(super) fn open(path: &Path, format: &'static FrameFormat) -> io::Result<(Self, Vec<u8>)> {
         Self::new(File::open(path)?, path, format)
     }
 
@@ -169,7 +169,7 @@ impl FrameReader {
 
 impl<R: Read> FrameReader<R> {
     /// Reads the head of a file. `path` is used in error messages.
-    pub(super) fn new(input: R, path: &Path, format: &'static Format) -> io::Result<(Self, Vec<u8>)> {
+    pub(super) fn new(input: R, path: &Path, format: &'static FrameFormat) -> io::Result<(Self, Vec<u8>)> {
         let (input, hasher) = (BufReader::new(input), RecordHasher::default());
         let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, current: 0..8 };
         let mut magic = [0; 8];
@@ -255,7 +255,7 @@ impl<R: Read> FrameReader<R> {
 }
 
 /// The error for a damaged file.
-pub(super) fn damaged(format: &Format, path: &Path, why: &str) -> io::Error {
+pub(super) fn damaged(format: &FrameFormat, path: &Path, why: &str) -> io::Error {
     let message = format!("the {} {} is damaged: {why}", format.name, path.display());
     io::Error::new(io::ErrorKind::InvalidData, message)
 }

@@ -4,7 +4,7 @@
 //! The layout is that of [`super::frames`], with one log entry in each frame. The head of each file contains a start
 //! and an end position, which link consecutive increments. Each position includes the head of the audit chain.
 
-use super::frames::{Format, FrameReader, KIND_END, KIND_HEAD, KIND_RECORDS, write_frame};
+use super::frames::{FrameFormat, FrameReader, KIND_END, KIND_HEAD, KIND_RECORDS, write_frame};
 use super::log_position::LogPosition;
 use crate::codec::{DecodeError, proto};
 use crate::type_config::LogEntry;
@@ -16,7 +16,7 @@ use std::io;
 use std::path::Path;
 
 /// The format. The head is an [`IncrementOrigin`] as JSON.
-static FORMAT: Format = Format { magic: b"GDNINCR1", name: "increment" };
+static FORMAT: FrameFormat = FrameFormat { magic: b"GDNINCR1", name: "increment" };
 
 /// Which log entries an increment contains.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]

@@ -1,7 +1,7 @@
 //! Snapshot files: all replicated tables, and the position of the state in the log.
 
 use super::delta;
-use super::frames::{Format, FrameReader, FrameWriter, RecordHasher, damaged, each_record};
+use super::frames::{FrameFormat, FrameReader, FrameWriter, RecordHasher, damaged, each_record};
 use super::marker::Marker;
 use super::tables;
 use super::{Batch, Engine, EngineView, Table};
@@ -16,9 +16,9 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 /// The format of a whole snapshot. The head of the file contains the [`Marker`].
-static FORMAT: Format = Format { magic: b"GDNSNAP1", name: "snapshot" };
+static FORMAT: FrameFormat = FrameFormat { magic: b"GDNSNAP1", name: "snapshot" };
 /// The format of a delta. The head of the file contains the [`DeltaStart`], then the [`Marker`].
-static DELTA_FORMAT: Format = Format { magic: b"GDNDELT1", name: "snapshot" };
+static DELTA_FORMAT: FrameFormat = FrameFormat { magic: b"GDNDELT1", name: "snapshot" };
 
 /// Bytes written between two calls of `proceed`.
 const PROCEED_BYTES: u64 = 4 * 1024 * 1024;

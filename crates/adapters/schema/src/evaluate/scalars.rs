@@ -2,7 +2,7 @@
 
 use super::{Evaluation, Stop};
 use crate::number::Number;
-use crate::pattern::Pattern;
+use crate::pattern::CompiledPattern;
 use crate::program::{Bound, Count, KeywordCheck, KeywordRule, TypeName};
 use crate::value::{Json, member};
 
@@ -88,7 +88,7 @@ impl<'a> Evaluation<'a> {
         }
     }
 
-    pub(super) fn matches(&mut self, pattern: &Pattern, text: &str) -> Result<bool, Stop> {
+    pub(super) fn matches(&mut self, pattern: &CompiledPattern, text: &str) -> Result<bool, Stop> {
         if self.is_short {
             self.spend(pattern.steps_max(text))?;
         }

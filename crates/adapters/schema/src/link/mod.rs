@@ -9,7 +9,7 @@ mod patterns;
 mod scan;
 
 use crate::closure::{ClosureSchema, UnloadedSchema};
-use crate::pattern::Pattern;
+use crate::pattern::CompiledPattern;
 use crate::program::{Program, SchemaResource, SourceDocument, SubSchema, SubSchemaContent};
 use crate::value::Json;
 use crate::{dialect, uri};
@@ -90,7 +90,7 @@ struct Linker<'v> {
     /// Whether a dynamic reference exists.
     sought: bool,
     references_seen: usize,
-    patterns: BTreeMap<String, Option<Arc<Pattern>>>,
+    patterns: BTreeMap<String, Option<Arc<CompiledPattern>>>,
     patterns_seen: usize,
     wants: Vec<UnloadedSchema>,
     uses: BTreeSet<SchemaUse>,

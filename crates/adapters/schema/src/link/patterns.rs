@@ -1,7 +1,7 @@
 //! Compiles patterns; equal patterns of a schema share one automaton.
 
 use super::Linker;
-use crate::pattern::Pattern;
+use crate::pattern::CompiledPattern;
 use crate::uri;
 use crate::violation::VIOLATIONS_MAX;
 use application::ports::Violation;
@@ -18,7 +18,7 @@ impl Linker<'_> {
         node: usize,
         keyword: &'static str,
         text: &str,
-    ) -> Result<Option<Arc<Pattern>>, Violation> {
+    ) -> Result<Option<Arc<CompiledPattern>>, Violation> {
         let at = if keyword == "pattern" { String::new() } else { text.to_owned() };
         if !self.program.is_bundled(node) {
             self.patterns_seen += 1;
@@ -36,7 +36,7 @@ impl Linker<'_> {
         if let Some(Some(known)) = self.patterns.get(text) {
             return Ok(Some(known.clone()));
         }
-        match Pattern::new(text) {
+        match CompiledPattern::new(text) {
             Ok(pattern) => {
                 self.program.pattern_bytes += pattern.bytes();
                 if self.program.pattern_bytes > PATTERNS_BYTES_MAX {

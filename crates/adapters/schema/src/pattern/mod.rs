@@ -30,23 +30,23 @@ const BYTES_PER_STEP: u64 = 16;
 /// States that the NFA visits in one step.
 const STATES_PER_STEP: u64 = 4;
 
-type Caches = (dfa::Cache, pikevm::Cache);
-type MakeCaches = Box<dyn Fn() -> Caches + Send + Sync + UnwindSafe + RefUnwindSafe>;
+type MatcherCaches = (dfa::Cache, pikevm::Cache);
+type MakeCaches = Box<dyn Fn() -> MatcherCaches + Send + Sync + UnwindSafe + RefUnwindSafe>;
 
 /// A compiled pattern.
-pub(crate) struct Pattern {
+pub(crate) struct CompiledPattern {
     fast: DFA,
     slow: PikeVM,
-    caches: Pool<Caches, MakeCaches>,
+    caches: Pool<MatcherCaches, MakeCaches>,
 }
 
-impl fmt::Debug for Pattern {
+impl fmt::Debug for CompiledPattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Pattern").finish_non_exhaustive()
     }
 }
 
-impl Pattern {
+impl CompiledPattern {
     /// Compiles a pattern. Returns the reason if it is refused.
     pub(crate) fn new(text: &str) -> Result<Self, String> {
         let hir = parse(text).map_err(|fault| fault.to_string())?;

@@ -1,9 +1,9 @@
 //! Tests of patterns against ECMA-262.
 
-use super::{Pattern, PatternFault, parse};
+use super::{CompiledPattern, PatternFault, parse};
 
 fn matches(pattern: &str, text: &str) -> bool {
-    let compiled = Pattern::new(pattern).unwrap_or_else(|fault| panic!("{pattern}: {fault}"));
+    let compiled = CompiledPattern::new(pattern).unwrap_or_else(|fault| panic!("{pattern}: {fault}"));
     compiled.is_match(text, &mut |_| true).expect("no step limit")
 }
 
@@ -106,14 +106,14 @@ fn patterns_that_cannot_match_in_linear_time_are_refused() {
     for pattern in ["(a)\\1", "\\1(a)", "(?<n>a)\\k<n>"] {
         assert_eq!(parse(pattern), Err(PatternFault::Unsupported("back-references")), "{pattern}");
     }
-    assert!(Pattern::new(&format!("{}a{}", "(".repeat(200), ")".repeat(200))).is_err());
-    assert!(Pattern::new("((a{1,500}){1,500}){1,500}").is_err());
+    assert!(CompiledPattern::new(&format!("{}a{}", "(".repeat(200), ")".repeat(200))).is_err());
+    assert!(CompiledPattern::new("((a{1,500}){1,500}){1,500}").is_err());
 }
 
 /// When a search falls back from the DFA to the NFA, its cost in steps grows with the size of the NFA.
 #[test]
 fn a_slow_match_is_charged_and_stopped() {
-    let pattern = Pattern::new("[ab]*a[ab]{300}c").expect("a pattern");
+    let pattern = CompiledPattern::new("[ab]*a[ab]{300}c").expect("a pattern");
     let mut state = 1_u32;
     let next = |_| {
         state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);

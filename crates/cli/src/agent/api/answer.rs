@@ -111,7 +111,7 @@ impl Refusal {
 
 /// The fields that every problem document has.
 #[derive(Serialize)]
-struct Problem<'a> {
+struct ProblemFields<'a> {
     r#type: String,
     title: &'a str,
     status: u16,
@@ -124,7 +124,7 @@ impl From<Refusal> for AgentResponse {
     fn from(refusal: Refusal) -> Self {
         let Refusal { status, code, title, detail } = &refusal;
         let instance = Uuid::now_v7().to_string();
-        let problem = Problem {
+        let problem = ProblemFields {
             r#type: format!("/problems/{code}"),
             title,
             status: status.as_u16(),

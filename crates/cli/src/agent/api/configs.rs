@@ -2,7 +2,7 @@
 
 use super::Source;
 use super::answer::{AgentResponse, Refusal};
-use super::query::Query;
+use super::query::ReadParameters;
 use crate::agent::core::FollowedEnvironment;
 use crate::follow::Pattern;
 use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, List, WatchPut};
@@ -33,7 +33,7 @@ pub async fn answer(
     let followed = source.followed.get(*environment).filter(|_| *project == source.project);
     let followed =
         followed.ok_or_else(|| Refusal::not_served(format!("{project}/{environment} is not followed")))?;
-    let query = Query::parse(query)?;
+    let query = ReadParameters::parse(query)?;
     match rest {
         [] => list(source, followed, &query),
         [key] => {
@@ -52,7 +52,7 @@ async fn get(
     source: &Source,
     followed: &FollowedEnvironment,
     key: &str,
-    query: &Query,
+    query: &ReadParameters,
     headers: &HeaderMap,
     show: impl Fn(&WatchPut) -> Result<AgentResponse, Refusal>,
 ) -> Result<AgentResponse, Refusal> {
@@ -87,7 +87,11 @@ fn entity_tag(config: Option<&Arc<WatchPut>>) -> String {
 }
 
 /// Lists the configs with a prefix, page by page.
-fn list(source: &Source, followed: &FollowedEnvironment, query: &Query) -> Result<AgentResponse, Refusal> {
+fn list(
+    source: &Source,
+    followed: &FollowedEnvironment,
+    query: &ReadParameters,
+) -> Result<AgentResponse, Refusal> {
     let has_all =
         |pattern: &Pattern| matches!(pattern, Pattern::Prefix(own) if query.prefix.starts_with(own));
     if !followed.patterns.iter().any(has_all) {
@@ -105,7 +109,7 @@ fn list(source: &Source, followed: &FollowedEnvironment, query: &Query) -> Resul
     Ok(AgentResponse::json(&List { items, next_page_token })?.seen(state.revision, age))
 }
 
-fn item(config: &Arc<WatchPut>, query: &Query) -> ConfigItem {
+fn item(config: &Arc<WatchPut>, query: &ReadParameters) -> ConfigItem {
     let content = query.with_content.then(|| config.content.clone());
     ConfigItem { meta: meta(config), content, deleted: None }
 }

@@ -34,12 +34,12 @@ const SOCKET_MODE: u32 = 0o660;
 /// A socket that accepts connections, with its permitted clients.
 #[derive(Debug)]
 pub struct Listener {
-    socket: Socket,
+    socket: ListenSocket,
     access: ListenerAccess,
 }
 
 #[derive(Debug)]
-enum Socket {
+enum ListenSocket {
     Unix(UnixListener),
     Tcp(TcpListener),
 }
@@ -56,7 +56,7 @@ pub async fn listeners(settings: &ApiSettings, folder: &Path) -> Result<Vec<List
         let socket = unix(&path, attributes);
         let socket =
             socket.map_err(|error| Failure::io(format_args!("cannot open {}", path.display()), &error))?;
-        listeners.push(Listener { socket: Socket::Unix(socket), access: ListenerAccess::Socket });
+        listeners.push(Listener { socket: ListenSocket::Unix(socket), access: ListenerAccess::Socket });
     }
     if let Some(address) = settings.listen {
         if !address.ip().is_loopback() {
@@ -101,9 +101,11 @@ fn unix(path: &Path, attributes: Attributes) -> io::Result<UnixListener> {
     Ok(socket)
 }
 
-async fn tcp(address: SocketAddr) -> Result<Socket> {
+async fn tcp(address: SocketAddr) -> Result<ListenSocket> {
     let bound = TcpListener::bind(address).await;
-    bound.map(Socket::Tcp).map_err(|error| Failure::io(format_args!("cannot listen on {address}"), &error))
+    bound
+        .map(ListenSocket::Tcp)
+        .map_err(|error| Failure::io(format_args!("cannot listen on {address}"), &error))
 }
 
 /// Refuses a secret file that other users can read.
@@ -125,13 +127,13 @@ pub async fn serve(listener: Listener, source: Arc<Source>) {
         let Ok(permit) = connections.clone().acquire_owned().await else { return };
         let (source, access) = (source.clone(), access.clone());
         let accepted = match &listener.socket {
-            Socket::Unix(socket) => socket.accept().await.map(|(stream, _)| {
+            ListenSocket::Unix(socket) => socket.accept().await.map(|(stream, _)| {
                 tokio::spawn(async move {
                     connection(stream, &source, &access).await;
                     drop(permit);
                 });
             }),
-            Socket::Tcp(socket) => socket.accept().await.map(|(stream, _)| {
+            ListenSocket::Tcp(socket) => socket.accept().await.map(|(stream, _)| {
                 tokio::spawn(async move {
                     connection(stream, &source, &access).await;
                     drop(permit);

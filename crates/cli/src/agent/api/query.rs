@@ -11,7 +11,7 @@ const WAIT_MAX: Duration = Duration::from_mins(1);
 
 /// The query parameters of a read.
 #[derive(Debug)]
-pub struct Query {
+pub struct ReadParameters {
     /// The prefix of the keys.
     pub prefix: String,
     /// The last key of the previous page.
@@ -24,7 +24,7 @@ pub struct Query {
     pub wait: Duration,
 }
 
-impl Query {
+impl ReadParameters {
     /// Parses the parameters. Refuses parameters that only nodes support.
     pub fn parse(text: &str) -> Result<Self, Refusal> {
         let (prefix, page_size) = (String::new(), PAGE_SIZE_DEFAULT);
@@ -78,7 +78,7 @@ mod tests {
     use hyper::StatusCode;
 
     fn check(text: &str, refused: Option<StatusCode>) {
-        assert_eq!(Query::parse(text).err().map(|refusal| refusal.status()), refused, "{text}");
+        assert_eq!(ReadParameters::parse(text).err().map(|refusal| refusal.status()), refused, "{text}");
     }
 
     #[test]
@@ -99,7 +99,8 @@ mod tests {
 
     #[test]
     fn parameters_are_decoded() {
-        let query = Query::parse("prefix=a%2Fb+c&include=content&page_token=").expect("valid parameters");
+        let query =
+            ReadParameters::parse("prefix=a%2Fb+c&include=content&page_token=").expect("valid parameters");
         assert_eq!((query.prefix.as_str(), query.page_token, query.with_content), ("a/b c", None, true));
     }
 }
