@@ -1,5 +1,5 @@
-//! The well-behaved tenant (the neighbour): writes, reads, watches and signs in at a moderate rate, and measures the
-//! durations.
+//! The neighbour is a well-behaved tenant. It writes, reads, watches and signs in at a moderate rate, and measures how
+//! long its reads and writes take.
 
 use crate::test_bed::{OWN, PASSWORD, ROOT, TestBed};
 use reqwest::Method;
@@ -23,7 +23,7 @@ const KEYS: u64 = 20;
 /// The results of one measurement.
 #[derive(Debug, Default)]
 pub struct Sample {
-    /// The durations of all plain requests, sorted.
+    /// The durations of the workers' successful requests (config reads, writes and lists), sorted.
     pub times: Vec<Duration>,
     pub failures: Vec<String>,
 }
@@ -145,7 +145,9 @@ impl Neighbour {
         }
     }
 
-    /// Signs in with the right password from a known network.
+    /// Alternates between signing in as `ROOT` with the right password and refreshing that session. After the first
+    /// sign-in, the throttle knows the neighbour's address. From then on, an attacker's failed sign-ins as `ROOT` from
+    /// another address do not delay the neighbour's sign-ins.
     async fn signs_in(self, until: Instant, noted: SharedSample) {
         let mut refresh: Option<String> = None;
         let mut turn = 0;

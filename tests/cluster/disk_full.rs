@@ -1,12 +1,12 @@
-//! A member low on disk space: every node refuses changes that increase disk use and serves all other
-//! requests. The cluster recovers by itself.
+//! When one member is low on disk space, every node refuses changes that need more space. All other requests are still
+//! served. The cluster recovers by itself.
 
 use serde_json::json;
 use std::time::Duration;
 use testkit::{Project, TestCluster, until};
 
 const SOON: Duration = Duration::from_secs(20);
-/// More free bytes than any disk has, so that the node is low on space.
+/// A value for `storage.free_bytes_min` that is larger than any disk, so the node always counts as low on space.
 const MORE_THAN_THERE_IS: &str = "1125899906842624";
 
 /// Writes a config; returns status and code.

@@ -1,5 +1,5 @@
-//! The interface of a system under test: three nodes, and a client that performs one checked operation. The interface
-//! is the same for Guardian and etcd.
+//! The interface of a system under test: a cluster of three nodes, and a client that sends one request at a time and
+//! checks the response. The interface is the same for Guardian and etcd.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Runs of clients against the model, interleaved by a seed.
+//! Runs several clients against the model. A seed determines how their operations interleave.
 
 use crate::model::{Bug, Model, ModelCaller, lock};
 use proof::{Client, Event, Plan, Recorder, Report, Truth, check, complete, is_pruned, prepare, truth};
@@ -12,7 +12,7 @@ const CLIENTS: usize = 6;
 pub struct Run {
     pub events: Vec<Event>,
     pub truth: Truth,
-    /// The model's audit entries. They were used to add the pruned versions to `truth`.
+    /// The model's audit entries. The pruned versions in `truth` were reconstructed from these entries.
     pub records: Vec<String>,
 }
 

@@ -18,7 +18,7 @@ use std::time::Duration;
 const TURN_MS: u128 = 100;
 /// Maximum delay of a client at the beginning of a turn, in milliseconds.
 const DELAY_MS: u64 = 5;
-/// The key prefixes of the watched environments.
+/// The watched environments, written as `environment:prefix`. The prefix is empty, so all config keys are watched.
 const WATCHED: [&str; 2] = ["prod:", "moving:"];
 pub const CLIENTS: usize = 3;
 
@@ -32,7 +32,8 @@ pub struct LayerStage {
 }
 
 impl LayerStage {
-    /// Compares all reads and events with the layers. `records` are the audit entries of a node.
+    /// Checks that every read and watch event had the right document, according to the history of layers and bases.
+    /// `records` are the audit entries of a node.
     pub fn check(&self, records: &[String]) -> Vec<String> {
         let mut history = self.history.borrow_mut();
         let Some(history) = &mut *history else { return vec!["the layers were not read".to_owned()] };
@@ -69,8 +70,8 @@ pub async fn play_layers(
             let now = turmoil::elapsed().as_millis();
             let next = u64::try_from(TURN_MS - now % TURN_MS).unwrap_or_default();
             tokio::time::sleep(Duration::from_millis(next + random.random_range(0..=DELAY_MS))).await;
-            // If a client gets no response, it uses another node in its next turn.
             let turn = u64::try_from(turmoil::elapsed().as_millis() / TURN_MS).unwrap_or_default();
+            // The result can be ignored: if the request fails, the client picks a random node for its next request.
             client.turn(turn).await;
         }
         let LayerResults { reads, faults, .. } = client.finish();

@@ -101,8 +101,8 @@ pub(super) async fn layers_at(
             break;
         }
         let environment = at.environment_id();
-        // Removing a base also changes the document. So the last change of the base counts, even if the environment had
-        // no base at the instant.
+        // Removing a base also changes the document. So the revision that last set or removed the base counts as a
+        // change, even if the environment had no base at the instant.
         if let Some(link) = link_at(view, &environment, instant).filter(|_| !decided) {
             past.see(link.revision, || LayerCause::Base(environment.clone(), link.clone()));
         }

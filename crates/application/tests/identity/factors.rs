@@ -94,7 +94,7 @@ async fn a_challenge_ends_by_expiry_attempts_or_a_new_password() {
     assert_eq!(refused(right), "TooManyAttempts");
     world.test.clock.advance(4 * 60 * 1000);
     let right = answer(&world, &guessed, FactorAnswer::Code(world.code())).await;
-    assert_eq!(refused(right), "TooManyAttempts", "five attempts for each challenge, independent of delays");
+    assert_eq!(refused(right), "TooManyAttempts", "five wrong codes block the challenge until it expires");
     let fresh = challenged(&world, "ann").await;
     answer(&world, &fresh, FactorAnswer::Code(world.code())).await.expect("another challenge");
 }
@@ -144,7 +144,7 @@ async fn enrolling_a_second_factor_needs_the_password() {
     world.new_user("ann").await;
     let ctx = world.ctx("ann").await;
     let factors = &world.identity().factors;
-    let error = factors.begin(&ctx, None).await.expect_err("a session alone");
+    let error = factors.begin(&ctx, None).await.expect_err("enrolling without the password is refused");
     assert!(matches!(error, Error::Invalid { field: "password", .. }), "{error:?}");
     assert_eq!(refused(factors.begin(&ctx, Some(&"wrong".into())).await), "Invalid");
     for _ in 0..4 {

@@ -159,7 +159,7 @@ impl Output {
     }
 }
 
-/// An effect of a dry run in one line, with the differences below.
+/// Formats one effect of a dry run: a summary line, followed by the diff if there is one.
 fn effect(effect: &EffectBody) -> String {
     let version = match (effect.from_version, effect.to_version) {
         (Some(from), Some(to)) if from > 0 => format!(" (version {from} -> {to})"),

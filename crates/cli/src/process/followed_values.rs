@@ -14,7 +14,8 @@ use tokio::time::timeout;
 
 /// The name of the copy in its folder.
 const COPY: &str = "values";
-/// Interval at which the stored age of the copy is updated while the configs do not change.
+/// How often the copy's modification time is updated if the configs do not change. That time records when a server last
+/// confirmed the configs.
 const CONFIRM: Duration = Duration::from_secs(30);
 
 /// The configs of a command. Dropping this ends the updates.

@@ -19,19 +19,23 @@ impl Variables {
     /// The value of a list is its JSON text. `null` is skipped.
     pub fn add(&mut self, key: &str, document: &Document, with_key: bool) -> Result {
         for leaf in leaves(document, false) {
-            let place = format!("{key} {}", leaf.pointer());
+            let origin = match (key, leaf.pointer()) {
+                ("", pointer) => pointer,
+                (_, pointer) if pointer.is_empty() => format!("config {key}"),
+                (_, pointer) => format!("{pointer} in config {key}"),
+            };
             let parts = with_key.then_some(key).into_iter().chain(leaf.names());
             let name = name(&parts.collect::<Vec<_>>().join("_"));
             if leaf.is_null() {
                 continue;
             }
             let value = leaf.plain();
-            check(&name, &value, place.trim_end())?;
+            check(&name, &value, &origin)?;
             if let Some((other, _)) = self.values.get(&name) {
-                let clash = format!("{other} and {} both map to the variable {name}", place.trim_end());
+                let clash = format!("{other} and {origin} both map to the variable {name}");
                 return Err(Failure::usage(clash).advise("select fewer configs, or rename one"));
             }
-            self.values.insert(name, (place.trim_end().to_owned(), value));
+            self.values.insert(name, (origin, value));
         }
         Ok(())
     }
@@ -47,18 +51,18 @@ fn name(text: &str) -> String {
     text.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' }).collect()
 }
 
-fn check(name: &str, value: &str, place: &str) -> Result {
+fn check(name: &str, value: &str, origin: &str) -> Result {
     if name.is_empty() || name.starts_with(|c: char| c.is_ascii_digit()) {
         return Err(Failure::usage(format!(
-            "{place} cannot become a variable: `{name}` is not a valid name"
+            "{origin} cannot become a variable: `{name}` is not a valid name"
         )));
     }
     if value.contains('\0') {
-        return Err(Failure::usage(format!("{place} contains a NUL byte, which variables cannot hold")));
+        return Err(Failure::usage(format!("{origin} contains a NUL byte, which variables cannot hold")));
     }
     if name.len() + value.len() + 2 > BYTES_MAX {
         let size = value.len() / 1024;
-        return Err(Failure::usage(format!("{place} has {size} KiB; a variable can have at most 128 KiB")));
+        return Err(Failure::usage(format!("{origin} has {size} KiB; a variable can have at most 128 KiB")));
     }
     Ok(())
 }
@@ -107,7 +111,7 @@ mod tests {
         check(
             &[("a.b", json!(1)), ("a", json!({"b": 2}))],
             true,
-            Err("a.b and a /b both map to the variable A_B"),
+            Err("config a.b and /b in config a both map to the variable A_B"),
         );
         check(&[("a", json!("x".repeat(BYTES_MAX)))], true, Err("128 KiB"));
         check(&[("a", json!({"8080": 1}))], false, Err("valid name"));

@@ -1,4 +1,5 @@
-//! Totals of the layers of each environment. They let a command change a base without reading every config.
+//! A summary of each environment's layers: their number, the revision of the last change, and which layers need a base.
+//! With this summary, a command can change a base without reading every config.
 
 use super::State;
 use crate::layer::LayerTotals;
@@ -9,7 +10,8 @@ impl State {
         self.layer_totals.get(environment).copied().unwrap_or_default()
     }
 
-    /// The environment's first layer that needs a base, because it merges or hides.
+    /// The environment's first layer, in config key order, that needs a base. A layer needs a base if its mode is
+    /// `Merge` or `Hide`.
     pub(super) fn needs_base(&self, environment: &EnvironmentId) -> Option<&ConfigId> {
         let first = environment.config(&ConfigKey::min());
         let next = self.needing_base.range(first..).next();

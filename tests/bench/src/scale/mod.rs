@@ -1,8 +1,8 @@
 //! How the number of configs affects puts, memory, disk usage and the duration of a restart.
 //!
 //! For each system, one node is filled with more and more configs, up to each size in `--sizes`. A baseline node stays
-//! at the first size. Puts alternate between the nodes, so that other activity of the machine affects both. Unlike the
-//! rest of the generator, this module starts the servers, because it measures restarts.
+//! at the first size. Puts alternate between the nodes, so that other activity of the machine affects both. This module
+//! starts the servers itself, because it measures restarts.
 
 mod document;
 mod etcd;

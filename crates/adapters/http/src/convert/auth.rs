@@ -34,7 +34,7 @@ pub(crate) fn answer_challenge_request(body: SecondFactorBody) -> Result<AnswerC
     let answer = match (body.code, body.recovery_code) {
         (Some(code), None) => FactorAnswer::Code(code.into()),
         (None, Some(code)) => FactorAnswer::Recovery(code.into()),
-        _ => return Err(invalid("code", "must be given if recovery_code is absent, and omitted otherwise")),
+        _ => return Err(invalid("code", "is required unless recovery_code is given; do not give both")),
     };
     Ok(AnswerChallenge { challenge: body.challenge.into(), answer })
 }

@@ -1,7 +1,8 @@
 //! Compact encoding of grants in an access token.
 //!
 //! - A built-in role without scopes is a string: `admin@shop` in a project, `platform-admin` everywhere.
-//! - Any other grant is an object. For a built-in role, the object omits the permissions.
+//! - A built-in role with scopes (environments or key prefixes) is an object that omits the permissions.
+//! - Any other grant is an object that lists its permissions.
 
 use domain::limits::GRANTS_MAX;
 use domain::{BuiltInRole, EnvironmentName, Grant, Permission, ProjectName, RoleName};

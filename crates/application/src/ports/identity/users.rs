@@ -40,8 +40,8 @@ pub struct NewUser {
     pub name: KeyLabel,
     /// The password; `None` if the user only signs in through an identity provider.
     pub password: Option<PasswordHash>,
-    /// The identity at a provider. Stored in the same transaction; fails with `Taken(ExternalIdentity)` if another
-    /// user has it.
+    /// The user's identity at a provider, stored in the same transaction as the account. If another user already has
+    /// this identity, [`UserStore::create`] fails with `Taken(ExternalIdentity)`.
     pub identity: Option<ExternalIdentity>,
     /// Whether this user must use a second factor.
     pub second_factor_required: bool,
@@ -63,7 +63,7 @@ pub struct UserChange {
     pub second_factor_required: Option<bool>,
 }
 
-/// The effect of storing a password on the user's sessions.
+/// What happens to the user's sessions when a password is stored.
 #[derive(Clone, Copy, Debug)]
 pub enum SessionsOnPassword<'a> {
     /// All sessions stay open, because the same password is only hashed again.

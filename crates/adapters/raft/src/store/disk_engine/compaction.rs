@@ -12,7 +12,7 @@ use std::sync::{Arc, Weak};
 
 /// Maximum disk space for one step, in bytes. This also bounds memory use.
 const STEP_BYTES_MAX: u64 = 16 * 1024 * 1024;
-/// Disk space for the new location of a block, in bytes: an index page plus a share of its parent pages.
+/// Disk space needed to update the index for one moved block, in bytes: an index page plus a share of its parent pages.
 const INDEX_BYTES: u64 = 4096 + 1024;
 /// Disk space for every commit, in bytes.
 const COMMIT_BYTES: u64 = 256 * 1024;
