@@ -124,7 +124,39 @@ pub struct ProblemBody {
     /// The column of a syntax error in the body, from 1 (`invalid_json`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub column: Option<u64>,
-    /// Members that this version does not know, or that only one code has.
+    /// The requested revision (`future_revision`, `history_pruned`), or the node's revision (`behind`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub revision: Option<u64>,
+    /// The requested revision (`behind`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub min_revision: Option<u64>,
+    /// The revision of a promotion's plan (`version_conflict`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expected_revision: Option<u64>,
+    /// The revision at which the config changed after the plan (`version_conflict`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub current_revision: Option<u64>,
+    /// The node's current time (`future_revision`).
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub now: Option<String>,
+    /// How many changes were found before the search stopped (`too_many_changes`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The actual size in bytes (`document_too_large`, `schema_too_large`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<u64>,
+    /// The environment that the error concerns (`history_pruned`, and errors of layers).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub environment: Option<String>,
+    /// The schema's name (`history_pruned`), or its name and version (`unknown_schema`).
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub schema: Option<Value>,
+    /// The result of each readiness check (`not_ready`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checks: Option<Vec<crate::HealthCheck>>,
+    /// Members that this version does not know.
     #[serde(flatten)]
     #[cfg_attr(feature = "openapi", schema(ignore))]
     pub other: Map<String, Value>,

@@ -201,10 +201,10 @@ fn watch_events_and_export_lines_round_trip() {
 #[test]
 fn problems_round_trip() {
     let problem = json!({ "type": "/problems/version_conflict", "title": "t", "status": 412, "detail": "d",
-        "instance": "i", "code": "version_conflict", "expected_version": 3, "min_revision": 4 });
+        "instance": "i", "code": "version_conflict", "expected_version": 3, "future_member": 4 });
     let (read, _) = round_trip::<ProblemBody>(&problem);
     assert_eq!((read.code, read.expected_version), (ProblemCode::Known(Code::VersionConflict), Some(3)));
-    assert_eq!(read.other["min_revision"], 4);
+    assert_eq!(read.other["future_member"], 4);
     let (read, more) = round_trip::<ProblemBody>(&with(problem, &json!({ "code": "of_a_newer_server" })));
     assert_eq!(read.code, ProblemCode::Unknown("of_a_newer_server".to_owned()));
     assert!(serde_json::from_str::<ProblemBody>(&more).is_ok());

@@ -6,8 +6,6 @@ use serde_json::{Map, Value, json};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
-/// The only schema whose values may have undocumented members: some error codes add their own.
-const OPEN: &str = "Problem";
 /// The schema of the JSON members that a dry run adds to a response.
 const DRY_RUN: &str = "#/components/schemas/DryRun";
 
@@ -330,7 +328,7 @@ fn close(components: &mut Value) {
     let schemas = components["schemas"].as_object_mut().expect("there are schemas");
     for (name, schema) in schemas {
         let is_object = schema["type"] == "object" || schema["allOf"].is_array();
-        if is_object && name != OPEN && !parts.contains(&format!("#/components/schemas/{name}")) {
+        if is_object && !parts.contains(&format!("#/components/schemas/{name}")) {
             let members: &mut Map<String, Value> = schema.as_object_mut().expect("a schema is an object");
             members.insert("unevaluatedProperties".to_owned(), Value::Bool(false));
         }
