@@ -38,7 +38,7 @@ pub fn run(seed: u64, steps: usize, bug: Option<Bug>) -> Run {
     run_keeping(seed, steps, bug, None)
 }
 
-/// As [`run`], with a retention.
+/// Like [`run`], but the history keeps only `retention` versions per config. `None` keeps all versions.
 pub fn run_keeping(seed: u64, steps: usize, bug: Option<Bug>, retention: Option<u64>) -> Run {
     let model = Model::shared(seed, bug);
     let callers = ModelCaller::all(&model);

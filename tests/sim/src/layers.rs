@@ -32,8 +32,8 @@ pub struct LayerStage {
 }
 
 impl LayerStage {
-    /// Checks that every read and watch event had the right document, according to the history of layers and bases.
-    /// `records` are the audit entries of a node.
+    /// Checks that every read and every watch event had the right document, according to the history of layers and
+    /// bases. `records` are the audit entries of a node.
     pub fn check(&self, records: &[String]) -> Vec<String> {
         let mut history = self.history.borrow_mut();
         let Some(history) = &mut *history else { return vec!["the layers were not read".to_owned()] };

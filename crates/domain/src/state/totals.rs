@@ -31,7 +31,7 @@ impl State {
         }
     }
 
-    /// Records the revision of a deleted layer.
+    /// Updates the revision of the environment's last change after a layer was deleted at `revision`.
     pub(super) fn note_deletion(&mut self, id: &ConfigId, revision: Revision) {
         let totals = self.layer_totals.entry(id.environment_id()).or_default();
         totals.changed = totals.changed.max(revision);

@@ -88,11 +88,14 @@ pub trait UserStore: Send + Sync {
     /// The user with this address, and the stored password.
     async fn by_email(&self, email: &Email) -> Result<Option<(User, Option<PasswordHash>)>, IdentityError>;
 
-    /// The users after `after`, by id, at most `limit`.
+    /// Returns up to `limit` users, sorted by id. If `after` is given, the list starts after that id.
     async fn list(&self, after: Option<&UserId>, limit: u32) -> Result<Vec<User>, IdentityError>;
 
-    /// Changes a user. Fails with `Missing(User)`, `Taken(Email)`, and with `LastAdministrator` if it
-    /// would deactivate the last active platform administrator.
+    /// Changes a user. Fails with:
+    ///
+    /// - `Missing(User)` if the user does not exist.
+    /// - `Taken(Email)` if another user has the new address.
+    /// - `LastAdministrator` if the change would deactivate the last active platform administrator.
     async fn change(&self, id: &UserId, change: &UserChange, at: Timestamp) -> Result<User, IdentityError>;
 
     /// The stored password of a user.
