@@ -6,9 +6,10 @@ info:
 
     Every error response is a problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for a body.
 
-    Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit` and
-    `RateLimit-Policy`. Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads among them have
-    `Guardian-Consistency`, and stale ones `Guardian-Stale-For-Ms`. Changes among them may have
+    Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,
+    `RateLimit-Policy` and `traceresponse`.
+    Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
+    `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`. Changes may have
     `Guardian-Dry-Run` and `Idempotent-Replayed`.
 
     The response `default` stands for every refusal. It lists the codes of the operation by status.
@@ -112,8 +113,8 @@ paths:
       tags: [auth]
       summary: Sign out
       description: |-
-        Revokes the caller's session, immediately and on every node. A browser session with an expired access token is found by
-        its refresh cookie. The cookies are removed in any case.
+        Revokes the caller's session, immediately and on every node. If a browser's access token has expired, its refresh
+        cookie identifies the session. The cookies are removed in any case.
       operationId: logout
       responses:
         '204': {$ref: '#/components/responses/NoContent'}
@@ -143,7 +144,7 @@ paths:
     post:
       tags: [auth]
       summary: Set a password with a reset token
-      description: The token, from an administrator, works once. Revokes all sessions of the user.
+      description: An administrator issues the token; it works once. Revokes all sessions of the user.
       operationId: reset_password
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/PasswordReset'}}}, required: true}
       responses:
@@ -187,7 +188,7 @@ paths:
       - {name: code, in: query, description: The authorization code., schema: {type: string, maxLength: 2048}}
       - name: state
         in: query
-        description: The state of the authorization request.
+        description: The `state` of the authorization request.
         schema: {type: string, maxLength: 2048}
       - name: error
         in: query
@@ -306,7 +307,7 @@ paths:
       parameters:
       - name: except_current
         in: query
-        description: '`true`: the current session stays. It needs a refresh, because its access token becomes invalid.'
+        description: '`true`: keep the current session. Its access token becomes invalid, so refresh the session.'
         schema: {type: boolean}
         example: true
       responses:
@@ -339,7 +340,7 @@ paths:
       summary: Activate the newest format version
       description: |-
         Activates the newest format version of this node. All members must be up and support it. Afterwards, no member can
-        return to a release without this version. The leader does this automatically some time after an upgrade
+        return to a release without this version. The leader also activates it automatically after an upgrade
         (`upgrade.activate_after_minutes`).
       operationId: activate_version
       responses:
@@ -429,9 +430,9 @@ paths:
       tags: [cluster]
       summary: Add a member to the cluster
       description: |-
-        The new node must be running, with `cluster.join` and an empty data folder. It starts as a learner, catches up, and
-        becomes a voter, unless `learner` is true. Only then is the response sent. After `member_behind`, the leader
-        continues without a request. A retry is always safe. The id of a removed member cannot be used again.
+        The new node must be running, with `cluster.join` and an empty data folder. It catches up as a learner, then becomes
+        a voter unless `learner` is true. The response waits for these steps. After 503 `member_behind`, the leader finishes
+        the addition itself. A retry is always safe. The id of a removed member cannot be used again.
       operationId: add_member
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewMember'}}}, required: true}
       responses:
@@ -450,8 +451,8 @@ paths:
       tags: [cluster]
       summary: Remove a member from the cluster
       description: |-
-        The id can never be used again. If the member is the leader, it transfers the leadership first. The request is
-        refused for the last voter, and if too few of the other voters are reachable to form a majority.
+        The id can never be used again. If the member is the leader, it transfers the leadership first. Refused if the
+        member is the last voter, or if the other reachable voters are no majority.
       operationId: remove_member
       parameters: [{$ref: '#/components/parameters/MemberPath'}]
       responses:
@@ -478,8 +479,8 @@ paths:
       tags: [cluster]
       summary: Make the cluster read-only, or writable again
       description: |-
-        For maintenance. A read-only cluster refuses changes with 503 `read_only`, except upkeep: pruning, revoking API keys
-        and rights of users, and changes to the members.
+        For maintenance. A read-only cluster refuses changes with 503 `read_only`, except pruning, membership changes, and
+        revoking API keys or user rights.
       operationId: set_read_only
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/ReadOnlyChange'}}}
@@ -585,7 +586,7 @@ paths:
     post:
       tags: [users]
       summary: Create an invitation
-      description: For the platform, or with a role in a project or an organisation. Only this response contains the token.
+      description: It can grant a role in a project or an organisation. Only this response contains the token.
       operationId: invite
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewInvitation'}}}, required: true}
       responses:
@@ -636,8 +637,8 @@ paths:
       tags: [users]
       summary: Grant a role on the platform
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
-        tokens are refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
+        refused, and a refresh issues a token with the new permissions.
       operationId: put_platform_member
       parameters: [{$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -724,8 +725,8 @@ paths:
       tags: [users]
       summary: Grant a role in an organisation
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
-        tokens are refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
+        refused, and a refresh issues a token with the new permissions.
       operationId: put_organisation_member
       parameters: [{$ref: '#/components/parameters/OrganisationPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -947,16 +948,16 @@ paths:
       tags: [api-keys]
       summary: Rotate the secret of an API key
       description: |-
-        The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes
-        a leaked secret at once, and ends the watches that use it. Only this response contains the new secret, as
-        `key`. Needs the permission to read API keys too; a key may rotate itself.
+        The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
+        leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
+        Also needs the permission to read API keys. A key may rotate itself.
       operationId: rotate_api_key
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/ApiKeyPath'
       - name: overlap_seconds
         in: query
-        description: How long the previous secret stays valid, in seconds; 0 revokes it at once.
+        description: How long the previous secret stays valid, in seconds; 0 revokes it immediately.
         schema: {type: integer, format: int64, default: 86400, maximum: 2592000, minimum: 0}
         example: 86400
       - $ref: '#/components/parameters/DryRunQuery'
@@ -1126,8 +1127,8 @@ paths:
       tags: [projects]
       summary: Change an environment
       description: |-
-        Changes the base, `abstract` or the description. Every effective document of this environment and of those above it
-        is validated; the change is refused if a valid document would become invalid. Watches of these environments start
+        Changes the base, `abstract` or the description. Validates the effective documents here and in all inheriting
+        environments; the change is refused if a valid document would become invalid. Watches of these environments start
         again with a snapshot. `If-Match` is the `ETag` of the environment.
       operationId: update_environment
       parameters:
@@ -1160,10 +1161,9 @@ paths:
       tags: [configs]
       summary: Bind configs to a schema
       description: |-
-        Binds the configs in `keys`, and those with a key that starts with one of `prefixes`, in one
-        transaction. Each document is validated. `null` as schema removes the binding. Configs that already
-        have the binding do not change and are not in the results. At most 128 configs may change. Needs the
-        permissions to read and to write all of them.
+        In one transaction, binds the configs that match `keys` or `prefixes`. Each document is validated. `null` as schema
+        removes the binding. Configs that already have the binding do not change and are not in the results. At most 128
+        configs may change. Needs read and write permission on all selected configs.
       operationId: bind_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1193,7 +1193,7 @@ paths:
       - $ref: '#/components/parameters/PrefixQuery'
       - name: include
         in: query
-        description: '`content`: with the documents. A page then ends early when they exceed 8 MiB.'
+        description: '`content`: with the documents. A page ends early if its documents exceed 8 MiB.'
         schema: {type: string, pattern: '^content$'}
         example: content
       - name: deleted
@@ -1237,8 +1237,8 @@ paths:
       - {$ref: '#/components/parameters/RevisionQuery', description: The state at this revision.}
       - $ref: '#/components/parameters/AtQuery'
         description: |-
-          The state at this time (RFC 3339; encode `+` as `%2B`): the newest version that was made then or before, by the
-          clocks of the nodes.
+          The state at this time (RFC 3339; encode `+` as `%2B`): the newest version up to that time, by the nodes'
+          clocks.
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -1261,7 +1261,7 @@ paths:
       summary: Write a config
       description: |-
         `If-None-Match: *` creates the config. `If-Match: "<version>"` or `If-Match: *` replaces it.
-        `overwrite=true` does either. The same document with the same binding makes no version: the response has
+        `overwrite=true` does either. If document and binding are unchanged, no version is created and the response has
         `"unchanged": true`.
       operationId: put_config
       parameters:
@@ -1340,7 +1340,7 @@ paths:
     get:
       tags: [configs]
       summary: Read the document of a config
-      description: Only the document, for applications. Parameters and `ETag` as for the config.
+      description: Returns only the document. Parameters and `ETag` are as in "Read a config".
       operationId: get_config_content
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1350,8 +1350,8 @@ paths:
       - {$ref: '#/components/parameters/RevisionQuery', description: The state at this revision.}
       - $ref: '#/components/parameters/AtQuery'
         description: |-
-          The state at this time (RFC 3339; encode `+` as `%2B`): the newest version that was made then or before, by the
-          clocks of the nodes.
+          The state at this time (RFC 3339; encode `+` as `%2B`): the newest version up to that time, by the nodes'
+          clocks.
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -1375,8 +1375,8 @@ paths:
       summary: Compare two versions of a config
       description: |-
         Compares the newest version with the one before, unless `from_version` and `to_version` say otherwise. Works for
-        deleted configs: a version without a document is `null` in the patch, and `from_exists` and `to_exists`
-        distinguish it from the document `null`.
+        deleted configs. A missing document is `null` in the patch; `from_exists` and `to_exists` distinguish it from the
+        document `null`.
       operationId: diff_config
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1468,7 +1468,7 @@ paths:
       - $ref: '#/components/parameters/IfMatchHeader'
       - name: If-None-Match
         in: header
-        description: '`*`: the config must be deleted'
+        description: '`*`: restore a deleted config'
         schema: {type: string, pattern: '^[*]$'}
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -1502,7 +1502,7 @@ paths:
       tags: [configs]
       summary: Roll back an environment
       description: |-
-        Restores the state of all configs at a revision, in one transaction. Configs that were created since then are
+        In one transaction, returns all configs to their state at a revision. Configs that were created since then are
         deleted, and those that were changed or deleted are restored. Each document must satisfy the current schema. At most
         128 configs may change. Use `dry_run=true` to see the effects first.
       operationId: rollback_environment
@@ -1533,10 +1533,10 @@ paths:
         replaces all earlier events. No line is longer than a document plus 2 KiB. With `snapshot=one`, `reset` contains all
         configs as `items`, in one line of any length.
 
-        The `id` is a revision; an event without an `id` belongs to the next one with an `id`. `Last-Event-ID` or
-        `after_revision` resumes after it, on any node, without gaps or duplicates. The stream ends when the credential
-        expires or is revoked, when the environment is deleted, and when the node stops. A stopping node sends a `bookmark`
-        last, so that the watch can be resumed at another node.
+        Only the last event of a revision has an `id`: the revision number. `Last-Event-ID` or `after_revision` resumes
+        after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
+        the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
+        be resumed at another node.
       operationId: watch_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1550,13 +1550,13 @@ paths:
         example: 1
       - $ref: '#/components/parameters/ConsistencyQuery'
         description: |-
-          The consistency of the first `reset`: `linearizable` (the default), or `stale` or `linearizable-or-stale`, which
-          work without a leader.
+          The consistency of the first `reset`. The default is `linearizable`. `stale` and `linearizable-or-stale` work
+          without a leader.
       - name: snapshot
         in: query
         description: |-
-          The form of the snapshot. `many` (the default): one `put` for each config. `one`: `items` of the `reset`, in one
-          line of any length.
+          The form of the snapshot. `many` (the default): one `put` for each config. `one`: all configs in the `items` of
+          `reset`, in one line of any length.
         schema: {type: string, pattern: '^(many|one)$'}
         example: many
       - name: Last-Event-ID
@@ -1566,7 +1566,7 @@ paths:
         example: '1'
       responses:
         '200':
-          description: The stream of events. The schema is that of the `data` of an event
+          description: The stream of events. The schema describes the `data` of an event
           headers:
             Guardian-Environment-Revision: {$ref: '#/components/headers/Guardian-Environment-Revision'}
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
@@ -1593,12 +1593,11 @@ paths:
       tags: [transfer]
       summary: Import a file
       description: |-
-        Accepts an export of this project, of another project or of another cluster. The body may have at most
-        256 MiB, a line 2 MiB. Every document is validated. The file is processed in parts of 16 MiB: each
-        part is checked and then committed in transactions of at most 128 documents. After the first refused
-        line nothing more is committed, and the rest is only checked. Identical items are skipped, so
-        repeating the request continues an import that ended early. `replace` also deletes what the file does
-        not contain, in the environment or project that was exported, and needs the `end` line.
+        Accepts an export of this project, of another project or of another cluster. Limits: 256 MiB per body, 2 MiB per
+        line. Every document is validated. The file is processed in parts of 16 MiB: each part is checked and then committed
+        in transactions of at most 128 documents. After the first refused line nothing more is committed, and the rest is
+        only checked. Identical items are skipped, so repeating the request continues an import that ended early. `replace`
+        needs the `end` line. It also deletes items that the file lacks, within the scope of the export.
       operationId: import_project
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1611,9 +1610,7 @@ paths:
         example: merge
       - name: bases
         in: query
-        description: |-
-          `change`: change the bases of existing environments to those of the file. By default, a file with other bases is
-          refused.
+        description: '`change`: give existing environments the bases in the file. By default, a file with different bases is refused.'
         schema: {type: string, pattern: '^change$'}
         example: change
       - $ref: '#/components/parameters/MessageQuery'
@@ -1664,8 +1661,8 @@ paths:
       tags: [users]
       summary: Grant a role in a project
       description: |-
-        Replaces the subject's previous role in this scope. Takes effect immediately on every node: previously issued access
-        tokens are refused, and a refresh issues a token with the new permissions.
+        Replaces the subject's previous role in this scope. Takes effect immediately on every node: older access tokens are
+        refused, and a refresh issues a token with the new permissions.
       operationId: put_project_member
       parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/SubjectPath'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/MemberPut'}}}, required: true}
@@ -1690,9 +1687,9 @@ paths:
       tags: [configs]
       summary: Promote changes
       description: |-
-        Applies to `to` the changes made in `from` since the last promotion. This is a three-way merge: values changed only
-        in `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed
-        a value, or if a valid document of `to` or of an environment above it would become invalid. Use `dry_run=true` to
+        Copies the changes in `from` since the last promotion into `to`. This is a three-way merge: values changed only in
+        `to` are kept. A promotion is one transaction of at most 128 configs. It is refused if both environments changed a
+        value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
         see the effects first, and `expected_revision` to promote exactly those changes.
       operationId: promote
       parameters:
@@ -1710,7 +1707,7 @@ paths:
     get:
       tags: [schemas]
       summary: List schemas
-      description: The metadata of the newest version of each, sorted by name.
+      description: The metadata of each schema's newest version, sorted by name.
       operationId: list_schemas
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1762,7 +1759,7 @@ paths:
       summary: Create a new version of a schema
       description: |-
         With `strict`, every document that follows the schema is validated. If one fails, the response is 422
-        `schema_breaks_documents` with the first 100, or 10,000 in a dry run. With `ratchet`, the version is
+        `schema_breaks_documents` with the first 100 failures (10,000 in a dry run). With `ratchet`, the version is
         accepted, and failing documents stay until they are next written; a dry run lists them in `failures`. A
         schema can change from `ratchet` to `strict` when no document fails.
       operationId: update_schema
@@ -1814,7 +1811,7 @@ paths:
     get:
       tags: [schemas]
       summary: List the configs that are bound to a schema
-      description: For all schema versions, sorted by environment and key. Only configs the caller may read.
+      description: Pinned or not, sorted by environment and key. Omits configs that the caller may not read.
       operationId: list_bound_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1913,7 +1910,7 @@ paths:
       tags: [configs]
       summary: Execute a transaction
       description: |-
-        Applies all operations at one revision, or none. If an operation is refused, `operation` is its index. With
+        Applies all operations at one revision, or none. In a refusal, `operation` is the failed operation's index. With
         `validation_failed`, each of the `errors` has the index of its operation. The body can have up to 8 MiB.
       operationId: transact
       parameters:
@@ -2015,7 +2012,7 @@ paths:
       - $ref: '#/components/parameters/UserPath'
       - name: revoke_api_keys
         in: query
-        description: '`true`: revoke the API keys that the user created, and the keys that were created by those keys.'
+        description: '`true`: revoke the API keys that the user created, directly or through another API key.'
         schema: {type: boolean}
         example: true
       responses:
@@ -2042,8 +2039,8 @@ paths:
       tags: [users]
       summary: List the API keys that a user created
       description: |-
-        Covers all projects, and keys that those keys created. They all stay valid when the user is deactivated. Only keys
-        that the caller may read are listed; `more` counts the others.
+        Covers all projects, and keys created through other keys. Deactivating the user does not revoke them. Only keys that
+        the caller may read are listed; `more` counts the others.
       operationId: list_user_api_keys
       parameters: [{$ref: '#/components/parameters/UserPath'}]
       responses:
@@ -2195,7 +2192,7 @@ components:
       properties:
         built_in: {type: boolean, description: Whether the role is built in and cannot be changed.}
         description: {type: string}
-        name: {type: string}
+        name: {type: string, description: The name in paths.}
         permissions: {type: array, items: {type: string}}
         updated_at:
           type: [string, 'null']
@@ -2297,7 +2294,7 @@ components:
           type: [string, 'null']
           format: date-time
           description: When the API key expires; `null` for never.
-        id: {type: string}
+        id: {type: string, description: The id in URLs.}
         key_prefixes:
           type: [array, 'null']
           items: {type: string}
@@ -2306,16 +2303,16 @@ components:
           type: string
           format: date-time
           description: |-
-            When the API key was last used, with an accuracy of five minutes; only in reads and lists of a project's keys.
-            Missing after 400 days without use, and while the identity database is not available.
+            When the API key was last used, to within five minutes. Only when a project's keys are read. Absent after 400
+            days without use, or while the identity database is down.
         name: {type: string, description: The display name.}
-        permissions: {type: array, items: {type: string}}
+        permissions: {type: array, items: {type: string}, description: What the key may do.}
         prefix: {type: string, description: The first characters of the secret.}
         previous_secret_expires_at:
           type: [string, 'null']
           format: date-time
           description: When the previous secret expires; `null` if there is none.
-        project: {type: [string, 'null']}
+        project: {type: [string, 'null'], description: 'The project; `null` for a platform key.'}
         revision:
           type: integer
           format: int64
@@ -2330,7 +2327,7 @@ components:
         key_prefixes: null
         name: checkout
         permissions: ['config:document:read']
-        prefix: gdn_key_01234
+        prefix: gdn_sk_01234
         previous_secret_expires_at: null
         project: demo
         revision: 1039
@@ -2343,7 +2340,7 @@ components:
         secret_expires_at:
           type: [string, 'null']
           format: date-time
-          description: When the secret used for this request expires, due to a rotation or the key's expiry; `null` for never.
+          description: When the presented secret stops working, due to rotation or key expiry; `null` for never.
     ApiKeyList:
       type: object
       description: A page of a list.
@@ -2370,20 +2367,18 @@ components:
       - detail
       - head
       properties:
-        action: {type: string, example: auth.login}
+        action: {type: string, description: What was done., example: auth.login}
         actor: {type: string, description: 'The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'}
-        actor_email:
-          type: string
-          description: The email address of the actor; only in pages, and if the caller may see it.
+        actor_email: {type: string, description: 'The actor''s email; only in paged lists, if the caller may see it.'}
         address: {type: string, description: The client address.}
         created_at: {type: string, format: date-time, description: When the action happened.}
         detail: {type: object, description: Further details.}
-        head: {type: string, description: The SHA-256 of the previous head and this record.}
-        number: {type: integer, format: int64, description: The number of the record., minimum: 0}
+        head: {type: string, description: 'SHA-256 of the previous `head` and this record.'}
+        number: {type: integer, format: int64, description: The position in the log., minimum: 0}
         outcome: {type: string, description: '`success`, `denied` or `failure`.'}
-        project: {type: [string, 'null']}
+        project: {type: [string, 'null'], description: 'The project, if any.'}
         request_id: {type: string, description: The id of the request.}
-        resource: {type: string}
+        resource: {type: string, description: What was acted on.}
         revision:
           type: [integer, 'null']
           format: int64
@@ -2415,7 +2410,7 @@ components:
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     AuditVerification:
       type: object
-      description: The result of a verification of the hash chain.
+      description: The result of verifying the hash chain.
       required: [intact, records, first_bad, head]
       properties:
         first_bad:
@@ -2423,7 +2418,7 @@ components:
           format: int64
           description: The number of the first invalid record.
           minimum: 0
-        head: {type: string, description: The head of the last valid record.}
+        head: {type: string, description: The hash of the last valid record.}
         intact: {type: boolean, description: Whether the chain is intact.}
         records: {type: integer, format: int64, description: The number of verified records., minimum: 0}
       example:
@@ -2474,7 +2469,7 @@ components:
             type: string
             maxLength: 255
             pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
-          description: Keys of configs. `keys` and `prefixes` have 1 to 128 items together.
+          description: Keys of configs. `keys` and `prefixes` need 1 to 128 items in total.
           maxItems: 128
         message:
           type: [string, 'null']
@@ -2518,7 +2513,7 @@ components:
       required: [environment, key, version, revision, pinned_version]
       properties:
         environment: {type: string}
-        key: {type: string}
+        key: {type: string, description: The config key.}
         pinned_version:
           type: [integer, 'null']
           format: int64
@@ -2610,8 +2605,8 @@ components:
           unchanged:
             type: boolean
             description: |-
-              `true` if the document and the binding were unchanged, so no version was created. Reported only for callers that
-              may read the config; for others, every change makes a version.
+              `true` if document and binding were unchanged, so no version was created. If the caller may not read the config,
+              every write creates a version.
       description: A config with its document.
       example:
         content: {max_items: 20}
@@ -2633,13 +2628,11 @@ components:
         from:
           $ref: '#/components/schemas/ComparedConfig'
           description: The config in the first environment; absent if there is none.
-        key: {type: string}
+        key: {type: string, description: The config key.}
         patch:
           type: array
           items: {$ref: '#/components/schemas/DiffOperation'}
-          description: |-
-            The operations (RFC 6902) that turn the first document into the second. A document that does not exist counts as
-            `null`.
+          description: The JSON Patch (RFC 6902) from the first document to the second. A missing document counts as `null`.
         state: {$ref: '#/components/schemas/DifferenceState', description: Which environment has the config.}
         text: {type: string, description: A unified diff of the documents with one value per line.}
         text_truncated: {type: boolean, description: Whether the text was truncated after 1 MiB.}
@@ -2701,6 +2694,7 @@ components:
         inherit_schema: {type: boolean, description: '`true` if the binding is inherited from the base.'}
         key:
           type: string
+          description: The config key.
           maxLength: 255
           pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
         mode:
@@ -2723,14 +2717,14 @@ components:
           description: When the config was created, or created again after a deletion.
         environment: {type: string}
         inherited: {type: boolean, description: '`true` if this environment has no layer of its own.'}
-        key: {type: string}
+        key: {type: string, description: The config key.}
         layers:
           type: array
           items: {$ref: '#/components/schemas/Layer'}
           description: |-
-            In an environment with a base: the layers of the document, from this environment down. `version` is then the
-            version of this environment's own layer, 0 without one. `message`, `updated_at` and `updated_by` are
-            those of the layer that changed last.
+            In an environment with a base: the layers of the document, from this environment down. `version` then refers to
+            this environment's own layer (0 if none). `message`, `updated_at` and `updated_by` come from the layer that
+            changed last.
         message: {type: string, description: The reason for the last change.}
         mode:
           $ref: '#/components/schemas/LayerMode'
@@ -2747,13 +2741,13 @@ components:
         version:
           type: integer
           format: int64
-          description: The number of changes to this key, including deletions. In quotes, it is the entity tag.
+          description: The number of changes to this key, including deletions. The `ETag` is this number in quotes.
           minimum: 0
     ConfigName:
       type: object
       description: The name of a config in its project.
       required: [environment, key]
-      properties: {environment: {type: string}, key: {type: string}}
+      properties: {environment: {type: string}, key: {type: string, description: The config key.}}
     ConfigPut:
       type: object
       description: The new content of a config.
@@ -2766,8 +2760,8 @@ components:
         inherit_schema:
           type: boolean
           description: |-
-            `true`: inherit the binding of the base. This is the default for a config without a binding of its own. Cannot
-            be combined with `schema`.
+            `true`: inherit the base's binding (the default if the config has no binding of its own). Cannot be combined
+            with `schema`.
         message:
           type: [string, 'null']
           description: The reason for the change, at most 1000 bytes.
@@ -2781,7 +2775,7 @@ components:
         schema:
           oneOf:
           - $ref: '#/components/schemas/Binding'
-            description: The schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.
+            description: The schema to bind to. If omitted, the binding is unchanged; `null` removes it.
           - type: 'null'
       additionalProperties: false
       example: {content: {max_items: 20}, message: raise, schema: {name: limits}}
@@ -2795,7 +2789,7 @@ components:
           key:
             type: string
             description: The secret. Only this response contains it.
-            example: gdn_key_0123456789abcdefghijABCDEFGHIJxyzXYZ
+            example: gdn_sk_0123456789abcdefghijABCDEFGHIJxyzXYZ
       description: A new API key with its secret.
     CreatedApiKeyResult: {allOf: [{$ref: '#/components/schemas/CreatedApiKey'}, {$ref: '#/components/schemas/DryRun'}]}
     CreatedInvitation:
@@ -2814,7 +2808,7 @@ components:
         log:
           type: array
           items: {type: string}
-          description: The newest lines of the log, the oldest first, without the access log. At most 256 KiB.
+          description: The latest log lines, oldest first, without the access log. At most 256 KiB.
         settings: {type: object, description: The settings by section. Values that may contain a secret are hidden.}
         version: {type: string, description: The version of the program.}
       example: {log: [INFO node started], settings: {http: {watchers_max: 10000}}, version: 0.1.0}
@@ -2835,10 +2829,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/DiffOperation'}
           description: |-
-            The operations (RFC 6902) that turn the first document into the second. A document that does not exist
-            counts as `null`. Values are compared as they are written, so `1.0` and `1.00` differ. The order of
-            members is not compared. A patch of more than 1 MiB becomes one operation that replaces the whole
-            document.
+            The JSON Patch (RFC 6902) from the first document to the second. A missing document counts as `null`. Values are
+            compared as text, so `1.0` and `1.00` differ. Member order is ignored. A patch of more than 1 MiB becomes one
+            operation that replaces the whole document.
         text:
           type: string
           description: A unified diff of the documents with one value per line. Empty if no line differs.
@@ -2891,7 +2884,7 @@ components:
       properties:
         environment: {type: string}
         errors: {type: array, items: {$ref: '#/components/schemas/Violation'}, description: The violations.}
-        key: {type: string}
+        key: {type: string, description: The config key.}
         layers:
           type: array
           items: {$ref: '#/components/schemas/Layer'}
@@ -2908,7 +2901,7 @@ components:
         version: 4
     DryRun:
       type: object
-      description: Additional members of the response to a change, mainly in a dry run.
+      description: Extra response fields of a change, mostly for dry runs.
       properties:
         dry_run: {type: boolean, description: '`true`: nothing was changed.'}
         effects:
@@ -2921,8 +2914,8 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ConfigName'}
           description: |-
-            The first 100 configs in environments above that lose their schema, because the change removed their inherited
-            binding. Also present without a dry run.
+            The first 100 configs that lose their schema because the change removed the binding they inherit. Also present
+            without a dry run.
       example:
         dry_run: true
         effects:
@@ -2951,8 +2944,8 @@ components:
         patch:
           type: array
           items: {$ref: '#/components/schemas/DiffOperation'}
-          description: The differences as operations of RFC 6902; left out if the contents exceed 256 KiB together.
-        text: {type: string, description: The differences as text.}
+          description: The diff as a JSON Patch (RFC 6902); absent if the contents exceed 256 KiB in total.
+        text: {type: string, description: The unified diff.}
         to_version: {type: integer, format: int64, description: The version after., minimum: 0}
         unbound: {type: boolean, description: '`true` if the config loses its inherited schema.'}
     EndLine:
@@ -2974,12 +2967,12 @@ components:
       example: {secret: JBSWY3DPEHPK3PXP, uri: 'otpauth://totp/Guardian:ann?secret=JBSWY3DPEHPK3PXP'}
     EnrolmentRequest:
       type: object
-      description: A proof of identity for a new second factor.
+      description: Proof of identity, to set up a second factor.
       properties:
         password:
           type: [string, 'null']
           format: password
-          description: The password. Users without a password leave it out; they must have signed in at a provider within ten minutes.
+          description: The password. A user who has none must have signed in through a provider in the last ten minutes.
           maxLength: 256
       additionalProperties: false
       example: {password: seven quiet otters by the river}
@@ -2992,13 +2985,13 @@ components:
         base: {type: string, description: The environment whose configs are inherited.}
         created_at: {type: string, format: date-time, description: When the environment was created.}
         description: {type: string}
-        name: {type: string}
-        project: {type: string, description: The project that the environment belongs to.}
+        name: {type: string, description: The name in paths.}
+        project: {type: string, description: The owning project.}
         revision: {type: integer, format: int64, description: The revision that created the environment., minimum: 0}
       example: {created_at: '2026-11-20T08:00:00.000Z', name: staging, project: demo, revision: 12}
     EnvironmentChange:
       type: object
-      description: A change to an environment; members that are left out do not change.
+      description: A change to an environment; omitted fields do not change.
       properties:
         abstract: {type: boolean, description: Whether the environment is only a base.}
         base:
@@ -3042,13 +3035,13 @@ components:
       example: {message: back to before the release, to_revision: 1040}
     ExportLine:
       example: {config: {content: {max_items: 20}, environment: default, key: checkout.limits, schema: {name: limits}}}
-      description: 'One line of an export: an object with one member, which is the kind of the line.'
+      description: 'One line of an export: an object whose only member names the kind of line.'
       type: object
       properties:
         export: {$ref: '#/components/schemas/HeaderLine', description: 'The header; the first line.'}
         environment:
           $ref: '#/components/schemas/NewEnvironment'
-          description: An environment. The line of its base comes first.
+          description: An environment, listed after its base.
         schema:
           $ref: '#/components/schemas/SchemaLine'
           description: A version of a schema; the versions of a schema follow each other, oldest first.
@@ -3064,7 +3057,7 @@ components:
         hidden:
           type: integer
           format: int64
-          description: The number of further failing documents in this range that the caller may not read.
+          description: Failing documents left off this page because the caller may not read them.
           minimum: 0
         items:
           type: array
@@ -3086,9 +3079,9 @@ components:
           type: [array, 'null']
           items: {type: string}
           description: The prefixes of config keys; `null` for all.
-        permissions: {type: array, items: {type: string}}
+        permissions: {type: array, items: {type: string}, description: What the role allows.}
         project: {type: [string, 'null'], description: 'The project; `null` for the platform and all projects.'}
-        role: {type: string}
+        role: {type: string, description: The role name.}
     Group:
       type: object
       description: A group.
@@ -3096,7 +3089,7 @@ components:
       properties:
         created_at: {type: string, format: date-time, description: When the group was created.}
         display_name: {type: string}
-        name: {type: string}
+        name: {type: string, description: The name in paths.}
         parent: {type: [string, 'null'], description: The parent group.}
       example: {created_at: '2026-11-20T08:00:00.000Z', display_name: On call, name: on-call, parent: engineering}
     GroupList:
@@ -3166,7 +3159,7 @@ components:
         checks: {type: array, items: {$ref: '#/components/schemas/HealthCheck'}}
         status:
           type: string
-          description: '`ok`, or `degraded` if a check failed that does not stop traffic.'
+          description: '`ok`, or `degraded` if a check failed but traffic is still served.'
           example: ok
       example: {checks: [{detail: node1 leads, name: leader, ok: true}], status: ok}
     HealthCheck:
@@ -3175,7 +3168,7 @@ components:
       required: [name, ok, detail]
       properties:
         detail: {type: string, description: The result in words.}
-        name: {type: string}
+        name: {type: string, description: What is checked.}
         ok: {type: boolean, description: Whether the check passed.}
     HistoryItem:
       type: object
@@ -3193,8 +3186,8 @@ components:
         environment:
           type: string
           description: |-
-            With `layer=effective`: the environment whose layer changed the document or, for the kind `base`, the
-            environment whose base changed.
+            With `layer=effective`: the environment whose layer changed. For the kind `base`: the environment whose base
+            changed.
         from_environment: {type: string, description: 'For a promotion: the source environment.'}
         from_version:
           type: integer
@@ -3240,8 +3233,7 @@ components:
       - type: object
         required: [content]
         properties:
-          content:
-            description: The document; `null` for a deletion. `kind` distinguishes it from the document `null`.
+          content: {description: 'The document; `null` for a deletion. Check `kind`: a document can also be `null`.'}
       description: One version of a config.
     ImportCounts:
       type: object
@@ -3254,8 +3246,8 @@ components:
           type: integer
           format: int64
           description: |-
-            Existing items that were identical; also old schema versions that were not added, because the schema has a
-            different history in this project.
+            Existing items that were identical. Includes old schema versions skipped because the project's schema has a
+            different history.
           minimum: 0
         updated:
           type: integer
@@ -3314,14 +3306,14 @@ components:
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     InvitationRole:
       type: object
-      description: 'A role with its scope: a project, an organisation, or the platform if both are left out.'
+      description: A role in a project or an organisation. With neither, it applies to the platform.
       required: [role]
       properties:
         organisation: {type: [string, 'null'], maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
         project: {type: [string, 'null'], maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
         role:
           type: string
-          description: 'The role: `viewer`, `editor`, `admin`, on the platform `platform-admin`, or a custom role.'
+          description: '`viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.'
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
       additionalProperties: false
@@ -3394,9 +3386,9 @@ components:
         lag:
           type: [integer, 'null']
           format: int64
-          description: The number of log entries by which the member lags; `null` if unknown.
+          description: How many log entries the member is behind; `null` if unknown.
           minimum: 0
-        name: {type: string}
+        name: {type: string, description: 'Its `node.name`.'}
         peer_addr: {type: string, description: 'The address for other members: host and port.'}
         reachable: {type: boolean, description: Whether the answering node can reach the member.}
         release: {type: [string, 'null'], description: 'The release that the member runs; `null` if unknown.'}
@@ -3454,7 +3446,7 @@ components:
           maxItems: 64
         role:
           type: string
-          description: 'The role: `viewer`, `editor`, `admin`, on the platform `platform-admin`, or a custom role.'
+          description: '`viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.'
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
       additionalProperties: false
@@ -3539,7 +3531,7 @@ components:
             of the project can read them only if its scope names the environment.
         base:
           type: [string, 'null']
-          description: The environment whose configs are inherited. Requires the permission to read all configs of the base.
+          description: The environment whose configs are inherited. The caller must be allowed to read all of them.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
         description:
@@ -3579,7 +3571,7 @@ components:
           pattern: ^https?://[!-~]+$
         id:
           type: string
-          description: 'The `node.id`: a decimal number from 1 to 2^63 - 1 as a string, never used before.'
+          description: The `node.id`, as a decimal string from 1 to 2^63 - 1. Ids cannot be reused.
           maxLength: 19
           pattern: ^[1-9][0-9]{0,18}$
         learner:
@@ -3598,7 +3590,7 @@ components:
           pattern: ^[!-~]+:[0-9]{1,5}$
         replaces:
           type: string
-          description: The id of a member that is removed first. The new member may have its name and addresses.
+          description: The id of a member to remove first. Its name and addresses may be reused.
           maxLength: 19
           pattern: ^[1-9][0-9]{0,18}$
       additionalProperties: false
@@ -3636,7 +3628,7 @@ components:
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$
         schema:
-          description: 'The JSON Schema itself: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 references and 64 levels of nesting. `{"$ref": "schema:port"}` refers to the newest version of the schema `port` of the project at this time, `schema:port@3` to version 3; both may have a fragment.'
+          description: 'The JSON Schema: an object or a boolean, at most 256 KiB of compact text, 10,000 values, 500 references and 64 levels of nesting. `{"$ref": "schema:port"}` refers to the currently newest version of the project''s schema `port`, and `schema:port@3` to version 3. Both may have a fragment.'
       additionalProperties: false
       example: {name: limits, schema: {properties: {max_items: {type: integer}}, required: [max_items], type: object}}
     NewUser:
@@ -3670,7 +3662,7 @@ components:
       properties:
         created_at: {type: string, format: date-time, description: When the organisation was created.}
         display_name: {type: string}
-        name: {type: string}
+        name: {type: string, description: The name in paths.}
         second_factor_required:
           type: boolean
           description: Whether users with a role in the organisation need a second factor.
@@ -3767,7 +3759,7 @@ components:
         op: {type: string, const: add}
         path:
           type: string
-          description: The target, as a JSON Pointer (RFC 6901); `-` is after the last item.
+          description: The target, as a JSON Pointer (RFC 6901); `-` appends to an array.
           pattern: ^(/([^/~]|~[01])*)*$
         value: {}
     PatchOperationCopy:
@@ -3814,12 +3806,26 @@ components:
       description: An error (RFC 9457). Some codes have further members.
       required: [type, title, status, detail, instance, code]
       properties:
+        at_least:
+          type: integer
+          format: int64
+          description: How many changes were found before the search stopped (`too_many_changes`).
+          minimum: 0
         available: {type: array, items: {type: string}, description: 'The available media types (`not_acceptable`).'}
         bound_documents:
           type: integer
           format: int64
           description: How many configs have a binding to the schema (`schema_in_use`). Configs that inherit the binding do not count.
           minimum: 0
+        bytes:
+          type: integer
+          format: int64
+          description: The actual size in bytes (`document_too_large`, `schema_too_large`).
+          minimum: 0
+        checks:
+          type: array
+          items: {$ref: '#/components/schemas/HealthCheck'}
+          description: The result of each readiness check (`not_ready`).
         code: {type: string, description: 'The stable code, for programs.'}
         column:
           type: integer
@@ -3830,16 +3836,29 @@ components:
           type: array
           items: {$ref: '#/components/schemas/PromotionConflict'}
           description: The first 100 values that both environments changed (`promotion_conflicts`).
+        current_revision:
+          type: integer
+          format: int64
+          description: The revision at which the config changed after the plan (`version_conflict`).
+          minimum: 0
         current_version:
           type: integer
           format: int64
           description: The current version, 0 if there is none (`version_conflict`, `schema_version_conflict`).
           minimum: 0
         detail: {type: string, description: The explanation of this occurrence.}
+        environment:
+          type: string
+          description: The environment that the error concerns (`history_pruned`, and errors of layers).
         errors:
           type: array
           items: {$ref: '#/components/schemas/Violation'}
           description: The violations of a document or a schema (`validation_failed`, `invalid_schema`).
+        expected_revision:
+          type: integer
+          format: int64
+          description: The revision of a promotion's plan (`version_conflict`).
+          minimum: 0
         expected_version:
           type: integer
           format: int64
@@ -3867,8 +3886,8 @@ components:
         key: {type: string, description: 'The key of the config (`history_pruned`).'}
         limit:
           description: |-
-            The name of the quota or limit (`quota_exceeded`, `overloaded`), or its value (`nesting_too_deep`,
-            `too_many_changes`, `schema_check_too_expensive`, `too_many_watchers`).
+            The name of the limit (`quota_exceeded`, `overloaded`), or its value (`nesting_too_deep`, `too_many_changes`,
+            `schema_check_too_expensive`, `too_many_watchers`).
         limit_bytes:
           type: integer
           format: int64
@@ -3880,11 +3899,13 @@ components:
           description: The line of a syntax error in the body, from 1 (`invalid_json`).
           minimum: 0
         max: {type: integer, format: int64, description: 'The value of the limit (`quota_exceeded`).', minimum: 0}
+        min_revision: {type: integer, format: int64, description: 'The requested revision (`behind`).', minimum: 0}
         newest_revision:
           type: integer
           format: int64
           description: The newest revision (`future_revision`).
           minimum: 0
+        now: {type: string, format: date-time, description: 'The node''s current time (`future_revision`).'}
         oldest_version:
           type: integer
           format: int64
@@ -3908,7 +3929,13 @@ components:
           description: The first 100 lines that an import refused (`import_refused`).
         report:
           $ref: '#/components/schemas/ImportReport'
-          description: The changes that an import made before it ended (`import_refused` and other errors of imports).
+          description: The changes that an import made before it failed (`import_refused` and other errors of imports).
+        revision:
+          type: integer
+          format: int64
+          description: The requested revision (`future_revision`, `history_pruned`), or the node's revision (`behind`).
+          minimum: 0
+        schema: {description: 'The schema''s name (`history_pruned`), or its name and version (`unknown_schema`).'}
         status: {type: integer, format: int32, description: The HTTP status., maximum: 599, minimum: 400}
         title: {type: string, description: The meaning of the code.}
         total:
@@ -3948,7 +3975,7 @@ components:
         quotas: {$ref: '#/components/schemas/Quotas'}
         retention:
           $ref: '#/components/schemas/Retention'
-          description: The retention of the history of each config; empty for the default of the platform.
+          description: The retention of the history of each config; empty if the platform default applies.
         revision: {type: integer, format: int64, description: The revision that last changed the project., minimum: 0}
         status: {type: string, description: '`active`; later releases may add states.'}
         updated_at: {type: string, format: date-time, description: When the project was last changed.}
@@ -3972,7 +3999,7 @@ components:
         updated_at: 2026-11-21T09:30:00.125Z
     ProjectChange:
       type: object
-      description: A change to a project; members that are left out do not change.
+      description: A change to a project; omitted fields do not change.
       properties:
         display_name:
           type: string
@@ -3984,7 +4011,7 @@ components:
           description: The quotas; omitted quotas are reset to the default. Needs the permission `platform:quota:write`.
         retention:
           $ref: '#/components/schemas/Retention'
-          description: The retention of the history; a bound that is left out is removed.
+          description: The retention of the history; an omitted limit is removed.
       additionalProperties: false
       example: {display_name: Demo, retention: {age_days: 90, versions: 100}}
       minProperties: 1
@@ -4005,8 +4032,8 @@ components:
           type: [integer, 'null']
           format: int64
           description: |-
-            The revision after which changes to `from` count. Default: for each config, its last promotion from `from` to
-            `to`. If a config was never promoted, its whole content counts as a change.
+            Promote only changes made after this revision. Default: each config's last promotion from source to target. If a
+            config was never promoted, its whole content counts as a change.
           maximum: 9223372036854775807
           minimum: 1
         deletes: {type: boolean, description: '`true`: also delete configs that `from` deleted.'}
@@ -4018,9 +4045,7 @@ components:
         expected_revision:
           type: [integer, 'null']
           format: int64
-          description: |-
-            The `Guardian-Revision` of a dry run. The promotion is refused if one of its configs has changed since that
-            revision.
+          description: The `Guardian-Revision` of a dry run. The promotion fails if any selected config has changed since then.
           maximum: 9223372036854775807
           minimum: 0
         from:
@@ -4048,9 +4073,7 @@ components:
           pattern: ^[A-Za-z0-9._:@+~/-]*$
         strategy:
           $ref: '#/components/schemas/PromotionStrategy'
-          description: |-
-            The resolution of conflicts: values that both environments changed. Without it, a promotion with conflicts is
-            refused.
+          description: How to resolve conflicts (values that both environments changed). By default, a conflict fails the promotion.
         to:
           type: string
           description: The target environment.
@@ -4063,18 +4086,18 @@ components:
       description: A value that both environments of a promotion changed.
       required: [key, pointer]
       properties:
-        from: {description: 'The value in `from`; absent if it is missing or long.'}
-        key: {type: string}
+        from: {description: 'The value in `from`; absent if missing or too long.'}
+        key: {type: string, description: The config key.}
         pointer:
           type: string
           description: The position in the content, as a JSON Pointer; empty for the whole config.
-        to: {description: 'The value in `to`; absent if it is missing or long.'}
+        to: {description: 'The value in `to`; absent if missing or too long.'}
     PromotionStrategy: {type: string, description: The resolution of conflicts in a promotion., enum: [from, to, copy]}
     Provider:
       type: object
       description: An identity provider.
       required: [name]
-      properties: {name: {type: string}}
+      properties: {name: {type: string, description: The name in paths.}}
       example: {name: corporate}
     ProviderList:
       type: object
@@ -4100,7 +4123,7 @@ components:
         effective_documents:
           type: integer
           format: int64
-          description: Effective documents; absent for the default.
+          description: Effective documents; absent if the default applies.
           minimum: 0
         history_bytes:
           type: integer
@@ -4141,8 +4164,8 @@ components:
           type: [integer, 'null']
           format: int64
           description: |-
-            Effective documents: a config counts once for each environment that has or inherits it. Limits only changes to
-            environments that have or are a base.
+            Effective documents: a config counts once for each environment that has or inherits it. Enforced only in
+            environments that have a base or serve as one.
           maximum: 9007199254740992
           minimum: 0
         history_bytes:
@@ -4187,7 +4210,7 @@ components:
       example: {read_only: true}
     RecoveryCodes:
       type: object
-      description: Codes that replace the second factor.
+      description: Backup codes for a lost second factor.
       required: [recovery_codes]
       properties:
         recovery_codes:
@@ -4210,7 +4233,7 @@ components:
       description: A refused line.
       required: [line, code, detail]
       properties:
-        code: {type: string, description: 'The code, as in problems.'}
+        code: {type: string, description: The stable error code.}
         detail: {type: string, description: The explanation.}
         errors:
           type: array
@@ -4250,9 +4273,9 @@ components:
     Retention:
       type: object
       description: |-
-        The retention of the history of each config. The newest version is always retained; a version outside
-        either bound is pruned within a minute. Without bounds, the newest 1000 versions of each config are
-        retained, and fewer when 75 % of the history quota is used.
+        The retention of the history of each config. The newest version is always retained; a version beyond either limit is
+        pruned within a minute. By default, each config keeps 1000 versions, or fewer once 75 % of the history quota is
+        used.
       properties:
         age_days:
           type: [integer, 'null']
@@ -4328,7 +4351,7 @@ components:
           - $ref: '#/components/schemas/SchemaMode'
             description: How this and later versions treat failing documents. The default is the previous mode.
           - type: 'null'
-        schema: {description: 'The JSON Schema itself, within the same limits as the first version.'}
+        schema: {description: 'The JSON Schema, with the same limits as the first version.'}
       additionalProperties: false
       example: {mode: strict, schema: {required: [max_items], type: object}}
     SchemaItem:
@@ -4396,7 +4419,7 @@ components:
         version:
           type: integer
           format: int64
-          description: The number by which bindings in the file refer to the version. An import may give it another number.
+          description: The version number that bindings in the file use. An import may assign another number.
           minimum: 1
       additionalProperties: false
     SchemaMode:
@@ -4418,7 +4441,7 @@ components:
         name: {type: string, description: The name of the referenced schema.}
         newest:
           type: boolean
-          description: Whether the reference names no version and was resolved to the newest version at the time.
+          description: '`true` if the reference names no version. It resolved to the newest one at that time.'
         version:
           type: integer
           format: int64
@@ -4444,7 +4467,7 @@ components:
       required: [challenge]
       properties:
         challenge: {type: string, description: The challenge of the first step., maxLength: 2048}
-        code: {type: [string, 'null'], description: The code from the device., pattern: '^[0-9]{6}$'}
+        code: {type: [string, 'null'], description: 'The authenticator''s code.', pattern: '^[0-9]{6}$'}
         recovery_code: {type: [string, 'null'], description: 'A recovery code, instead of `code`.', maxLength: 256}
       additionalProperties: false
       example: {challenge: gdn_mfa_4hT8, code: '492039'}
@@ -4464,7 +4487,7 @@ components:
       type: object
       description: The first code of a second factor.
       required: [code]
-      properties: {code: {type: string, description: The code from the device., pattern: '^[0-9]{6}$'}}
+      properties: {code: {type: string, description: 'The authenticator''s code.', pattern: '^[0-9]{6}$'}}
       additionalProperties: false
       example: {code: '492039'}
     Session:
@@ -4482,16 +4505,16 @@ components:
       - idle_expires_at
       - expires_at
       properties:
-        address: {type: string, description: The client address of the sign-in.}
+        address: {type: string, description: The client address at sign-in.}
         created_at: {type: string, format: date-time, description: When the session started.}
-        current: {type: boolean, description: Whether it is the session of the request.}
+        current: {type: boolean, description: Whether this is the current session.}
         device: {type: string, description: The name of the device.}
-        expires_at: {type: string, format: date-time, description: 'When the session expires, even with refreshes.'}
-        id: {type: string}
+        expires_at: {type: string, format: date-time, description: When the session expires at the latest.}
+        id: {type: string, description: The session id.}
         idle_expires_at: {type: string, format: date-time, description: When the session expires without a refresh.}
         last_used_at: {type: string, format: date-time, description: When the session was last refreshed.}
         method: {type: string, description: 'The sign-in method: `password`, `password+totp`, `oidc:<provider>`.'}
-        user_agent: {type: string, description: The user agent of the sign-in.}
+        user_agent: {type: string, description: The user agent at sign-in.}
       example:
         address: 192.0.2.7
         created_at: 2026-11-20T08:00:00.000Z
@@ -4517,7 +4540,7 @@ components:
       properties:
         access_token:
           type: string
-          description: 'The access token, for `Authorization: Bearer <access_token>`; not with `mode=cookie`.'
+          description: 'The access token, for `Authorization: Bearer <access_token>`; absent with `mode=cookie`.'
         csrf_token:
           type: string
           description: The CSRF token, for `X-CSRF-Token` with every change; only with `mode=cookie`.
@@ -4526,10 +4549,10 @@ components:
           format: int64
           description: The lifetime of the access token, in seconds.
           minimum: 0
-        refresh_token: {type: string, description: 'The refresh token, which works once; not with `mode=cookie`.'}
+        refresh_token: {type: string, description: 'The refresh token, which works once; absent with `mode=cookie`.'}
         second_factor_enrolment_required:
           type: boolean
-          description: Whether the user must set up a second factor first, and then refresh.
+          description: Whether the user must first set up a second factor and refresh the session.
         session: {type: string, description: The id of the session.}
         token_type: {type: string, description: '`Bearer`; `Cookie` with `mode=cookie`.', example: Bearer}
         user: {$ref: '#/components/schemas/User'}
@@ -4606,16 +4629,17 @@ components:
         expected_etag:
           type: string
           description: |-
-            The `ETag` that the config must have. In an environment with a base, the `ETag` changes with every layer of the
-            document. `expected_version` must be `"any"` or the version in the `ETag`.
+            The `ETag` that the config must have. In an environment with a base, the `ETag` changes when any layer changes.
+            `expected_version` must be `"any"` or the version in the `ETag`.
           example: '"7.1042"'
           pattern: ^"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?"$
         expected_version:
           oneOf: [{type: integer, maximum: 9223372036854775807, minimum: 0}, {type: string, enum: [any]}]
-          description: 'The version that the config must have. 0: it must not exist. `"any"`: no precondition, for `put` and `delete` only.'
-        inherit_schema: {type: boolean, description: 'For `put` only, `true`: inherit the binding of the base.'}
+          description: 'The version that the config must have. 0: it must not exist, or exist only by inheritance. `"any"`: no precondition, for `put` and `delete` only.'
+        inherit_schema: {type: boolean, description: 'For `put` only: whether to inherit the base''s binding.'}
         key:
           type: string
+          description: The config key.
           maxLength: 255
           pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
         mode:
@@ -4625,7 +4649,7 @@ components:
         schema:
           oneOf:
           - $ref: '#/components/schemas/Binding'
-            description: 'For `put` only: the schema to bind to. The binding is unchanged if this field is omitted; `null` removes it.'
+            description: 'For `put` only: the schema to bind to. If omitted, the binding is unchanged; `null` removes it.'
           - type: 'null'
       additionalProperties: false
     TransactionOperationKind: {type: string, description: The kind of an operation., enum: [check, put, delete]}
@@ -4635,7 +4659,7 @@ components:
       required: [op, environment, key, version]
       properties:
         environment: {type: string}
-        key: {type: string}
+        key: {type: string, description: The config key.}
         op: {$ref: '#/components/schemas/TransactionOperationKind', description: The kind of the operation.}
         unchanged:
           type: boolean
@@ -4649,7 +4673,7 @@ components:
       allOf: [{$ref: '#/components/schemas/TransactionAnswer'}, {$ref: '#/components/schemas/DryRun'}]
     Transfer:
       type: object
-      description: A transfer of the leadership.
+      description: A leadership transfer.
       properties:
         to:
           type: [string, 'null']
@@ -4674,7 +4698,7 @@ components:
             description: |-
               In a dry run with `ratchet`: the first 10,000 failing documents that the caller may read, each with at most 3
               errors.
-      description: A new version of a schema, with the failing documents in a dry run.
+      description: A new schema version. A dry run also lists the failing documents.
     UpdatedSchemaResult: {allOf: [{$ref: '#/components/schemas/UpdatedSchema'}, {$ref: '#/components/schemas/DryRun'}]}
     UpdatedUser:
       allOf:
@@ -4683,7 +4707,7 @@ components:
         properties:
           api_keys:
             $ref: '#/components/schemas/UserApiKeys'
-            description: 'After a deactivation: the API keys that the user created and that stay valid.'
+            description: 'After a deactivation: the still valid API keys that the user created.'
       description: A user after a change.
     Usage:
       type: object
@@ -4735,7 +4759,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ApiKey'}
           description: The valid keys that the caller may read, at most 1000.
-        more: {type: integer, format: int64, description: The number of further valid keys., minimum: 0}
+        more: {type: integer, format: int64, description: The number of valid keys not listed., minimum: 0}
         revoked: {type: integer, format: int64, description: The number of keys that this request revoked., minimum: 0}
       example: {active: [], more: 0, revoked: 1}
     UserCaller:
@@ -4754,8 +4778,8 @@ components:
         second_factor_enrolment_required:
           type: boolean
           description: Whether the user must set up a second factor first.
-        session: {type: [string, 'null']}
-        user: {$ref: '#/components/schemas/User'}
+        session: {type: [string, 'null'], description: 'The current session''s id.'}
+        user: {$ref: '#/components/schemas/User', description: The account.}
       example:
         grants:
         - {environments: null, key_prefixes: null, permissions: ['config:document:read'], project: demo, role: viewer}
@@ -4773,7 +4797,7 @@ components:
           updated_at: 2026-11-21T09:30:00.125Z
     UserChange:
       type: object
-      description: A change to a user; members that are left out do not change.
+      description: A change to a user; omitted fields do not change.
       properties:
         email:
           type: [string, 'null']
@@ -4810,20 +4834,20 @@ components:
         operation:
           type: integer
           format: int64
-          description: 'In a transaction: the index of the operation with the document, from 0.'
+          description: 'In a transaction: the index of the failing operation, from 0.'
           minimum: 0
         pointer: {type: string, description: 'The place in the document, as a JSON Pointer.'}
         schema_pointer: {type: string, description: 'The violated rule in the schema, as a JSON Pointer.'}
     WatchBookmark:
       type: object
       description: |-
-        The data of `bookmark` and `synced`: everything up to the revision was sent. Also the data of `reset`:
-        the snapshot at the revision follows.
+        For `bookmark` and `synced`: everything up to the revision was sent. For `reset`: the snapshot at the revision
+        follows.
       required: [revision]
       properties: {revision: {type: integer, format: int64, minimum: 0}}
     WatchDelete:
       allOf: [{$ref: '#/components/schemas/WatchMeta'}]
-      description: 'The data of `delete`: a deleted config. `version` is that of the deletion.'
+      description: 'The data of `delete`: a deleted config. `version` is the deletion''s version.'
     WatchEvent:
       oneOf:
       - {$ref: '#/components/schemas/WatchPut', title: put}
@@ -4853,7 +4877,7 @@ components:
         key: {type: string, description: 'The config''s key.'}
         message: {type: string, description: The reason for the change.}
         project: {type: string}
-        revision: {type: integer, format: int64, description: The revision that the change made., minimum: 0}
+        revision: {type: integer, format: int64, description: The revision of the change., minimum: 0}
         schema:
           oneOf:
           - $ref: '#/components/schemas/SchemaRef'
@@ -4993,8 +5017,8 @@ components:
       name: at
       in: query
       description: |-
-        The state at this time (RFC 3339; encode `+` as `%2B`): the newest version of each config that was made then or
-        before, by the clocks of the nodes. Not with `revision`.
+        The state at this time (RFC 3339; encode `+` as `%2B`): each config's newest version up to that time, by the
+        nodes' clocks. Not with `revision`.
       schema: {type: string, format: date-time}
       example: 2026-11-21T09:30:00Z
     ConsistencyQuery:
@@ -5003,7 +5027,7 @@ components:
       description: |-
         `linearizable` (the default): the read sees every acknowledged write. `stale`: the state that this node has
         applied, even without a leader. `linearizable-or-stale`: stale only if there is no leader; the response header
-        `Guardian-Consistency` names the result.
+        `Guardian-Consistency` says which was used.
       schema: {type: string, pattern: '^(linearizable|stale|linearizable-or-stale)$'}
       example: linearizable
     DryRunQuery:
@@ -5035,7 +5059,7 @@ components:
     IdempotencyKeyHeader:
       name: Idempotency-Key
       in: header
-      description: The client's name for the change. A retry with the same key gets the first response and changes nothing. A key is stored for 24 hours, unless the project makes 10,000, or the cluster 100,000, further changes with keys.
+      description: The client's name for the change. A retry with the same key gets the first response and changes nothing. A key expires after 24 hours, or earlier if there are 10,000 newer keys in the project or 100,000 in the cluster.
       schema: {type: string, maxLength: 255, minLength: 1, pattern: '^[!-~]+$'}
     IfMatchHeader:
       name: If-Match
@@ -5046,7 +5070,7 @@ components:
     IfNoneMatchHeader:
       name: If-None-Match
       in: header
-      description: 'The known entity tag: the response is 304 if it is still current'
+      description: The client's `ETag`. If it is current, the response is 304
       schema: {type: string}
     KeyPath:
       name: key
@@ -5112,7 +5136,7 @@ components:
     OutcomeQuery:
       name: outcome
       in: query
-      description: The outcome.
+      description: Only records with this outcome.
       schema: {type: string, pattern: '^(success|denied|failure)$'}
       example: denied
     PageSizeQuery:
@@ -5187,7 +5211,7 @@ components:
     SubjectPath:
       name: subject
       in: path
-      description: 'The subject: the id of a user, or `group:` and the name of a group.'
+      description: A user id, or `group:` followed by a group name.
       required: true
       schema: {type: string, maxLength: 69, pattern: '^(group:)?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
     UntilQuery:
@@ -5212,7 +5236,7 @@ components:
       name: wait
       in: query
       description: |-
-        With `If-None-Match`: how long to wait for a change before the response 304, at most `60s`. The entity tag `"0"`
+        With `If-None-Match`: how long to wait for a change before returning 304, at most `60s`. The entity tag `"0"`
         stands for a config that does not exist.
       schema: {type: string, pattern: '^((60|[0-5]?[0-9])s|(60000|[0-5]?[0-9]{1,4})ms)$'}
       example: 1s
@@ -5229,7 +5253,7 @@ components:
     Guardian-Revision: {schema: {type: integer}, description: The revision of the state in the response}
     Guardian-Stale-For-Ms:
       schema: {type: integer}
-      description: 'Of a stale read: milliseconds since this node last heard from a leader'
+      description: 'For a stale read: milliseconds since this node last heard from a leader'
     Idempotent-Replayed:
       schema: {type: string}
       description: '`true`: the response of an earlier request with this idempotency key'
@@ -5237,6 +5261,7 @@ components:
     RateLimit: {schema: {type: string}, description: 'What remains of the rate limit: `"read";r=42;t=12`'}
     RateLimit-Policy: {schema: {type: string}, description: 'The rate limit of the request: `"read";q=100;w=60`'}
     X-Request-ID: {schema: {type: string}, description: The id of the request}
+    traceresponse: {schema: {type: string}, description: 'The id of the trace, if the request was traced'}
   securitySchemes:
     api_key: {type: apiKey, in: header, name: X-API-Key, description: 'An API key, `gdn_<type>_…`'}
     bearer: {type: http, scheme: bearer}
