@@ -1,5 +1,5 @@
-//! The client through which openraft calls a peer. openraft sets the time limit of every call. The append stream
-//! carries one request at a time and is dropped after any failure.
+//! The client through which openraft calls a peer. openraft sets the time limit of every call; appends get extra time
+//! for their size. The append stream carries one request at a time and is dropped after any failure.
 
 use std::future::Future;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
-use openraft::{OptionalSend, RaftNetworkFactory};
+use openraft::{EntryPayload, OptionalSend, RaftNetworkFactory};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 use tokio_stream::wrappers::ReceiverStream;
@@ -20,9 +20,12 @@ use super::channel::{PeerChannels, PeerConnection};
 use super::{Peers, SnapshotFile, snapshot_send};
 use crate::codec::{DecodeError, proto};
 use crate::space::Level;
-use crate::type_config::{NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
+use crate::type_config::{LogEntry, NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
 
 type RpcError = RPCError<TypeConfig>;
+
+/// The lowest supported rate at which a follower receives and flushes entries, in bytes per millisecond (1 MB/s).
+const APPEND_BYTES_PER_MS_MIN: u64 = 1000;
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
     type Network = PeerNetwork;
@@ -119,6 +122,16 @@ impl PeerNetwork {
     }
 }
 
+/// The extra time that an append gets for its entries. openraft's time limit is shorter than one heartbeat interval,
+/// whatever the size. A large entry would time out at every attempt, and no later write could be committed.
+fn transfer_time(entries: &[LogEntry]) -> Duration {
+    let bytes = |entry: &LogEntry| match &entry.payload {
+        EntryPayload::Normal(payload) => payload.command.len() as u64,
+        EntryPayload::Blank | EntryPayload::Membership(_) => 0,
+    };
+    Duration::from_millis(entries.iter().map(bytes).sum::<u64>() / APPEND_BYTES_PER_MS_MIN)
+}
+
 /// An error after which openraft backs off before it retries.
 fn unreachable(status: &Status) -> RpcError {
     Unreachable::new(status).into()
@@ -141,7 +154,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<TypeConfig>, RpcError> {
-        let limit = option.soft_ttl();
+        let limit = option.soft_ttl() + transfer_time(&rpc.entries);
         let late = self.timeout(RPCTypes::AppendEntries, limit);
         let (heartbeat, began) = (rpc.entries.is_empty(), Instant::now());
         // A timeout drops the stream, so that a late response is discarded too.

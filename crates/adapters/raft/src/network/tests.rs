@@ -300,3 +300,50 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
         node.raft.shutdown().await.expect("stopped");
     }
 }
+
+/// Forwards connections to `target` at about 5 MB/s each. Returns the address to connect to.
+async fn slow_link(target: String) -> String {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let address = listener.local_addr().expect("an address").to_string();
+    tokio::spawn(async move {
+        while let Ok((source, _)) = listener.accept().await {
+            let target = tokio::net::TcpStream::connect(&target).await.expect("a connection");
+            source.set_nodelay(true).and(target.set_nodelay(true)).expect("a socket option");
+            let ((mut requests, mut to_source), (mut responses, mut to_target)) =
+                (source.into_split(), target.into_split());
+            tokio::spawn(async move { tokio::io::copy(&mut responses, &mut to_source).await });
+            tokio::spawn(async move {
+                let mut buffer = vec![0; 100_000];
+                while let Ok(bytes @ 1..) = requests.read(&mut buffer).await
+                    && to_target.write_all(&buffer[..bytes]).await.is_ok()
+                {
+                    tokio::time::sleep(Duration::from_micros(bytes as u64 / 5)).await;
+                }
+            });
+        }
+    });
+    address
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_entry_that_takes_longer_than_a_heartbeat_is_replicated() {
+    let ca = Ca::new();
+    let (leader, follower) = (Node::start(&ca, 1).await, Node::start(&ca, 2).await);
+    leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
+    write(&leader, "small".to_owned()).await;
+    let behind_link = PeerInfo { peer_addr: slow_link(follower.info().peer_addr).await, ..follower.info() };
+    leader.raft.add_learner(2, behind_link, true).await.expect("a learner");
+    let written = leader.raft.client_write(Bytes::from(vec![b'x'; 4_000_000]).into()).await;
+    let last = Some(written.expect("committed by the only voter").log_id.index);
+    let is_acknowledged = |metrics: &openraft::RaftMetrics<TypeConfig>| {
+        let matched = metrics.replication.as_ref().and_then(|followers| *followers.get(&2)?);
+        matched.map(|id| id.index) >= last
+    };
+    leader
+        .raft
+        .wait(Some(Duration::from_secs(30)))
+        .metrics(is_acknowledged, "the large entry")
+        .await
+        .expect("acknowledged");
+}
