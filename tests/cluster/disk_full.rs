@@ -52,7 +52,7 @@ async fn a_low_disk_of_one_member_stops_only_growing_changes() {
         ready["checks"].as_array().and_then(|checks| checks.iter().find(|check| check["name"] == "disk"));
     assert_eq!((disk.map(|disk| &disk["ok"]), &ready["status"]), (Some(&json!(false)), &json!("degraded")));
     assert!(cluster.node(low).log_text().contains("disk_full"));
-    // A member that is down does not block the others.
+    // Once the member that is low on space is down, the other nodes accept changes again.
     process.kill().expect("the process can be killed");
     process.wait().expect("it exits");
     until("changes are accepted", SOON, async || (put(&project, "a").await.0 == 200).then_some(())).await;

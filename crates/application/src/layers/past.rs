@@ -8,7 +8,7 @@ use crate::ports::{ArchiveError, View};
 use domain::limits::ENVIRONMENTS_PER_CHAIN_MAX;
 use domain::{BaseLink, ChangeKind, ConfigId, ConfigRevision, EnvironmentId, LayerMode, Revision};
 
-/// The last change that can affect an effective document.
+/// A change to a layer or a base that may have altered an effective document.
 #[derive(Clone, Debug)]
 pub(super) enum LayerCause {
     /// A layer was written or deleted.
