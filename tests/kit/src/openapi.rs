@@ -299,9 +299,11 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             "retry-after" => answer.status == 503,
             // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
             // refuses the request before authentication.
-            "idempotent-replayed" | "guardian-dry-run" | "ratelimit" | "ratelimit-policy" => false,
-            // Only traced requests have it.
-            "traceresponse" => false,
+            "idempotent-replayed"
+            | "guardian-dry-run"
+            | "ratelimit"
+            | "ratelimit-policy"
+            | "traceresponse" => false,
             "etag" | "location" => answer.header("guardian-dry-run").is_none(),
             "guardian-stale-for-ms" => answer.header("guardian-consistency") == Some("stale"),
             _ => true,
