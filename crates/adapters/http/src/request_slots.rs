@@ -7,7 +7,7 @@
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
 //! tenant. Refusals are delayed, so that clients that retry immediately cannot saturate the CPUs.
 //!
-//! Each of three [pools](Pool) has its own slots, so requests that wait for an election or a revision cannot block
+//! Each of three [pools](SlotPool) has its own slots, so requests that wait for an election or a revision cannot block
 //! those that never wait.
 
 use crate::problem::{Code, Problem};
