@@ -3,7 +3,8 @@
 use crate::effects::effects;
 use crate::layers::MergeCache;
 use crate::ports::{Consensus, ConsensusError, Consistency, Freshness, StateReader, View, Violation};
-use crate::{ChangeResult, CommitMode, Env, Error, KeyFilter, RequestContext, ResourceKind};
+use crate::{ChangeResult, CommitMode, DocumentFault, Env, Error, KeyFilter, RequestContext, ResourceKind};
+use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::{
     Command, EnvironmentId, FORMAT_VERSION_MIN, Outcome, Permission, ProjectName, Proposal, Receipt,
     Rejection, RequestId, Resource, Revision, SchemaId, State,
@@ -111,6 +112,10 @@ impl Core {
         ctx: &RequestContext,
         command: Command,
     ) -> Result<ChangeResult<Receipt>, Error> {
+        let (bytes, bytes_max) = (command.content_bytes(), COMMAND_CONTENT_BYTES_MAX);
+        if bytes > bytes_max {
+            return Err(DocumentFault::TooLarge { field: "transaction", bytes, bytes_max }.into());
+        }
         let proposal = self.env.proposal(ctx, command);
         self.require_version(proposal.command.format_version()).await?;
         if ctx.dry_run {

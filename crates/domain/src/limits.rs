@@ -134,3 +134,5 @@ pub const GRANTS_MAX: usize = 64;
 pub const EPOCHS_MAX: usize = 1_000_000;
 /// Maximum number of users whose epoch one command raises.
 pub const EPOCHS_RAISED_MAX: usize = 1000;
+/// Maximum total size of the documents in one command, in bytes. A command must fit into one message between members.
+pub const COMMAND_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;

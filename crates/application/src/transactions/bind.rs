@@ -7,14 +7,12 @@ use crate::document::DocumentFault;
 use crate::ports::{Freshness, View};
 use crate::yield_now;
 use crate::{ChangeResult, Error, KeyFilter, RequestContext};
+use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     Binding, BindingChange, ChangeKind, Config, Content, EnvironmentId, LayerMode, Message, Permission,
     Precondition,
 };
-
-/// Maximum total size of the documents that one request binds, in bytes. A transaction has the same limit.
-const BOUND_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// A change to the binding of many configs.
 #[derive(Clone, Debug)]
@@ -75,8 +73,8 @@ impl Transactions {
             let found = view.archive.config_revision(&config.id, config.version)?.ok_or(Error::Contended)?;
             let content = found.content.unwrap_or_else(Content::empty);
             bytes += content.as_str().len();
-            if bytes > BOUND_BYTES_MAX {
-                let (field, bytes_max) = ("prefix", BOUND_BYTES_MAX);
+            if bytes > COMMAND_CONTENT_BYTES_MAX {
+                let (field, bytes_max) = ("prefix", COMMAND_CONTENT_BYTES_MAX);
                 return Err(DocumentFault::TooLarge { field, bytes, bytes_max }.into());
             }
             steps.push(Step::Put {

@@ -345,3 +345,18 @@ async fn the_audit_names_the_source_of_a_promotion() {
     let change = &record["changes"][0];
     assert!(change["from_environment"] == "staging" && change["from_version"] == 1, "{record}");
 }
+
+#[tokio::test]
+async fn a_promotion_that_is_too_large_for_one_command_is_refused() {
+    let world = World::staged().await;
+    let document = format!("\"{}\"", "x".repeat(1_000_000));
+    for n in 0..9 {
+        world.layer("staging", &format!("large{n}"), LayerMode::Replace, &document).await.expect("accepted");
+    }
+    let refused = world.promoted(promote(&[])).await.map(drop);
+    let Err(Error::Document(application::DocumentFault::TooLarge { bytes_max, .. })) = refused else {
+        panic!("{refused:?}");
+    };
+    assert_eq!(bytes_max, 8 * 1024 * 1024);
+    assert_eq!(world.show("prod", "large0").await, None);
+}

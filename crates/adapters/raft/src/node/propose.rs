@@ -6,7 +6,9 @@ pub(super) use super::proposal_batches::LocalError;
 use super::timing::{FORMER_LEADER_WAIT, LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUSE};
 use super::{NodeState, RaftNode};
 use crate::codec::command::{decode_outcome, encode_command, taken};
+use crate::log_store::APPEND_BATCH_BYTES_MAX;
 use crate::network::ForwardError;
+use crate::network::MESSAGE_BYTES_MAX;
 use crate::observe::child_span;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
@@ -19,6 +21,10 @@ use openraft::async_runtime::WatchReceiver as _;
 use std::sync::atomic::Ordering;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
+
+/// Maximum size of an encoded command, in bytes. A log entry that does not fit into a message could never be
+/// replicated, and would block all later entries. The rest of the message is for other entries and for metadata.
+const PAYLOAD_BYTES_MAX: usize = MESSAGE_BYTES_MAX - APPEND_BATCH_BYTES_MAX - 1024 * 1024;
 
 /// Proposes on this node, which must be the leader, and stamps the command with this node's clock.
 pub(super) async fn propose_here(
@@ -51,6 +57,11 @@ impl Consensus for RaftNode {
         let _slot = shared.proposals.try_acquire().map_err(|_| ConsensusError::Overloaded)?;
         let payload =
             Bytes::from(encode_command(&command).map_err(|error| ConsensusError::Failed(error.into()))?);
+        if payload.len() > PAYLOAD_BYTES_MAX {
+            let message =
+                format!("the command has {} bytes, the limit is {PAYLOAD_BYTES_MAX}", payload.len());
+            return Err(ConsensusError::Failed(message.into()));
+        }
         let began = Instant::now();
         let deadline = began + PROPOSE_TIMEOUT;
         // `LEADER_WAIT` is long enough for an election. If no leader is known by then, assume that there is no
