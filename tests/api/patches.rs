@@ -1,4 +1,4 @@
-//! Concurrent patches on all nodes. The HTTP tests check what a patch does.
+//! Concurrent patches on all nodes. Single patches are tested in `crates/adapters/http/tests/http/patches.rs`.
 
 use crate::fixture::{everywhere, project};
 use serde_json::json;
