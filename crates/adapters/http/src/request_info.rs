@@ -1,6 +1,7 @@
 //! Metadata of a request, shared by the `edge` middleware and the extractors.
 
 use crate::client_address::ClientAddress;
+use crate::large_bodies::ThreadRequest;
 use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
@@ -9,8 +10,8 @@ use application::Origin;
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
 use domain::{Actor, Digest, RequestId};
 use http::header::USER_AGENT;
-use http::{HeaderMap, HeaderName, HeaderValue, Method};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The trace header (W3C Trace Context).
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
@@ -35,6 +36,8 @@ pub(crate) struct RequestInfo {
     pub(crate) limit_state: OnceLock<LimitState>,
     /// The refusal of a sign-in over the address limit. Ignored if the user recently signed in from this address.
     pub(crate) over_limit: OnceLock<Problem>,
+    /// Moves the handler to a blocking thread when a large body has arrived.
+    pub(crate) thread_request: ThreadRequest,
     /// The slot of the request while it is in progress.
     slot: Mutex<Option<RequestSlot>>,
 }
@@ -61,8 +64,14 @@ impl RequestInfo {
             actor: OnceLock::new(),
             limit_state: OnceLock::new(),
             over_limit: OnceLock::new(),
+            thread_request: ThreadRequest::default(),
             slot: Mutex::default(),
         }
+    }
+
+    /// The metadata among the extensions of a request.
+    pub(crate) fn of(extensions: &Extensions) -> Result<&Arc<Self>, Problem> {
+        extensions.get().ok_or_else(|| Problem::internal("the request bypassed the edge middleware"))
     }
 
     /// How the edge handles the request.

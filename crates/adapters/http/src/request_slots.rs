@@ -64,13 +64,13 @@ impl SlotPool {
 
 /// The unit for counting requests: a project with all its API keys, a user, or a platform API key.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-enum Tenant {
+pub(crate) enum Tenant {
     Project(ProjectName),
     Other(Actor),
 }
 
 impl Tenant {
-    fn of(actor: &Actor) -> Self {
+    pub(crate) fn of(actor: &Actor) -> Self {
         match actor {
             Actor::ApiKey(key) => match &key.project {
                 Some(project) => Self::Project(project.clone()),

@@ -22,6 +22,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::error::Elapsed;
+use tokio::time::timeout;
 use tower::{Layer, Service};
 use tracing::{Instrument as _, Span, trace_span};
 
@@ -62,9 +63,9 @@ where
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
-        let Some(info) = request.extensions().get::<Arc<RequestInfo>>().cloned() else {
-            let problem = Problem::internal("the request bypassed the edge middleware");
-            return Box::pin(async move { Ok(problem.into_response()) });
+        let info = match RequestInfo::of(request.extensions()) {
+            Ok(info) => info.clone(),
+            Err(problem) => return Box::pin(async move { Ok(problem.into_response()) }),
         };
         let handling = info.handling();
         let api = self.api.clone();
@@ -103,12 +104,13 @@ where
                 trace_span!(target: "spans", "use case", otel.name = operation)
             };
             let answering = answering.instrument(span);
-            // Unlike other changes, an import stops when its client disconnects.
-            let answer = if read_only || import {
-                let guarded = AssertUnwindSafe(answering).catch_unwind();
-                tokio::time::timeout(limit, guarded).await.map(Result::ok)
+            let answer = if read_only {
+                timeout(limit, AssertUnwindSafe(answering).catch_unwind()).await.map(Result::ok)
             } else {
-                to_its_end(answering, limit).await
+                let info = info.clone();
+                let change = async move { info.thread_request.run(answering).await };
+                // Unlike other changes, an import stops when its client disconnects.
+                if import { timeout(limit, change).await } else { to_its_end(change, limit).await }
             };
             let response = match answer {
                 Ok(Some(Ok(response))) => response,
@@ -134,14 +136,13 @@ impl Drop for InProgress {
     }
 }
 
-/// Runs a change to completion; `None` if it panics. The change continues after a timeout or a disconnect, because it
-/// may have two steps, such as a change to a user and its audit record.
+/// Runs a change to completion. The change continues after a timeout or a disconnect, because it may have two steps,
+/// such as a change to a user and its audit record.
 async fn to_its_end<T: Send + 'static>(
     change: impl Future<Output = T> + Send + 'static,
     limit: Duration,
-) -> Result<Option<T>, Elapsed> {
-    let change = AssertUnwindSafe(change).catch_unwind().map(Result::ok).boxed();
-    tokio::time::timeout(limit, DetachOnDrop(Some(change))).await
+) -> Result<T, Elapsed> {
+    timeout(limit, DetachOnDrop(Some(change.boxed()))).await
 }
 
 /// A future that moves to a spawned task if a timeout or a disconnect drops it before completion.
@@ -277,7 +278,5 @@ mod tests {
         }
         tokio::time::sleep(Duration::from_secs(4)).await;
         assert!(done.load(Ordering::Relaxed), "the change continued after the disconnect");
-        let panics = to_its_end(async { panic!("on purpose") }, Duration::from_secs(1)).await;
-        assert!(panics.expect("in time").is_none());
     }
 }

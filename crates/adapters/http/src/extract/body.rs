@@ -4,6 +4,7 @@
 
 use crate::media_type::is_media_type;
 use crate::problem::{Code, Problem};
+use crate::request_info::RequestInfo;
 use crate::state::Api;
 use crate::strict::{self, Strict};
 use axum::body::BodyDataStream;
@@ -17,6 +18,7 @@ use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT};
 use serde::Deserialize;
 use serde_json::error::Category;
 use std::time::Duration;
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// Maximum size of a body, in bytes.
 pub(crate) const BODY_BYTES_MAX: usize = 2 * 1024 * 1024;
@@ -108,10 +110,12 @@ pub(super) async fn receive(
     }
     // Wait only half of the request timeout for the body. A slow client then learns that nothing was changed, instead
     // of getting `outcome_unknown`.
-    let limit = api.ports.request_timeout / 2;
-    let body = tokio::time::timeout(limit, read(request, limits.bytes)).await.map_err(|_| {
+    let deadline = Instant::now() + api.ports.request_timeout / 2;
+    let info = RequestInfo::of(request.extensions())?.clone();
+    let body = timeout_at(deadline, read(request, limits.bytes)).await.map_err(|_| {
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
     })??;
+    api.parser_threads.enter(body.len(), info.actor.get(), &info.thread_request, deadline).await?;
     no_mark(&body)?;
     if is_nested_deeper(&body, NESTING_MAX + limits.envelope) {
         let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");
@@ -195,7 +199,7 @@ pub(super) async fn drain(chunks: &mut BodyDataStream) {
         }
     };
     // The refusal does not depend on how much was read.
-    let _ = tokio::time::timeout(DRAIN_TIMEOUT, reading).await;
+    let _ = timeout(DRAIN_TIMEOUT, reading).await;
 }
 
 fn too_large(bytes_max: usize) -> Problem {

@@ -18,7 +18,6 @@ use http::header::AUTHORIZATION;
 use http::request::Parts;
 use http::{Extensions, HeaderMap, HeaderName, Uri};
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 
 const API_KEY: HeaderName = HeaderName::from_static("x-api-key");
 
@@ -29,7 +28,7 @@ impl FromRequestParts<Api> for Caller {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Problem> {
-        let info = info(parts)?;
+        let info = RequestInfo::of(&parts.extensions)?;
         let ctx = match identify(api, info, parts).await {
             Ok(ctx) => ctx,
             // The middleware has already applied the rate limit to requests without a credential.
@@ -50,7 +49,7 @@ impl FromRequestParts<Api> for Anonymous {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &Api) -> Result<Self, Problem> {
-        Ok(Self(info(parts)?.anonymous_caller()))
+        Ok(Self(RequestInfo::of(&parts.extensions)?.anonymous_caller()))
     }
 }
 
@@ -105,10 +104,6 @@ fn certificate_key(extensions: &Extensions) -> Option<&KeyRef> {
 async fn user_context(api: &Api, info: &RequestInfo, token: &str) -> Result<RequestContext, Error> {
     let found = api.app.identity()?.sign_in.authenticate(token).await?;
     Ok(found.context(info.id.clone(), info.origin()))
-}
-
-fn info(parts: &Parts) -> Result<&Arc<RequestInfo>, Problem> {
-    parts.extensions.get().ok_or_else(|| Problem::internal("the request bypassed the edge middleware"))
 }
 
 /// Counts a failed authentication towards the anonymous rate limit. A 5xx does not count.

@@ -2,6 +2,7 @@
 
 use super::body::{drain, no_mark, refuse};
 use crate::problem::{Code, Problem};
+use crate::request_info::RequestInfo;
 use crate::state::Api;
 use axum::body::BodyDataStream;
 use axum::extract::{FromRequest, Request};
@@ -9,6 +10,7 @@ use bytes::{Bytes, BytesMut};
 use futures::StreamExt;
 use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT};
 use http::{HeaderMap, HeaderName};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::codec::{AnyDelimiterCodec, Decoder as _};
@@ -34,6 +36,8 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
 /// The lines of a body.
 pub(crate) struct Lines {
+    api: Api,
+    info: Arc<RequestInfo>,
     chunks: BodyDataStream,
     buffer: BytesMut,
     codec: AnyDelimiterCodec,
@@ -64,6 +68,8 @@ impl Lines {
             };
             self.line += 1;
             if !text.iter().all(u8::is_ascii_whitespace) {
+                let (actor, request) = (self.info.actor.get(), &self.info.thread_request);
+                self.api.parser_threads.enter(text.len(), actor, request, self.until).await?;
                 return Ok(Some((self.line, text)));
             }
         }
@@ -138,7 +144,7 @@ fn too_large() -> Problem {
 impl FromRequest<Api> for Lines {
     type Rejection = Problem;
 
-    async fn from_request(request: Request, _: &Api) -> Result<Self, Problem> {
+    async fn from_request(request: Request, api: &Api) -> Result<Self, Problem> {
         let refused = acceptable(request.headers()).err();
         let (parts, body) = request.into_parts();
         let mut chunks = body.into_data_stream();
@@ -147,6 +153,8 @@ impl FromRequest<Api> for Lines {
             return Err(problem);
         }
         Ok(Self {
+            api: api.clone(),
+            info: RequestInfo::of(&parts.extensions)?.clone(),
             chunks,
             buffer: BytesMut::new(),
             codec: AnyDelimiterCodec::new(b"\n".into(), Vec::new()),
