@@ -34,9 +34,8 @@ const WARM_UP: Duration = Duration::from_millis(500);
 const ATTACK_PAUSE: Duration = Duration::from_millis(1500);
 /// Maximum ratio of the neighbour's p99 during an attack to its p99 without one.
 const SLOWER_MAX: f64 = 10.0;
-/// With `--short`, a p99 below this limit is accepted. CI attacks a development build on two shared cores, where large
-/// writes cause a p99 of up to 450 ms on a slow machine.
-const P99_SHORT_MIN: Duration = Duration::from_millis(600);
+/// With `--short`, a p99 below this limit is accepted: everything shares the two cores of a CI machine.
+const P99_SHORT_MIN: Duration = Duration::from_millis(150);
 /// Maximum additional memory of a node during an attack, in MiB.
 const MEMORY_MIB_MAX: u64 = 512;
 

@@ -146,10 +146,7 @@ pub async fn check(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<Stri
             return Vec::new();
         }
     }
-    // A node parses a document on the request's thread. The short run attacks a development build, which needs hundreds
-    // of milliseconds to parse the full document on a slow machine.
-    let count = if bed.short { VALUES / 4 } else { VALUES };
-    let values: Vec<String> = (0..count).map(|at| (at % 1000).to_string()).collect();
+    let values: Vec<String> = (0..VALUES).map(|at| (at % 1000).to_string()).collect();
     let values = values.join(",");
     // Three in four requests send the object, and the fourth sends the bare array.
     let documents = [format!("{{\"items\":[{values}]}}"), format!("[{values}]")];
