@@ -125,7 +125,7 @@ impl Upstream for Network {
                 }
                 ready.pop_front().map(|event| (Ok(event), (cluster, ready)))
             };
-            Ok(stream::unfold((cluster, first), next).boxed())
+            Ok(Box::new(stream::unfold((cluster, first), next).boxed()) as Events)
         }
         .boxed()
     }

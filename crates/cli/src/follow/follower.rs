@@ -5,25 +5,44 @@ use crate::exit;
 use crate::failure::Failure;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::BoxFuture;
-use futures_util::stream::BoxStream;
-use futures_util::{FutureExt as _, StreamExt as _};
-use guardian_client::{EnvironmentClient, Error, Selection, WatchUpdate};
+use futures_util::{FutureExt as _, Stream, StreamExt as _};
+use guardian_client::{EnvironmentClient, Error, Selection, Watch, WatchUpdate};
 use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
+use tokio::time::error::Elapsed;
 use tokio::time::{Instant, sleep, timeout};
 
 /// Shortest pause before a failed watch is retried. Even a refused watch is retried, because the credential may have
 /// been replaced in the meantime.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// Timeout for each event of the initial snapshot. It is needed because the client's watch never gives up on an
+/// Timeout for the next bytes of the initial snapshot. It is needed because the client's watch never gives up on an
 /// unreachable cluster.
 const FIRST_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The events of a watch.
-pub type Events = BoxStream<'static, Result<WatchUpdate, Error>>;
+pub type Events = Box<dyn UpdateStream>;
+
+/// A watch, or a fake in tests.
+pub trait UpdateStream: Stream<Item = Result<WatchUpdate, Error>> + Send + Unpin {
+    /// See [`Watch::idle_time`].
+    fn idle_time(&self) -> Option<Duration>;
+}
+
+impl UpdateStream for Watch {
+    fn idle_time(&self) -> Option<Duration> {
+        Watch::idle_time(self)
+    }
+}
+
+#[cfg(test)]
+impl UpdateStream for futures_util::stream::BoxStream<'static, Result<WatchUpdate, Error>> {
+    fn idle_time(&self) -> Option<Duration> {
+        None
+    }
+}
 
 /// The source of events: a Guardian cluster, or a fake in tests.
 pub trait Upstream: Send + Sync {
@@ -34,7 +53,7 @@ pub trait Upstream: Send + Sync {
 impl Upstream for (EnvironmentClient, Selection) {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
         let (environment, selection) = self;
-        async { Ok(environment.watch(selection.clone()).await?.boxed()) }.boxed()
+        async { Ok(Box::new(environment.watch(selection.clone()).await?) as Events) }.boxed()
     }
 }
 
@@ -113,7 +132,7 @@ impl<U: Upstream> Follower<U> {
         let (mut changes, mut whole) = (Vec::new(), true);
         loop {
             let limit = if whole { FIRST_STATE_TIMEOUT } else { Duration::MAX };
-            let Ok(event) = timeout(limit, events.next()).await else {
+            let Ok(event) = next_update(&mut events, limit).await else {
                 let seconds = limit.as_secs();
                 return Failure::new(
                     exit::UNAVAILABLE,
@@ -170,17 +189,35 @@ impl<U: Upstream> Follower<U> {
     }
 }
 
+/// The next item of a watch. Fails if neither an item nor bytes arrive for `limit`. Bytes of a connection that has
+/// failed since do not count, so a node that breaks every connection cannot extend the wait.
+async fn next_update(
+    events: &mut Events,
+    limit: Duration,
+) -> Result<Option<Result<WatchUpdate, Error>>, Elapsed> {
+    let mut left = limit;
+    loop {
+        let update = timeout(left, events.next()).await;
+        left = limit.saturating_sub(events.idle_time().unwrap_or(limit));
+        if update.is_ok() || left.is_zero() {
+            return update;
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use futures_util::stream;
+    use std::pin::Pin;
+    use std::task::{Context, Poll};
 
     /// A cluster that disappears after it has opened a watch.
     struct LostCluster;
 
     impl Upstream for LostCluster {
         fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
-            async { Ok(stream::pending().boxed()) }.boxed()
+            async { Ok(Box::new(stream::pending::<Result<WatchUpdate, Error>>().boxed()) as Events) }.boxed()
         }
     }
 
@@ -197,5 +234,32 @@ mod tests {
             }
         };
         assert_eq!(status, Some(exit::UNAVAILABLE));
+    }
+
+    /// A watch that receives bytes until this time, but never a complete event.
+    struct SlowWatch(Instant);
+
+    impl Stream for SlowWatch {
+        type Item = Result<WatchUpdate, Error>;
+
+        fn poll_next(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+            Poll::Pending
+        }
+    }
+
+    impl UpdateStream for SlowWatch {
+        fn idle_time(&self) -> Option<Duration> {
+            Some(Instant::now().saturating_duration_since(self.0))
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_timeout_of_the_first_state_begins_at_the_last_byte() {
+        let (replica, _seen) = watch::channel(Replica::default());
+        let follower = Follower { upstream: LostCluster, protected: Vec::new(), replica };
+        let (began, receiving) = (Instant::now(), Duration::from_secs(100));
+        let failure = follower.follow(Box::new(SlowWatch(began + receiving))).await;
+        assert_eq!(failure.status, exit::UNAVAILABLE);
+        assert_eq!(began.elapsed().as_secs(), (receiving + FIRST_STATE_TIMEOUT).as_secs());
     }
 }

@@ -11,10 +11,12 @@ use connection::WatchConnection;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt as _};
 use guardian_api::WatchPut;
+use silence::LastArrival;
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 pub use origin::ConfigOrigin;
 
@@ -82,12 +84,18 @@ pub struct ConfigDeletion {
 ///   at the next node. If the server no longer has all the missed changes, the watch compares the old state with the
 ///   new one: changed configs are delivered as [`WatchUpdate::Put`] with their newest document, and missing ones as
 ///   [`WatchUpdate::Deleted`].
+/// - A connection counts as failed if no bytes arrive for 30 to 75 s, depending on the heartbeat of the server. One
+///   event may take longer.
 /// - An error ends the stream, for example when the API key was revoked or the project deleted.
-pub struct Watch(BoxStream<'static, Result<WatchUpdate, Error>>);
+pub struct Watch {
+    events: BoxStream<'static, Result<WatchUpdate, Error>>,
+    arrival: LastArrival,
+}
 
 impl Watch {
     pub(crate) async fn start(call: Call) -> Result<Self, Error> {
-        let mut connection = WatchConnection::new(call);
+        let arrival = LastArrival::default();
+        let mut connection = WatchConnection::new(call, arrival.clone());
         connection.connect().await?;
         let events = stream::unfold(Some(connection), async |connection| {
             let mut connection = connection?;
@@ -96,7 +104,13 @@ impl Watch {
                 Err(error) => Some((Err(error), None)),
             }
         });
-        Ok(Self(events.boxed()))
+        Ok(Self { events: events.boxed(), arrival })
+    }
+
+    /// The time since the watch last read bytes; `None` if it is disconnected, or if its connection has received
+    /// nothing yet. The watch reads only while it is polled. Use this to tell a slow event from a silent node.
+    pub fn idle_time(&self) -> Option<Duration> {
+        self.arrival.elapsed()
     }
 }
 
@@ -104,7 +118,7 @@ impl Stream for Watch {
     type Item = Result<WatchUpdate, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.0.poll_next_unpin(context)
+        self.events.poll_next_unpin(context)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The idle timeout after which the connection of a watch counts as broken.
 
 use std::mem;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -29,7 +30,7 @@ impl Silence {
         Self { began: Instant::now(), interval: SILENCE_MAX }
     }
 
-    /// The time to wait for the next event.
+    /// The time to wait for the next bytes.
     pub(super) fn limit(&self) -> Duration {
         (self.interval * 2 + DELAY_MAX).clamp(SILENCE_MIN, SILENCE_MAX)
     }
@@ -40,6 +41,22 @@ impl Silence {
         if is_bookmark {
             self.interval = silence;
         }
+    }
+}
+
+/// When the open connection of a watch last received bytes. Clones share the value.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LastArrival(Arc<Mutex<Option<Instant>>>);
+
+impl LastArrival {
+    pub(super) fn set(&self, at: Option<Instant>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = at;
+    }
+
+    /// `None` if no connection is open, or if the connection has received nothing yet.
+    pub(super) fn elapsed(&self) -> Option<Duration> {
+        let at = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        at.map(|at| at.elapsed())
     }
 }
 
