@@ -1,5 +1,5 @@
 //! Sends a snapshot in checksummed chunks, as fast as the receiver accepts them. There is no time limit for
-//! the whole transfer, only for a stall.
+//! the whole transfer, only for a stall. The wait for the final response grows with the size of the snapshot.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -31,8 +31,19 @@ const DELTAS_VERSION: u32 = 2;
 const READ_AHEAD_CHUNKS: usize = 2;
 /// Pause after a snapshot did not fit on a disk. Without this pause, openraft would retry after 0.2 s.
 const FULL_PAUSE: Duration = Duration::from_secs(5);
+/// The lowest supported rate at which a receiver verifies and installs a snapshot, in bytes per millisecond (1 MB/s).
+const INSTALL_BYTES_PER_MS_MIN: u64 = 1000;
 
-/// Sends a snapshot and returns the receiver's vote; `None` if the transfer stalled for longer than `stall`.
+/// How much of a snapshot was sent.
+#[derive(Debug, Default)]
+struct SendProgress {
+    frames: AtomicU64,
+    /// The length of the snapshot, in bytes; 0 until the last frame is sent.
+    complete_bytes: AtomicU64,
+}
+
+/// Sends a snapshot and returns the receiver's vote; `None` if the transfer stalled for longer than `stall`, or if the
+/// receiver did not install the snapshot in time.
 pub(super) async fn send(
     mut client: PeerConnection,
     vote: Vote,
@@ -60,7 +71,7 @@ pub(super) async fn send(
             return Err(StreamingError::Unreachable(Unreachable::new(&cause)));
         }
     };
-    let sent = AtomicU64::new(0);
+    let sent = SendProgress::default();
     let (frames, outgoing) = mpsc::channel(READ_AHEAD_CHUNKS);
     let feeding = feed(file, head, frames, &sent);
     let calling = client.install_snapshot(ReceiverStream::new(outgoing));
@@ -112,15 +123,18 @@ async fn prepare_retry(refusal: &Status, path: PathBuf) {
     }
 }
 
-/// Returns when the transfer has made no progress for `stall`.
-async fn stalled(sent: &AtomicU64, stall: Duration) {
+/// Returns when the transfer has made no progress for `stall`. After the last frame, also waits for the receiver to
+/// verify and install the snapshot. A receiver discards the snapshot if the call ends during the verification.
+async fn stalled(sent: &SendProgress, stall: Duration) {
     loop {
-        let before = sent.load(Ordering::Relaxed);
+        let before = sent.frames.load(Ordering::Relaxed);
         tokio::time::sleep(stall).await;
-        if sent.load(Ordering::Relaxed) == before {
-            return;
+        if sent.frames.load(Ordering::Relaxed) == before {
+            break;
         }
     }
+    let bytes = sent.complete_bytes.load(Ordering::Relaxed);
+    tokio::time::sleep(Duration::from_millis(bytes / INSTALL_BYTES_PER_MS_MIN)).await;
 }
 
 /// Sends the whole snapshot to the channel. A closed channel is not an error here, because the gRPC call reports the
@@ -129,17 +143,21 @@ async fn feed(
     mut file: File,
     head: Head,
     frames: mpsc::Sender<SnapshotFrame>,
-    sent: &AtomicU64,
+    sent: &SendProgress,
 ) -> io::Result<()> {
     let mut total = 0;
     let mut frame = Frame::Head(head);
     loop {
         let last = matches!(frame, Frame::Tail(_));
         let next = SnapshotFrame { frame: Some(frame) };
-        if frames.send(next).await.is_err() || last {
+        if frames.send(next).await.is_err() {
             return Ok(());
         }
-        sent.fetch_add(1, Ordering::Relaxed);
+        if last {
+            sent.complete_bytes.store(total, Ordering::Relaxed);
+            return Ok(());
+        }
+        sent.frames.fetch_add(1, Ordering::Relaxed);
         let data;
         (file, data) = disk::blocking(move || read_chunk(file)).await?;
         total += data.len() as u64;
@@ -172,5 +190,31 @@ mod tests {
         assert!(path.exists(), "the file is sound");
         prepare_retry(&Status::data_loss("the digest does not match"), path.clone()).await;
         assert!(!path.exists());
+    }
+
+    /// Feeds a snapshot of 3 MB to a receiver that takes at most `taken_max` frames and never responds. Returns the
+    /// seconds until the sender gives up, with a stall limit of 10 s.
+    async fn seconds_until_timeout(taken_max: usize) -> u64 {
+        let file = tempfile::tempfile().expect("a file");
+        file.set_len(3_000_000).expect("a length");
+        let sent = SendProgress::default();
+        let (frames, mut outgoing) = mpsc::channel(1);
+        let receiving = async move {
+            let mut taken = 0;
+            while taken < taken_max && outgoing.recv().await.is_some() {
+                taken += 1;
+            }
+        };
+        let (fed, ()) = futures::future::join(feed(file, Head::default(), frames, &sent), receiving).await;
+        fed.expect("a readable file");
+        let began = Instant::now();
+        stalled(&sent, Duration::from_secs(10)).await;
+        began.elapsed().as_secs()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_wait_for_the_installation_grows_with_the_size() {
+        assert_eq!(seconds_until_timeout(usize::MAX).await, 13);
+        assert_eq!(seconds_until_timeout(1).await, 10, "an incomplete transfer gets no extra time");
     }
 }

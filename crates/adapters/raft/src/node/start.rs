@@ -29,7 +29,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Time limit for sending and installing a snapshot, in milliseconds.
+/// Time limit for a stall of a snapshot transfer, in milliseconds. openraft passes on three quarters of it. The
+/// installation gets extra time for the size of the snapshot.
 const SNAPSHOT_TIMEOUT_MS: u64 = 600_000;
 /// The name of the log folder in the data folder.
 pub(super) const LOG_FOLDER: &str = "log";
