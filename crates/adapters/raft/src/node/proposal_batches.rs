@@ -94,6 +94,8 @@ impl ProposalBatches {
             if timeout(DELAY_MAX, &mut proposing).await.is_err() {
                 tokio::spawn(proposing);
             }
+            // Let requests that have already arrived join the next batch.
+            tokio::task::yield_now().await;
         }
     }
 
