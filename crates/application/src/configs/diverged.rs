@@ -7,13 +7,11 @@ use crate::document::DocumentFault;
 use crate::history::{self, as_of};
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, Error, Moment, RequestContext, yield_now};
+use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::{
     BindingChange, Config, ConfigId, ConfigRevision, EnvironmentId, Permission, Precondition, Resource,
     Revision,
 };
-
-/// Maximum total size of the documents in one rollback, in bytes. The same as for a transaction.
-const DIVERGED_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// A config that differs from the earlier revision.
 #[derive(Clone, Debug)]
@@ -76,8 +74,8 @@ impl Configs {
             if diverged.len() > max {
                 return Err(Error::TooManyChanges { at_least: diverged.len(), max });
             }
-            if bytes > DIVERGED_BYTES_MAX {
-                let (field, bytes_max) = ("rollback", DIVERGED_BYTES_MAX);
+            if bytes > COMMAND_CONTENT_BYTES_MAX {
+                let (field, bytes_max) = ("rollback", COMMAND_CONTENT_BYTES_MAX);
                 return Err(DocumentFault::TooLarge { field, bytes, bytes_max }.into());
             }
         }
