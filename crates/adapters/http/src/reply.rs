@@ -20,6 +20,8 @@ const DRY_RUN: HeaderName = HeaderName::from_static("guardian-dry-run");
 const CONSISTENCY: HeaderName = HeaderName::from_static("guardian-consistency");
 const STALE_FOR_MS: HeaderName = HeaderName::from_static("guardian-stale-for-ms");
 const JSON: HeaderValue = HeaderValue::from_static("application/json");
+/// The number of headers of a typical response, including those that the middleware adds.
+const HEADERS_EXPECTED: usize = 20;
 
 /// A response under construction.
 pub(crate) struct Reply(Response);
@@ -89,6 +91,7 @@ impl Reply {
     pub(crate) fn empty(status: StatusCode) -> Self {
         let mut response = Response::new(Body::empty());
         *response.status_mut() = status;
+        response.headers_mut().reserve(HEADERS_EXPECTED);
         Self(response)
     }
 

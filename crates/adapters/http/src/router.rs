@@ -49,9 +49,8 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
         .method_not_allowed_fallback(async || {
             Problem::new(Code::MethodNotAllowed, "the Allow header lists the methods of this path")
         })
-        .layer(GuardLayer(api.clone()))
-        .layer(option_layer(cors))
-        .layer(EdgeLayer(api.clone()))
+        // From the outermost to the innermost. Each call of `layer` would add allocations to every request.
+        .layer((EdgeLayer(api.clone()), option_layer(cors), GuardLayer(api.clone())))
         .with_state(api)
 }
 
