@@ -118,14 +118,15 @@ impl ConnectionServer {
     }
 }
 
-/// The stream for requests: the socket itself, or TLS over it once the handshake is complete.
+/// The stream for requests: the socket itself, or TLS over it once the handshake is complete. The state of
+/// TLS is boxed, because the future of every connection would otherwise reserve space for it several times.
 async fn secured(
     tls: Option<ClientTls>,
     tcp: TcpStream,
-) -> io::Result<(Either<TcpStream, TlsStream<TcpStream>>, Option<TlsConnection>)> {
+) -> io::Result<(Either<TcpStream, Box<TlsStream<TcpStream>>>, Option<TlsConnection>)> {
     let Some(tls) = tls else { return Ok((Either::Left(tcp), None)) };
-    let (stream, key) = tokio::time::timeout(HEADER_READ_TIMEOUT, tls.accept(tcp)).await??;
-    Ok((Either::Right(stream), Some(TlsConnection { key })))
+    let (stream, key) = tokio::time::timeout(HEADER_READ_TIMEOUT, Box::pin(tls.accept(tcp))).await??;
+    Ok((Either::Right(Box::new(stream)), Some(TlsConnection { key })))
 }
 
 /// The service of a connection; it tracks the responses.
