@@ -6,7 +6,7 @@ use crate::media_type::is_media_type;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::state::Api;
-use crate::strict::{self, Strict};
+use crate::strict::Strict;
 use axum::body::BodyDataStream;
 use axum::extract::{FromRequest, Request};
 use bytes::{Bytes, BytesMut};
@@ -49,32 +49,36 @@ impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
 
     /// Parses the body as `T`, which may borrow from it.
     pub(crate) fn parse<'a, T: Deserialize<'a>>(&'a self) -> Result<T, Problem> {
-        strict::from_slice(&self.0).map_err(|error| self.refused::<T>(&error))
-    }
-
-    /// Parses again to locate the error; only for refused bodies.
-    fn refused<'a, T: Deserialize<'a>>(&'a self, error: &serde_json::Error) -> Problem {
-        let message = error.to_string();
-        if error.classify() != Category::Data || message.starts_with("duplicate field") {
-            return Problem::new(Code::InvalidJson, message)
-                .with("line", error.line())
-                .with("column", error.column());
-        }
         let mut deserializer = serde_json::Deserializer::from_slice(&self.0);
-        let field = match serde_path_to_error::deserialize::<_, T>(Strict::new(&mut deserializer)) {
-            Err(located) => located.path().to_string(),
-            Ok(_) => ".".to_owned(),
-        };
-        if let Some(rest) = message.strip_prefix("unknown field `") {
-            let name: String = rest.split('`').next().unwrap_or_default().chars().take(64).collect();
-            return Problem::new(Code::UnknownField, message).with("field", name);
-        }
-        if let Some(rest) = message.strip_prefix("missing field `") {
-            let name = rest.split('`').next().unwrap_or_default().to_owned();
-            return Problem::new(Code::InvalidBody, message).with("field", name);
-        }
-        Problem::new(Code::InvalidBody, message).with("field", field)
+        let value = serde_path_to_error::deserialize(Strict::new(&mut deserializer))
+            .map_err(|error| refused(&error))?;
+        deserializer.end().map_err(|error| invalid_json(&error))?;
+        Ok(value)
     }
+}
+
+/// The refusal of a body that cannot be parsed. It names the field or the position of the error.
+fn refused(located: &serde_path_to_error::Error<serde_json::Error>) -> Problem {
+    let error = located.inner();
+    let message = error.to_string();
+    if error.classify() != Category::Data || message.starts_with("duplicate field") {
+        return invalid_json(error);
+    }
+    if let Some(rest) = message.strip_prefix("unknown field `") {
+        let name: String = rest.split('`').next().unwrap_or_default().chars().take(64).collect();
+        return Problem::new(Code::UnknownField, message).with("field", name);
+    }
+    if let Some(rest) = message.strip_prefix("missing field `") {
+        let name = rest.split('`').next().unwrap_or_default().to_owned();
+        return Problem::new(Code::InvalidBody, message).with("field", name);
+    }
+    Problem::new(Code::InvalidBody, message).with("field", located.path().to_string())
+}
+
+fn invalid_json(error: &serde_json::Error) -> Problem {
+    Problem::new(Code::InvalidJson, error.to_string())
+        .with("line", error.line())
+        .with("column", error.column())
 }
 
 impl<const BYTES: usize, const ENVELOPE: usize> FromRequest<Api> for BoundedBody<BYTES, ENVELOPE> {
