@@ -7,6 +7,7 @@ mod client_library;
 mod completion;
 mod configs;
 mod dev_cluster;
+mod dev_file;
 mod documentation;
 mod folder;
 mod languages;

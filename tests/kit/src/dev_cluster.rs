@@ -1,6 +1,7 @@
 //! A cluster that `guardian dev` runs, as on the machine of a developer.
 
 use crate::{RunFolder, free_ports, guardian, leaks, spawner, wait};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -19,6 +20,7 @@ const NODES: usize = 3;
 pub struct DevCluster {
     folder: RunFolder,
     record: Value,
+    process: Child,
 }
 
 impl DevCluster {
@@ -42,7 +44,7 @@ impl DevCluster {
             });
             if let Some(record) = ready.await {
                 leaks::secrets_below(folder.path());
-                return Self { folder, record };
+                return Self { folder, record, process: child };
             }
             let log = fs::read_to_string(folder.path().join("dev.log")).unwrap_or_default();
             assert!(log.contains("in use"), "guardian dev has ended: {log}");
@@ -50,14 +52,17 @@ impl DevCluster {
         panic!("no free ports in {ATTEMPTS_MAX} attempts");
     }
 
+    /// Stops the cluster with SIGTERM, and waits until `guardian dev` has exited. The data folder stays.
+    pub async fn stop(&mut self) {
+        kill_process(Pid::from_child(&self.process), Signal::TERM).expect("guardian dev can be signalled");
+        let exited = async || self.process.try_wait().expect("the status of the process is readable");
+        let status = wait::until("guardian dev exits", READY_WITHIN, exited).await;
+        assert!(status.success(), "guardian dev: {status}");
+    }
+
     /// The data folder.
     pub fn dir(&self) -> PathBuf {
         self.folder.path().join("dev")
-    }
-
-    /// The output of the cluster.
-    pub fn printed(&self) -> String {
-        fs::read_to_string(self.folder.path().join("dev.log")).expect("the output is in a file")
     }
 
     /// The content of `dev.json`.

@@ -65,7 +65,7 @@ pub(super) fn write(folder: &DevFolder, pids: &Pids) -> anyhow::Result<()> {
     private_file::replace(&folder.dir.join(FILE), &text).context("dev.json cannot be written")
 }
 
-/// Removes the `dev.json` of an earlier run.
+/// Removes `dev.json`, if it exists.
 pub(super) fn remove(dir: &Path) -> io::Result<()> {
     match std::fs::remove_file(dir.join(FILE)) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),

@@ -73,8 +73,9 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
         }
     }
     terminal::print("Stopping all nodes…");
+    let removed = dev_file::remove(&folder.dir);
     nodes.stop().await;
-    dev_file::remove(&folder.dir)?;
+    removed?;
     terminal::print(format_args!(
         "Stopped. The data stays in {dir}. To continue, run: guardian dev --data-dir {dir}",
         dir = folder.dir.display()
@@ -96,7 +97,7 @@ fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
         .context("the context cannot be stored")
 }
 
-/// Waits for every node, creates the first project, writes `dev.json` and composes the banner.
+/// Waits for every node, creates the first project, and writes the context and `dev.json`. Returns the banner.
 async fn make_ready(folder: &DevFolder, pids: &Pids) -> anyhow::Result<String> {
     let client = AdminClient::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {
@@ -108,7 +109,9 @@ async fn make_ready(folder: &DevFolder, pids: &Pids) -> anyhow::Result<String> {
         client.ensure_admin(url, admin).await?;
     }
     let leader = client.leader_id(url).await?;
-    dev_file::write(folder, pids)?;
     store_context(folder)?;
-    banner::text(folder, pids, &leader)
+    let banner = banner::text(folder, pids, &leader)?;
+    // This must be the last step: programs use the cluster and its files as soon as `dev.json` exists.
+    dev_file::write(folder, pids)?;
+    Ok(banner)
 }
