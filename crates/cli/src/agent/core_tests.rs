@@ -1,4 +1,4 @@
-//! Simulates a day of idle time and faults.
+//! Tests of the agent in simulated time: a day of faults, and the timing of reloads.
 
 use super::super::settings::{ReloadSettings, TargetSettings};
 use super::super::target::Kind;
@@ -12,9 +12,11 @@ use guardian_client::{ConfigDeletion, ConfigOrigin, Error, WatchUpdate};
 use rustix::process::{Pid, Signal};
 use std::collections::VecDeque;
 use std::fs;
+use std::future::ready;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::result::Result;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use tokio::time::sleep;
 
@@ -23,6 +25,8 @@ const HEARTBEAT: Duration = Duration::from_secs(30);
 /// The time within which the agent recovers from any fault.
 const RECOVERY: Duration = Duration::from_mins(2);
 const HOUR: Duration = Duration::from_hours(1);
+/// The files of [`Application`].
+const FILES: [&str; 2] = ["unchecked.json", "checked.json"];
 
 /// A fault that lasts half an hour.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -152,20 +156,24 @@ impl Processes for Commands {
     }
 }
 
-fn plan(folder: &Path) -> Plan {
+/// A file with the config `web`. All such files have the same reload.
+fn target(folder: &Path, path: &str, check: &[&str]) -> Arc<Target> {
     let command = vec!["reload".to_owned()];
     let reload =
         ReloadSettings { signal: None, pid_file: None, command, timeout_ms: None, debounce_ms: None };
     let settings = TargetSettings {
-        path: PathBuf::from("web.json"),
+        path: PathBuf::from(path),
         key: Some("web".to_owned()),
-        check: vec!["check".to_owned(), "{path}".to_owned()],
+        check: check.iter().map(ToString::to_string).collect(),
         reload: Some(reload),
         ..TargetSettings::default()
     };
-    let target = Target::new(Kind::File, settings, folder).expect("valid settings");
+    Arc::new(Target::new(Kind::File, settings, folder).expect("valid settings"))
+}
+
+fn plan(folder: &Path) -> Plan {
     let (project, environment) = ("p".to_owned(), "e".to_owned());
-    let targets = vec![Arc::new(target)];
+    let targets = vec![target(folder, "web.json", &["check", "{path}"])];
     Plan { project, environment, targets, served: Vec::new(), allow_empty: false, max_stale: None }
 }
 
@@ -211,4 +219,51 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     let counts = [&*opened, &commands.checks, &commands.reloads].map(|count| count.load(Ordering::Relaxed));
     assert!(counts[0] < 24 * 40 && counts[1] < 24 * 10 && counts[2] < 24 * 2, "{counts:?}");
     core.close().await;
+}
+
+/// Checks that take 3 s, and reloads that record the two files of the application.
+struct Application {
+    folder: PathBuf,
+    reloads_fail: bool,
+    loaded: Mutex<Vec<[String; 2]>>,
+}
+
+impl Processes for Application {
+    fn run(&self, command: CommandLine) -> BoxFuture<'static, Result<(), String>> {
+        if command.words[0] == "check" {
+            return sleep(Duration::from_secs(3)).map(Ok).boxed();
+        }
+        let files = FILES.map(|name| fs::read_to_string(self.folder.join(name)).unwrap_or_default());
+        self.loaded.lock().expect("no panic").push(files);
+        ready(if self.reloads_fail { Err("it failed".to_owned()) } else { Ok(()) }).boxed()
+    }
+
+    fn signal(&self, _: Pid, _: Signal) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
+    for reloads_fail in [false, true] {
+        let home = tempfile::tempdir().expect("a folder");
+        let folder = Arc::new(StateFolder::open(&home.path().join("state")).expect("it is new"));
+        let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
+        let application =
+            Arc::new(Application { folder: home.path().to_owned(), reloads_fail, loaded: Mutex::default() });
+        let processes: Arc<dyn Processes> = application.clone();
+        let targets =
+            vec![target(home.path(), FILES[0], &[]), target(home.path(), FILES[1], &["check", "{path}"])];
+        let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: Arc::default() });
+        let core = RunningAgent::start(&Plan { targets, ..plan(home.path()) }, &folder, &processes, upstream)
+            .expect("it starts");
+        // The first reload is at 3 s. The next revision arrives during the debounce, or before the retry.
+        sleep(Duration::from_millis(3100)).await;
+        cluster.send_modify(|cluster| cluster.revision = 2);
+        sleep(RECOVERY).await;
+        core.close().await;
+        let mut loaded = application.loaded.lock().expect("no panic").clone();
+        loaded.dedup();
+        assert_eq!(loaded, [["1\n", "1\n"], ["2\n", "2\n"]], "reloads fail: {reloads_fail}");
+    }
 }

@@ -147,11 +147,12 @@ impl Reloader {
         let mut earliest = Instant::now();
         loop {
             self.changed.notified().await;
-            // Targets that miss this timeout trigger a separate reload later.
-            let _ = timeout(TOGETHER_MAX, all_handled(board, targets)).await;
-            sleep_until(earliest).await;
             let mut pause = RETRY_MIN;
             while self.is_due() {
+                sleep_until(earliest).await;
+                // This must be the last wait, because a new revision may arrive during any other. Targets that miss
+                // the timeout trigger a separate reload later.
+                let _ = timeout(TOGETHER_MAX, all_handled(board, targets)).await;
                 let made = self.progress().made;
                 let done = self.reload.perform(processes).await;
                 board.reloaded(&indices, done.as_ref().err());
