@@ -49,3 +49,21 @@ async fn a_full_disk_leaves_the_old_content() {
     machine.shell.run(&["set", "web", "2"]).ok();
     machine.has("web.json", "2\n").await;
 }
+
+#[tokio::test]
+async fn an_agent_is_not_ready_until_a_lost_file_is_restored() {
+    let mut machine = Machine::new("[[file]]\nkey = \"web\"\npath = \"out/web.json\"\n").await;
+    machine.shell.run(&["set", "web", "4711"]).ok();
+    machine.start();
+    machine.has_copy("4711").await;
+    machine.kill();
+    // A file in place of the folder makes the restore fail.
+    std::fs::remove_dir_all(machine.shell.path("out")).expect("the folder exists");
+    let obstacle = machine.shell.write("out", "");
+    machine.start();
+    machine.is_in("out/web.json", "rejected", "").await;
+    assert_eq!(machine.get("/readyz").await.expect("an answer").0, 503);
+    std::fs::remove_file(obstacle).expect("the file exists");
+    machine.is_in("out/web.json", "applied", "").await;
+    assert_eq!(machine.get("/readyz").await.expect("an answer").0, 200);
+}

@@ -61,6 +61,8 @@ pub struct Entry {
     pub status: TargetStatus,
     /// The configs from which the content was made.
     pub applied: Option<Arc<ConfigsByKey>>,
+    /// Whether the content is on disk. After a restart, `applied` is known before a missing file is restored.
+    pub is_written: bool,
     /// The last `Replica::generation` (a change counter) that the target has processed.
     pub handled: u64,
     /// The reason why the application could not be reloaded.
@@ -89,7 +91,7 @@ impl Board {
         let entry = |(path, applied)| {
             let state = TargetState::Pending;
             let status = TargetStatus { path, state, revision: 0, version: None, reason: None, at: now() };
-            Entry { status, applied, handled: 0, reload_failure: None }
+            Entry { status, applied, is_written: false, handled: 0, reload_failure: None }
         };
         Self(watch::Sender::new(targets.map(entry).collect()))
     }
@@ -106,13 +108,18 @@ impl Board {
             entry.handled = handled;
             if let Some((revision, version, configs)) = applied {
                 (entry.status.revision, entry.status.version) = (revision, version);
-                entry.applied = Some(configs);
+                (entry.applied, entry.is_written) = (Some(configs), true);
             }
             if let (TargetState::Applied, Some(failure)) = (state, &entry.reload_failure) {
                 (state, reason) = (TargetState::ReloadFailed, Some(failure.clone()));
             }
             (entry.status.state, entry.status.reason) = (state, reason);
         });
+    }
+
+    /// Records that the content from the previous run is on disk.
+    pub fn restored(&self, target: usize) {
+        self.0.send_modify(|entries| entries[target].is_written = true);
     }
 
     /// Stores the result of a reload of the application that uses these targets.

@@ -65,7 +65,9 @@ impl Keeper {
     /// content is not used here, because it might fail the check and leave the application without a file.
     async fn restore(&mut self) {
         let Some(good) = self.applied.clone() else { return };
-        if !self.target.path.exists() && self.write(&good, false).await.is_err() {
+        if self.target.path.exists() || self.write(&good, false).await.is_ok() {
+            self.board.restored(self.index);
+        } else {
             self.applied = None;
         }
     }

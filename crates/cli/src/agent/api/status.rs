@@ -84,7 +84,7 @@ pub fn ready(source: &Source) -> Result<AgentResponse, Refusal> {
     let unknown = unknown.map(|(name, _)| format!("the environment {name} is not known yet"));
     let entries = source.board.subscribe();
     let entries = entries.borrow();
-    let unwritten = entries.iter().find(|entry| entry.applied.is_none()).map(|entry| {
+    let unwritten = entries.iter().find(|entry| !entry.is_written).map(|entry| {
         let reason = entry.status.reason.as_deref().unwrap_or("it is not written yet");
         format!("{}: {reason}", entry.status.path)
     });
