@@ -165,6 +165,24 @@ async fn a_watch_with_a_state_folder_repeats_and_misses_nothing() {
 }
 
 #[tokio::test]
+async fn a_watch_of_changes_omits_the_current_state() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "old", "1"]).ok();
+    let child = spawn(&shell, &["watch", "--changes", "--", "sh", "-c", "echo $GUARDIAN_KEY >> seen"]);
+    // The watch does not report that it has started, so write until it sees a change.
+    let mut value = 0;
+    let seen = until("the watch sees a change", SOON, async || {
+        value += 1;
+        shell.run(&["set", "new", &value.to_string()]).ok();
+        fs::read_to_string(shell.path("seen")).ok().filter(|seen| seen.contains("new"))
+    })
+    .await;
+    signal(&child, "TERM");
+    end(child);
+    assert!(!seen.contains("old"), "{seen}");
+}
+
+#[tokio::test]
 async fn an_orphan_of_the_command_does_not_become_a_zombie() {
     let shell = Shell::new().await;
     shell.run(&["set", "web", "1"]).ok();
