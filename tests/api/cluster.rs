@@ -13,7 +13,13 @@ async fn every_node_shows_the_same_cluster() {
     let mut ids = BTreeSet::new();
     let mut views = Vec::new();
     for client in everywhere().await {
-        let answer = client.get("/api/v1/cluster").send().await.is(200);
+        // A busy member may miss the deadline of a probe.
+        let answer = until("all members are reachable", Duration::from_secs(20), async || {
+            let answer = client.get("/api/v1/cluster").send().await.is(200);
+            let all = answer.json()["members"].as_array()?.iter().all(|one| one["reachable"] == true);
+            all.then_some(answer)
+        })
+        .await;
         let view = answer.json();
         assert_eq!(view["revision"], answer.revision());
         assert_eq!(view["audit_head"].as_str().map(str::len), Some(64));
@@ -28,7 +34,7 @@ async fn every_node_shows_the_same_cluster() {
         let shown: BTreeSet<_> =
             members.iter().map(|one| one["id"].as_str().expect("an id").to_owned()).collect();
         assert_eq!(shown, ids);
-        assert!(members.iter().all(|one| one["voter"] == true && one["reachable"] == true), "{view}");
+        assert!(members.iter().all(|one| one["voter"] == true), "{view}");
         let urls: BTreeSet<_> = members.iter().map(|one| one["api_url"].as_str().expect("a URL")).collect();
         assert_eq!(urls, (0..3).map(|at| cluster.node(at).url()).collect());
         let leaders: Vec<_> = members.iter().filter(|one| one["role"] == "leader").collect();

@@ -324,7 +324,10 @@ async fn an_aborted_import_can_be_repeated() {
     drop(sender);
     let before = keys(&project).await.len() as u64;
     assert!((1..40).contains(&before), "{before}");
-    let report = send(&project, "", file).await.is(200).json();
+    // The aborted import keeps the project's slot until it has committed the lines that it received.
+    let repeated =
+        async || Some(send(&project, "", file.clone()).await).filter(|answer| answer.status != 503);
+    let report = testkit::until("the slot is free", Duration::from_mins(1), repeated).await.is(200).json();
     let [created, updated, unchanged, _] = counts(&report, "configs");
     assert_eq!((created + unchanged, updated), (40, 0));
     assert!(unchanged >= before, "{report}");

@@ -3,7 +3,8 @@
 use crate::fixture::{admin, everywhere, project};
 use reqwest::Method;
 use serde_json::json;
-use testkit::{Metrics, TestClient, contract, workspace};
+use std::time::Duration;
+use testkit::{Metrics, TestClient, contract, until, workspace};
 
 async fn metrics(client: &TestClient) -> Metrics {
     let answer = client.anonymous().get("/metrics").send().await.is(200);
@@ -40,7 +41,10 @@ async fn requests_are_counted_by_route_template() {
     assert!(moved(&[route, r#"method="PUT""#, r#"status="201""#]) >= 1.0);
     assert!(moved(&[route, r#"method="GET""#, r#"status="404""#]) >= 1.0);
     assert!(moved(&[r#"route="unmatched""#, r#"status="404""#]) >= 1.0);
-    assert!(after.sum("guardian_raft_applied_index", &[]) > before.sum("guardian_raft_applied_index", &[]));
+    // openraft updates this gauge after the response.
+    let applied = |metrics: &Metrics| metrics.sum("guardian_raft_applied_index", &[]);
+    let grown = async || (applied(&metrics(&project.client).await) > applied(&before)).then_some(());
+    until("the applied index grows", Duration::from_secs(20), grown).await;
     assert!(after.sum("guardian_raft_commits_total", &[]) > before.sum("guardian_raft_commits_total", &[]));
     for series in after.series() {
         assert!(series.starts_with("guardian_") || series.starts_with("process_"), "{series}");

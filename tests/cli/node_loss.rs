@@ -48,19 +48,23 @@ async fn no_change_is_missed_while_each_node_is_killed_once() {
     let targets = "[api]\nsocket = 'agent.sock'\n[[file]]\nkey = 'count'\npath = 'count.json'\n";
     shell.write("agent.toml", context + targets);
     let mut agent = spawn(&["agent", "--config", "agent.toml", "--timeout", "5"]);
+    let all_have = async |count: &str| {
+        for file in ["seen", "started", "count.json"] {
+            until(&format!("{file} has {count}"), SOON, async || {
+                let text = fs::read_to_string(shell.path(file)).unwrap_or_default();
+                (text.lines().last() == Some(count)).then_some(())
+            })
+            .await;
+        }
+    };
+    all_have("0").await;
     let mut restarted = Vec::new();
     for at in 0..3 {
         let node = &cluster.record()["nodes"][at];
         signal("KILL", node["pid"].as_u64().expect("a process").try_into().expect("its id"));
         let count = (at + 1).to_string();
         shell.run(&["set", "count", &count]).ok();
-        for file in ["seen", "started", "count.json"] {
-            until(&format!("{file} has {count}"), SOON, async || {
-                let text = fs::read_to_string(shell.path(file)).unwrap_or_default();
-                (text.lines().last() == Some(&count)).then_some(())
-            })
-            .await;
-        }
+        all_have(&count).await;
         restarted.push(server(&cluster, node["name"].as_str().expect("a name")));
         until("the node is reachable again", SOON, async || {
             let members = shell.run(&["cluster", "members", "-o", "json"]).ok();

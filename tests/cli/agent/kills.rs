@@ -59,6 +59,14 @@ fn read(folder: &Path, ended: &AtomicBool) -> usize {
     seen.len()
 }
 
+/// Waits until `large.json` has this number.
+async fn has(machine: &Machine, expected: u64) {
+    until(&format!("large.json has {expected}"), SOON, async || {
+        (number(&machine.shell.path("large.json"))? == expected).then_some(())
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_agent_leaves_no_incomplete_file() {
     let settings =
@@ -82,7 +90,10 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
     };
     for round in 0..KILLS {
         machine.start();
-        for change in 0..6 {
+        // Wait until the agent is running, so that the kill interrupts its updates and not its start.
+        write(round * 10).await;
+        has(&machine, round * 10).await;
+        for change in 1..6 {
             write(round * 10 + change).await;
         }
         // Kill later each time, to hit every phase of an update of the files.
@@ -93,10 +104,7 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
     write(1000).await;
     let last = json!({"first": 1000, "last": 1000}).to_string() + "\n";
     machine.has("tree/b.json", &last).await;
-    until("large.json is complete", SOON, async || {
-        (number(&machine.shell.path("large.json"))? == 1000).then_some(())
-    })
-    .await;
+    has(&machine, 1000).await;
     ended.store(true, Ordering::Relaxed);
     assert!(reader.join().expect("every file was complete") > 3, "the files changed");
     // The next change removes the temporary files that killed agents left behind.
