@@ -183,6 +183,26 @@ async fn a_watch_of_changes_omits_the_current_state() {
 }
 
 #[tokio::test]
+async fn a_state_folder_does_not_mix_environments() {
+    let shell = Shell::new().await;
+    shell.run(&["env", "create", "staging"]).ok();
+    shell.run(&["set", "app.debug", "true", "-e", "staging"]).ok();
+    shell.run(&["set", "app.port", "80"]).ok();
+    let run = |environment| {
+        let options = ["run", "-e", environment, "--prefix", "app.", "--state-dir", "state"];
+        shell.run(&[&options[..], &["--", "sh", "-c", "echo \"$APP_DEBUG,$APP_PORT\""]].concat()).ok()
+    };
+    assert_eq!([run("staging"), run("default")], ["true,", ",80"]);
+
+    let watch = |environment, prefix| {
+        let options = ["watch", prefix, "-e", environment, "--once", "--state-dir", "state"];
+        shell.run(&[&options[..], &["--", "sh", "-c", "echo $GUARDIAN_EVENT $GUARDIAN_KEY"]].concat()).ok()
+    };
+    assert_eq!([watch("staging", "app."), watch("default", "app.")], ["put app.debug", "put app.port"]);
+    assert_eq!(watch("default", "other."), "", "a config that is no longer selected is not deleted");
+}
+
+#[tokio::test]
 async fn an_orphan_of_the_command_does_not_become_a_zombie() {
     let shell = Shell::new().await;
     shell.run(&["set", "web", "1"]).ok();

@@ -12,8 +12,6 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// The name of the copy in its folder.
-const COPY: &str = "values";
 /// How often the copy's modification time is updated if the configs do not change. That time records when a server last
 /// confirmed the configs.
 const CONFIRM: Duration = Duration::from_secs(30);
@@ -30,9 +28,11 @@ impl FollowedValues {
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
+        let environment = invocation.environment()?;
+        let file = format!("values.{}.{}", environment.project(), environment.name());
         let folder = args.state_dir.as_deref().map(open).transpose()?;
         let copy = folder.as_ref().and_then(|folder| {
-            folder.read::<(Vec<String>, ReplicaState)>(COPY).unwrap_or_else(|error| {
+            folder.read::<(Vec<String>, ReplicaState)>(&file).unwrap_or_else(|error| {
                 note(&format!("the last known good values are not used: {error}"));
                 None
             })
@@ -42,7 +42,7 @@ impl FollowedValues {
         let copy = copy.filter(|((copied, _), _)| *copied == names).map(|((_, state), age)| (state, age));
         let replica = copy.map(|(state, age)| Replica::from_copy(state, age)).unwrap_or_default();
         let (replica, mut receiver) = watch::channel(replica);
-        let (mut tasks, upstream) = (JoinSet::new(), (invocation.environment()?, selection(&patterns)?));
+        let (mut tasks, upstream) = (JoinSet::new(), (environment, selection(&patterns)?));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica }.run());
         let answered = receiver.wait_for(|replica| replica.is_confirmed() || replica.trouble.is_some()).await;
         // An error is not expected: the follower keeps the channel open while its task exists.
@@ -52,7 +52,7 @@ impl FollowedValues {
             note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
         if let Some(folder) = folder {
-            let mut copy = ValuesCopy { folder, names, written: None };
+            let mut copy = ValuesCopy { folder, file, names, written: None };
             // Write the copy now, because the command may exit before anything changes.
             copy.update(&replica);
             tasks.spawn(save(copy, receiver.clone()));
@@ -83,6 +83,8 @@ fn open(path: &Path) -> Result<StateFolder> {
 #[derive(Debug)]
 struct ValuesCopy {
     folder: StateFolder,
+    /// The name of the copy in the folder. Each environment has its own.
+    file: String,
     /// The selected keys and prefixes.
     names: Vec<String>,
     written: Option<ConfigsByKey>,
@@ -95,9 +97,9 @@ impl ValuesCopy {
         let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) else { return };
         let age = replica.age().unwrap_or_default();
         let result = if self.written.as_ref() == Some(&state.configs) {
-            self.folder.set_age(COPY, age)
+            self.folder.set_age(&self.file, age)
         } else {
-            self.folder.write(COPY, &(&self.names, state), age)
+            self.folder.write(&self.file, &(&self.names, state), age)
         };
         self.written = result.is_ok().then(|| state.configs.clone());
         if let Err(error) = result {

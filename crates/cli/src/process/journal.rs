@@ -3,36 +3,39 @@
 
 use crate::failure::{Failure, Result};
 use crate::follow::StateFolder;
+use guardian_client::Selection;
 use guardian_client::api::WatchMeta;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
-const COPY: &str = "handled";
-
 /// The handled version of each config.
 #[derive(Debug)]
 pub struct Journal {
     folder: StateFolder,
+    /// The name of the journal in the folder. Each environment has its own.
+    file: String,
     /// Revision and time of each handled config. The time distinguishes equal revisions of different clusters.
     handled: BTreeMap<String, (u64, String)>,
-    /// The configs that a previous run handled and this run has not received yet.
+    /// The selected configs that a previous run handled and this run has not received yet.
     unseen: BTreeSet<String>,
 }
 
 impl Journal {
-    /// Opens the journal in a folder. Fails if the journal is damaged: starting with an empty journal would run the
-    /// command again for every config.
-    pub fn open(path: &Path) -> Result<Self> {
+    /// Opens the journal of an environment in a folder. Fails if the journal is damaged: starting with an empty journal
+    /// would run the command again for every config.
+    pub fn open(path: &Path, project: &str, environment: &str, selection: &Selection) -> Result<Self> {
+        let file = format!("handled.{project}.{environment}");
         let failed = |error| {
             let failure = Failure::usage(format!("the folder {} cannot be used: {error}", path.display()));
             failure.advise("remove it to run the command for every config again")
         };
         let folder = StateFolder::open(path).map_err(failed)?;
-        let handled: BTreeMap<_, _> =
-            folder.read(COPY).map_err(failed)?.map(|(handled, _)| handled).unwrap_or_default();
-        let unseen = handled.keys().cloned().collect();
-        Ok(Self { folder, handled, unseen })
+        let handled: BTreeMap<String, _> =
+            folder.read(&file).map_err(failed)?.map(|(handled, _)| handled).unwrap_or_default();
+        // A previous run may have selected other configs. They are not in this run's snapshot, but they still exist.
+        let unseen = handled.keys().filter(|key| selects(selection, key)).cloned().collect();
+        Ok(Self { folder, file, handled, unseen })
     }
 
     /// Records that this run has received an event of a config.
@@ -56,7 +59,14 @@ impl Journal {
             Some(version) => drop(self.handled.insert(key.to_owned(), version)),
             None => drop(self.handled.remove(key)),
         }
-        let written = self.folder.write(COPY, &self.handled, Duration::ZERO);
+        let written = self.folder.write(&self.file, &self.handled, Duration::ZERO);
         written.map_err(|error| Failure::io("cannot store what the command has handled", &error))
     }
+}
+
+/// Whether a watch receives the config with this key. An empty selection means every config.
+fn selects(Selection { keys, prefixes }: &Selection, key: &str) -> bool {
+    (keys.is_empty() && prefixes.is_empty())
+        || keys.iter().any(|selected| selected == key)
+        || prefixes.iter().any(|prefix| key.starts_with(prefix))
 }

@@ -77,8 +77,9 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     let selection =
         Selection { keys: args.keys.clone(), prefixes: args.prefix.clone().into_iter().collect() };
     let mut signals = if args.command.is_empty() { None } else { Some(ProcessSignals::listen()?) };
-    let mut journal = args.state_dir.as_deref().map(Journal::open).transpose()?;
     let environment = invocation.environment()?;
+    let journal = |path| Journal::open(path, environment.project(), environment.name(), &selection);
+    let mut journal = args.state_dir.as_deref().map(journal).transpose()?;
     let mut events = tokio::select! {
         events = open(&environment, &selection, journal.is_some()) => events?,
         signal = next(&mut signals) => return Ok(exit_status(signal)),
@@ -289,10 +290,11 @@ mod tests {
     #[test]
     fn a_config_that_changes_after_the_first_snapshot_is_not_deleted() {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut earlier = Journal::open(folder.path()).expect("it is new");
+        let open = || Journal::open(folder.path(), "p", "e", &Selection::all());
+        let mut earlier = open().expect("it is new");
         earlier.note("web", Some((1, String::new()))).expect("it can be written");
         drop(earlier);
-        let mut journal = Some(Journal::open(folder.path()).expect("a journal"));
+        let mut journal = Some(open().expect("a journal"));
         let put = |revision| Ok(WatchUpdate::Put(Box::new(config("web", revision))));
         let batch = vec![put(1), Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() }), put(2)];
         let mut events = Vec::new();
