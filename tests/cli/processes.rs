@@ -148,6 +148,11 @@ async fn a_command_starts_with_the_last_known_values_while_no_node_answers() {
     assert!(again.err.contains(&dead) && again.err.contains("using the values from"), "{}", again.err);
     assert_eq!(again.ok(), "80");
     run(&["--server", &dead, "--timeout", "1"]).fails(125);
+
+    // Values that are not usable do not replace the last good ones.
+    shell.run(&["delete", "web"]).ok();
+    run(&["--state-dir", "state"]).fails(125);
+    assert_eq!(run(&["--state-dir", "state", "--server", &dead, "--timeout", "1"]).ok(), "80");
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! Follows the configs of `guardian run`, with a copy on disk for starting when no node can be reached.
 
-use super::RunArgs;
+use super::run::{RunArgs, variables};
 use crate::failure::{Failure, Result};
 use crate::follow::{ConfigsByKey, Follower, Pattern, Replica, ReplicaState, StateFolder, selection};
 use crate::invocation::Invocation;
@@ -52,7 +52,7 @@ impl FollowedValues {
             note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
         if let Some(folder) = folder {
-            let mut copy = ValuesCopy { folder, file, names, written: None };
+            let mut copy = ValuesCopy { folder, file, names, args: args.clone(), written: None };
             // Write the copy now, because the command may exit before anything changes.
             copy.update(&replica);
             tasks.spawn(save(copy, receiver.clone()));
@@ -87,14 +87,18 @@ struct ValuesCopy {
     file: String,
     /// The selected keys and prefixes.
     names: Vec<String>,
+    args: RunArgs,
     written: Option<ConfigsByKey>,
 }
 
 impl ValuesCopy {
-    /// Stores the age of the configs, and also the configs if they have changed. After an error, the previous copy
-    /// stays.
+    /// Stores the age of the configs, and also the configs if they have changed. The previous copy stays after an
+    /// error, and if the command could not start with the new configs.
     fn update(&mut self, replica: &Replica) {
         let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) else { return };
+        if variables(state, &self.args).is_err() {
+            return;
+        }
         let age = replica.age().unwrap_or_default();
         let result = if self.written.as_ref() == Some(&state.configs) {
             self.folder.set_age(&self.file, age)

@@ -18,7 +18,7 @@ use tokio::process::Command;
 use tokio::time::{Instant, sleep_until};
 
 /// `guardian run`.
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub struct RunArgs {
     /// Config whose values become environment variables. May be repeated
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
@@ -119,7 +119,8 @@ async fn supervise(invocation: &Invocation, args: RunArgs) -> Result<u8> {
     }
 }
 
-fn variables(state: &ReplicaState, args: &RunArgs) -> Result<Variables> {
+/// The environment variables of the command. Fails if a config is missing, or if two names are the same.
+pub(super) fn variables(state: &ReplicaState, args: &RunArgs) -> Result<Variables> {
     if let Some(missing) = args.keys.iter().find(|key| !state.configs.contains_key(*key)) {
         return Err(Failure::new(exit::NOT_FOUND, format!("there is no config {missing}")));
     }
