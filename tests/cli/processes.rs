@@ -208,6 +208,27 @@ async fn a_state_folder_does_not_mix_environments() {
 }
 
 #[tokio::test]
+async fn a_change_does_not_restart_a_command_that_is_shutting_down() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "web", "1"]).ok();
+    let script =
+        "trap 'echo draining >> log' TERM; echo $WEB >> log; until [ -e drained ]; do sleep 0.05; done";
+    let child = spawn(
+        &shell,
+        &["run", "--key", "web", "--restart", "--state-dir", "state", "--", "sh", "-c", script],
+    );
+    wrote(&shell, "log", "1\n").await;
+    signal(&child, "TERM");
+    wrote(&shell, "log", "draining\n").await;
+    shell.run(&["set", "web", "\"changed\""]).ok();
+    // The copy shows that `guardian run` has received the change.
+    wrote(&shell, &format!("state/values.{}.default", shell.variable("GUARDIAN_PROJECT")), "changed").await;
+    shell.write("drained", "");
+    end(child);
+    assert_eq!(fs::read_to_string(shell.path("log")).expect("the file"), "1\ndraining\n");
+}
+
+#[tokio::test]
 async fn an_orphan_of_the_command_does_not_become_a_zombie() {
     let shell = Shell::new().await;
     shell.run(&["set", "web", "1"]).ok();

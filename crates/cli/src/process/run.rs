@@ -77,7 +77,7 @@ async fn supervise(invocation: &Invocation, args: RunArgs) -> Result<u8> {
     };
     let mut variables = variables(&values.state(), &args)?;
     let mut child = start(&args, &variables)?;
-    let follows = args.restart || args.signal.is_some();
+    let mut follows = args.restart || args.signal.is_some();
     let (mut has_changed, mut earliest) = (false, Instant::now());
     loop {
         let woken = tokio::select! {
@@ -91,8 +91,15 @@ async fn supervise(invocation: &Invocation, args: RunArgs) -> Result<u8> {
         };
         match woken {
             Woken::Ended(status) => return Ok(status),
-            Woken::Signal(signal) if comes_from_terminal(signal) => {}
-            Woken::Signal(signal) => child.signal(signal),
+            Woken::Signal(signal) => {
+                if !comes_from_terminal(signal) {
+                    child.signal(signal);
+                }
+                // The command is shutting down. A restart would start a command that never got the signal.
+                if args.restart && matches!(signal, Signal::INT | Signal::TERM) {
+                    (follows, has_changed) = (false, false);
+                }
+            }
             Woken::Changed => {
                 has_changed = false;
                 let new = match self::variables(&values.state(), &args) {
