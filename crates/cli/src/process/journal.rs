@@ -1,5 +1,5 @@
 //! The journal of `guardian watch`: the versions that its command has handled. After a restart, the command misses no
-//! change and repeats none.
+//! change. It repeats only a change that was interrupted.
 
 use crate::failure::{Failure, Result};
 use crate::follow::StateFolder;

@@ -36,7 +36,7 @@ pub struct WatchArgs {
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
     keys: Vec<String>,
     /// Only new changes, without the current state
-    #[arg(long, conflicts_with = "once")]
+    #[arg(long, conflicts_with_all = ["once", "state_dir"])]
     changes: bool,
     /// Exit after the current state has been processed
     #[arg(long)]
@@ -87,7 +87,7 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     let (mut present, mut earliest) = (true, Instant::now());
     loop {
         let batch = tokio::select! {
-            batch = batch(&mut events, earliest) => batch,
+            batch = batch(&mut events, earliest, args.once) => batch,
             signal = next(&mut signals) => return Ok(exit_status(signal)),
         };
         if batch.is_empty() {
@@ -124,14 +124,16 @@ pub async fn watch(invocation: &Invocation, args: WatchArgs) -> Result<u8> {
     }
 }
 
-/// Waits for an event, and collects more until a deadline. The result is empty at the end of the watch.
-async fn batch<S>(events: &mut S, until: Instant) -> Vec<std::result::Result<WatchUpdate, Error>>
+/// Waits for an event, and collects more until a deadline. The result is empty at the end of the watch. With
+/// `once`, the batch ends with the snapshot, so that a later event cannot replace one of the snapshot's events.
+async fn batch<S>(events: &mut S, until: Instant, once: bool) -> Vec<std::result::Result<WatchUpdate, Error>>
 where
     S: Stream<Item = std::result::Result<WatchUpdate, Error>> + Unpin,
 {
     let mut batch: Vec<_> = events.next().await.into_iter().collect();
     while !batch.is_empty()
         && batch.len() < BATCH_MAX
+        && !(once && matches!(batch.last(), Some(Ok(WatchUpdate::Synced { .. }))))
         && Instant::now() < until
         && let Ok(Some(event)) = timeout_at(until, events.next()).await
     {
@@ -282,9 +284,17 @@ mod tests {
             Some((Ok(WatchUpdate::Put(Box::new(config("web", revision)))), revision + 1))
         });
         let (mut events, began) = (events.boxed(), Instant::now());
-        assert_eq!(batch(&mut events, began).await.len(), 1, "the first change is not delayed");
-        assert_eq!(batch(&mut events, began + SECOND * 9 / 2).await.len(), 3);
-        assert_eq!(batch(&mut events, began).await.len(), 1);
+        assert_eq!(batch(&mut events, began, false).await.len(), 1, "the first change is not delayed");
+        assert_eq!(batch(&mut events, began + SECOND * 9 / 2, false).await.len(), 3);
+        assert_eq!(batch(&mut events, began, false).await.len(), 1);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn once_collects_nothing_after_the_snapshot() {
+        let put = |revision| Ok(WatchUpdate::Put(Box::new(config("web", revision))));
+        let synced = Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() });
+        let mut events = stream::iter([put(1), synced, put(2)]);
+        assert_eq!(batch(&mut events, Instant::now() + Duration::from_secs(1), true).await.len(), 2);
     }
 
     #[test]
