@@ -1,7 +1,7 @@
 //! The board: the shared state of each target (a file or folder that the agent writes). The status endpoint, the
 //! metrics and waiting tasks read it.
 
-use crate::follow::ConfigsByKey;
+use crate::follow::{ConfigsByKey, Replica};
 use crate::output::note;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -67,6 +67,13 @@ pub struct Entry {
     pub handled: u64,
     /// The reason why the application could not be reloaded.
     reload_failure: Option<String>,
+}
+
+impl Entry {
+    /// Whether the target has processed the newest state. The copy on disk counts only if no server can be reached.
+    pub fn has_handled(&self, replica: &Replica) -> bool {
+        replica.is_answered() && self.handled == replica.generation()
+    }
 }
 
 /// The outcome of an update of a target.

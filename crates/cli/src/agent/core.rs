@@ -157,8 +157,7 @@ impl RunningAgent {
         let entries = entries.borrow();
         let seen = |followed: &FollowedEnvironment| {
             let replica = followed.replica.borrow();
-            let answered = replica.is_confirmed() || replica.trouble.is_some();
-            answered && followed.targets.iter().all(|target| entries[*target].handled == replica.generation())
+            followed.targets.iter().all(|target| entries[*target].has_handled(&replica))
         };
         self.followed.values().all(seen) && self.reloaders.iter().all(|reloader| reloader.is_settled())
     }

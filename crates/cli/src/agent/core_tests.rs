@@ -243,27 +243,50 @@ impl Processes for Application {
     }
 }
 
+/// A network in which opening a watch takes a second.
+struct SlowNetwork(Network);
+
+impl Upstream for SlowNetwork {
+    fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
+        sleep(Duration::from_secs(1)).then(|()| self.0.watch()).boxed()
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_revision_that_arrives_between_reloads_is_reloaded_as_a_whole() {
-    for reloads_fail in [false, true] {
+    for (reloads_fail, restarts) in [(false, false), (true, false), (false, true)] {
         let home = tempfile::tempdir().expect("a folder");
         let folder = Arc::new(StateFolder::open(&home.path().join("state")).expect("it is new"));
         let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
         let application =
             Arc::new(Application { folder: home.path().to_owned(), reloads_fail, loaded: Mutex::default() });
         let processes: Arc<dyn Processes> = application.clone();
-        let targets =
-            vec![target(home.path(), FILES[0], &[]), target(home.path(), FILES[1], &["check", "{path}"])];
-        let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: Arc::default() });
-        let core = RunningAgent::start(&Plan { targets, ..plan(home.path()) }, &folder, &processes, upstream)
-            .expect("it starts");
-        // The first reload is at 3 s. The next revision arrives during the debounce, or before the retry.
-        sleep(Duration::from_millis(3100)).await;
+        let start = || {
+            let targets =
+                vec![target(home.path(), FILES[0], &[]), target(home.path(), FILES[1], &["check", "{path}"])];
+            let upstream =
+                |_: &str, _| Ok(SlowNetwork(Network { cluster: seen.clone(), opened: Arc::default() }));
+            RunningAgent::start(&Plan { targets, ..plan(home.path()) }, &folder, &processes, upstream)
+                .expect("it starts")
+        };
+        let mut core = start();
+        // The first reload is at 4 s. The next revision arrives during the debounce, or before the retry.
+        sleep(Duration::from_millis(4100)).await;
         cluster.send_modify(|cluster| cluster.revision = 2);
+        if restarts {
+            // One file is replaced, and the check of the other is running.
+            sleep(Duration::from_secs(1)).await;
+            core.close().await;
+            core = start();
+        }
         sleep(RECOVERY).await;
         core.close().await;
         let mut loaded = application.loaded.lock().expect("no panic").clone();
         loaded.dedup();
-        assert_eq!(loaded, [["1\n", "1\n"], ["2\n", "2\n"]], "reloads fail: {reloads_fail}");
+        assert_eq!(
+            loaded,
+            [["1\n", "1\n"], ["2\n", "2\n"]],
+            "reloads fail: {reloads_fail}, restart: {restarts}"
+        );
     }
 }

@@ -204,7 +204,7 @@ async fn all_handled(board: &Board, targets: &[(usize, watch::Receiver<Replica>)
     loop {
         let is_done = {
             let entries = entries.borrow_and_update();
-            targets.iter().all(|(index, replica)| entries[*index].handled == replica.borrow().generation())
+            targets.iter().all(|(index, replica)| entries[*index].has_handled(&replica.borrow()))
         };
         // `changed` fails only if the board is dropped, which happens when the agent stops.
         if is_done || entries.changed().await.is_err() {

@@ -96,6 +96,11 @@ impl Replica {
     pub fn is_confirmed(&self) -> bool {
         self.confirmed
     }
+
+    /// Whether the first attempt to reach a server has ended, successfully or not.
+    pub fn is_answered(&self) -> bool {
+        self.confirmed || self.trouble.is_some()
+    }
 }
 
 /// Keeps a [`Replica`] current.

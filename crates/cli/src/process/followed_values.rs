@@ -44,7 +44,7 @@ impl FollowedValues {
         let (replica, mut receiver) = watch::channel(replica);
         let (mut tasks, upstream) = (JoinSet::new(), (environment, selection(&patterns)?));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica }.run());
-        let answered = receiver.wait_for(|replica| replica.is_confirmed() || replica.trouble.is_some()).await;
+        let answered = receiver.wait_for(Replica::is_answered).await;
         // An error is not expected: the follower keeps the channel open while its task exists.
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
         if let (false, Some(trouble)) = (replica.is_confirmed(), &replica.trouble) {
