@@ -1,7 +1,9 @@
 //! When the agent rejects new content, the old content stays until a later change is accepted. The status shows the
 //! reason.
 
-use super::machine::Machine;
+use super::link::Network;
+use super::machine::{Machine, SOON};
+use testkit::until;
 
 #[tokio::test]
 async fn content_that_fails_its_check_is_not_used() {
@@ -66,4 +68,41 @@ async fn an_agent_is_not_ready_until_a_lost_file_is_restored() {
     std::fs::remove_file(obstacle).expect("the file exists");
     machine.is_in("out/web.json", "applied", "").await;
     assert_eq!(machine.get("/readyz").await.expect("an answer").0, 200);
+}
+
+#[tokio::test]
+async fn lost_targets_are_restored_into_an_empty_folder_and_with_a_check_of_the_template() {
+    let mut machine = Machine::new(
+        r#"
+        [[tree]]
+        prefix = "app/"
+        path = "app"
+
+        [[template]]
+        template = "app.tmpl"
+        configs = ["app/web"]
+        path = "app.conf"
+        check = ["grep", "-q", "good", "{path}"]
+        "#,
+    )
+    .await;
+    machine.shell.write("app.tmpl", "good");
+    machine.shell.run(&["set", "app/web", "4711"]).ok();
+    machine.start();
+    until("both targets are in the copy", SOON, async || {
+        let copy = std::fs::read_to_string(machine.copy()).ok()?;
+        (copy.contains("app.conf\"") && copy.contains("app\"")).then_some(())
+    })
+    .await;
+    machine.kill();
+    machine.link.set(Network::Closed);
+    for target in ["app", "app.conf"] {
+        std::fs::remove_file(machine.shell.path(target)).expect("the target exists");
+    }
+    std::fs::create_dir(machine.shell.path("app")).expect("a folder");
+    machine.shell.write("app.tmpl", "bad");
+    machine.start();
+    machine.has("app/web.json", "4711\n").await;
+    machine.is_in("app.conf", "rejected", "the check failed").await;
+    assert_eq!(machine.text("app.conf"), "");
 }

@@ -65,7 +65,7 @@ impl Keeper {
     /// content is not used here, because it might fail the check and leave the application without a file.
     async fn restore(&mut self) {
         let Some(good) = self.applied.clone() else { return };
-        if self.target.path.exists() || self.write(&good, false).await.is_ok() {
+        if self.target.exists() || self.write(&good, self.target.has_template()).await.is_ok() {
             self.board.restored(self.index);
         } else {
             self.applied = None;
@@ -89,7 +89,7 @@ impl Keeper {
         if same.is_none() || !self.verified {
             // If the agent was killed, its last known good copy may be older than the target file. So do not overwrite
             // the file until a server has confirmed the configs.
-            if !replica.is_confirmed() && self.target.path.exists() && !self.is_written(&configs).await {
+            if !replica.is_confirmed() && self.target.exists() && !self.is_written(&configs).await {
                 let reason = "it differs from the saved copy, and is kept until a node can be reached";
                 return outcome(TargetState::Pending, Some(reason.to_owned()));
             }

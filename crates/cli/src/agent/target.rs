@@ -121,6 +121,17 @@ impl Target {
         }
     }
 
+    /// Whether there is content at the path. An empty folder is not content: it may have been created at boot.
+    pub fn exists(&self) -> bool {
+        let is_empty = || std::fs::read_dir(&self.path).is_ok_and(|mut entries| entries.next().is_none());
+        self.path.exists() && (self.path.is_symlink() || !is_empty())
+    }
+
+    /// Whether the content also depends on a template file, which may have changed since the last check.
+    pub fn has_template(&self) -> bool {
+        matches!(self.source, Source::Template(_))
+    }
+
     /// The version of the config, if the target is made from a single config.
     pub fn version(&self, configs: &ConfigsByKey) -> Option<u64> {
         match (&self.source, configs.values().next()) {
