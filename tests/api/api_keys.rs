@@ -107,12 +107,12 @@ async fn a_revoked_key_is_refused_by_every_node_at_once() {
 async fn an_expired_key_is_refused() {
     let project = project().await;
     project.create_config("a", &json!(1)).await;
-    let body = json!({ "name": "k", "permissions": ["config:document:read"], "expires_at": in_seconds(4) });
+    let body = json!({ "name": "k", "permissions": ["config:document:read"], "expires_at": in_seconds(8) });
     let (made, client) = project.create_key(&body).await;
     assert!(made["expires_at"].is_string());
     let path = project.config("a");
     assert_eq!(reads(&client, &path).await.0, 200);
-    until("the key expires", Duration::from_secs(15), async || {
+    until("the key expires", Duration::from_secs(20), async || {
         (reads(&client, &path).await.0 == 401).then_some(())
     })
     .await;

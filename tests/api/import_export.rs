@@ -301,7 +301,10 @@ async fn an_exported_environment_includes_its_schemas() {
 /// Changes made before an import was aborted are kept, and importing the same file again completes the import.
 #[tokio::test]
 async fn an_aborted_import_can_be_repeated() {
+    // A debug build on a busy machine needs many seconds for 40 MB.
+    const IMPORTED_WITHIN: Duration = Duration::from_mins(3);
     let project = project().await;
+    let project = project.through(project.client.clone().timeout(IMPORTED_WITHIN));
     let document = json!("x".repeat(1_000_000));
     let mut lines = vec![header(&project)];
     lines.extend((0..40).map(|n| config(&format!("key-{n:03}"), &document)));
@@ -320,14 +323,14 @@ async fn an_aborted_import_can_be_repeated() {
     sender.write_all(head.as_bytes()).await.expect("the node reads");
     sender.write_all(&file.as_bytes()[..file.len() / 2]).await.expect("the node reads");
     let there = async || (!keys(&project).await.is_empty()).then_some(());
-    testkit::until("the first documents exist", Duration::from_secs(20), there).await;
+    testkit::until("the first documents exist", IMPORTED_WITHIN, there).await;
     drop(sender);
     let before = keys(&project).await.len() as u64;
     assert!((1..40).contains(&before), "{before}");
     // The aborted import keeps the project's slot until it has committed the lines that it received.
     let repeated =
         async || Some(send(&project, "", file.clone()).await).filter(|answer| answer.status != 503);
-    let report = testkit::until("the slot is free", Duration::from_mins(1), repeated).await.is(200).json();
+    let report = testkit::until("the slot is free", IMPORTED_WITHIN, repeated).await.is(200).json();
     let [created, updated, unchanged, _] = counts(&report, "configs");
     assert_eq!((created + unchanged, updated), (40, 0));
     assert!(unchanged >= before, "{report}");

@@ -41,11 +41,12 @@ async fn requests_are_counted_by_route_template() {
     assert!(moved(&[route, r#"method="PUT""#, r#"status="201""#]) >= 1.0);
     assert!(moved(&[route, r#"method="GET""#, r#"status="404""#]) >= 1.0);
     assert!(moved(&[r#"route="unmatched""#, r#"status="404""#]) >= 1.0);
-    // openraft updates this gauge after the response.
-    let applied = |metrics: &Metrics| metrics.sum("guardian_raft_applied_index", &[]);
-    let grown = async || (applied(&metrics(&project.client).await) > applied(&before)).then_some(());
-    until("the applied index grows", Duration::from_secs(20), grown).await;
-    assert!(after.sum("guardian_raft_commits_total", &[]) > before.sum("guardian_raft_commits_total", &[]));
+    // These metrics may be updated after the response.
+    for name in ["guardian_raft_applied_index", "guardian_raft_commits_total"] {
+        let grown =
+            async || (metrics(&project.client).await.sum(name, &[]) > before.sum(name, &[])).then_some(());
+        until(&format!("{name} grows"), Duration::from_secs(20), grown).await;
+    }
     for series in after.series() {
         assert!(series.starts_with("guardian_") || series.starts_with("process_"), "{series}");
         for raw in ["counted", "nobody", &project.name] {

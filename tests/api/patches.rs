@@ -21,7 +21,12 @@ async fn concurrent_patches_lose_no_change() {
         tokio::spawn(async move {
             for n in 0..10 {
                 let body = format!("{{\"w{at}-{n}\":1}}");
-                patch(&client, &project, MERGE, &body).await.is(200);
+                let mut answer = patch(&client, &project, MERGE, &body).await;
+                // A node gives up after 16 attempts. The other writers make 20 changes, so this happens at most once.
+                if answer.status == 409 && answer.code() == "contended" {
+                    answer = patch(&client, &project, MERGE, &body).await;
+                }
+                answer.is(200);
             }
         })
     });

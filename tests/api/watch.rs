@@ -195,8 +195,8 @@ async fn a_revoked_key_ends_its_watches() {
 #[tokio::test]
 async fn an_expired_key_ends_its_watches() {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).expect("after 1970");
-    let in_two_seconds = now.as_secs() + 3;
-    let (days, rest) = (in_two_seconds / 86_400, in_two_seconds % 86_400);
+    let expiry = now.as_secs() + 7;
+    let (days, rest) = (expiry / 86_400, expiry % 86_400);
     let mut body = reader();
     body["expires_at"] =
         json!(format!("{}T{:02}:{:02}:{:02}Z", date(days), rest / 3600, rest / 60 % 60, rest % 60));

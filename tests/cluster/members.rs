@@ -259,12 +259,12 @@ async fn a_member_is_moved_to_another_address() {
     })
     .await;
     for client in cluster.clients() {
-        let members = client.get(MEMBERS).send().await.is(200).json();
-        let items = members["items"].as_array().expect("items").clone();
-        assert!(
-            items.iter().any(|one| one["id"] == json!(id) && one["peer_addr"] == json!(addr)),
-            "{members}"
-        );
+        until("every node lists the new address", DONE_WITHIN, async || {
+            let members = client.get(MEMBERS).send().await.is(200).json();
+            let items = members["items"].as_array().expect("items");
+            items.iter().any(|one| one["id"] == json!(id) && one["peer_addr"] == json!(addr)).then_some(())
+        })
+        .await;
     }
     process.kill().expect("the process can be killed");
     process.wait().expect("it exits");

@@ -85,7 +85,8 @@ async fn pruned_versions_leave_the_disk() {
         print(format!("round {round}: at most {largest} bytes of state, {log} bytes of log"));
         first = if round == 1 { largest } else { first };
     }
-    let last = project.write("k0", &json!("the end")).await;
+    // A new config has no version to prune, so this is the last revision.
+    let last = project.create_config("the.end", &json!(1)).await;
     cluster.agreed_audit_head(last.revision()).await;
     let written = rounds() * CONFIGS * VERSIONS * DOCUMENT_BYTES;
     print(format!("{written} bytes were written to each node"));

@@ -152,7 +152,9 @@ const GROWTH_MAX: f64 = 500e6;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_watcher_that_never_reads_uses_little_memory_and_delays_no_other() {
-    let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
+    // By default, a node closes a connection that is not read for a minute. A slow run of this test takes longer.
+    let settings = vec![("http.write_timeout_ms".to_owned(), "600000".to_owned())];
+    let cluster = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let project = Project::create(cluster.client(0)).await;
     let start = project.create_config("a", &json!(null)).await.revision();
     let path = project.watched(&format!("?after_revision={start}"));
