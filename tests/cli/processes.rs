@@ -186,7 +186,7 @@ async fn a_watch_of_changes_omits_the_current_state() {
     end(child);
     assert!(!seen.contains("old"), "{seen}");
     // The changes made while a watch was stopped are part of the current state, so they would be omitted too.
-    let refused = shell.run(&["watch", "--changes", "--state-dir", "state", "--", "true"]).fails(2);
+    let refused = shell.run(&["watch", "--changes", "--state-dir", "/dev/null", "--", "true"]).fails(2);
     assert!(refused.contains("cannot be used with"), "{refused}");
 }
 
