@@ -41,8 +41,9 @@ pub struct MutantArgs {
     /// Test only this planted fault.
     #[arg(long)]
     only: Option<String>,
-    /// Maximum number of seeds for each planted fault.
-    #[arg(long, default_value_t = 5)]
+    /// Maximum number of seeds for each planted fault. CI runs more than this; some faults are found by less than half
+    /// of the seeds.
+    #[arg(long, default_value_t = 20)]
     seeds: u64,
     /// Number of concurrent runs.
     #[arg(long, default_value_t = 2)]
