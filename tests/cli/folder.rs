@@ -231,3 +231,28 @@ async fn an_interrupted_apply_can_be_resumed() {
     };
     assert!((0..5).any(|_| is_fast()), "a plan of 1,000 files takes more than 2 s");
 }
+
+#[tokio::test]
+async fn an_option_that_a_file_overrides_is_refused() {
+    let shell = Shell::new().await;
+    manifest(&shell, "");
+    shell.write("f/prod/a.json", "1");
+    shell.run(&["export", "all.ndjson"]).ok();
+    for command in [
+        &["apply", "-f", "f", "--yes"][..],
+        &["plan", "-f", "f"],
+        &["pull", "-f", "f"],
+        &["import", "all.ndjson"],
+    ] {
+        let refused = shell.run(&[command, &["-e", "staging"]].concat()).fails(2);
+        assert!(refused.contains("--env staging cannot be used"), "{command:?}: {refused}");
+    }
+    let refused = shell.run(&["-p", "other", "apply", "-f", "f", "--yes"]);
+    assert_eq!(refused.status, 2, "{}", refused.err);
+    let refused = shell.run(&["apply", "-f", "f", "--yes", "-p", "other"]).fails(2);
+    assert!(refused.contains("guardian.yaml names the project"), "{refused}");
+    shell.run(&["get", "a", "-e", "prod"]).fails(3);
+    // A variable is only a default.
+    let project = shell.variable("GUARDIAN_PROJECT").to_owned();
+    shell.with("GUARDIAN_ENVIRONMENT", "staging").run(&["apply", "-f", "f", "--yes", "-p", &project]).ok();
+}

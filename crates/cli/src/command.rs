@@ -313,7 +313,7 @@ impl FromArgMatches for ClientCommand {
     fn from_arg_matches(matches: &ArgMatches) -> std::result::Result<Self, clap::Error> {
         // The options are global, so they may also follow the name of the command.
         let options = match matches.subcommand() {
-            Some((_, own)) => Options::from_arg_matches(own)?,
+            Some((_, own)) => Options::parse(own)?,
             None => Options::default(),
         };
         Ok(Self { options, command: CommandTree::from_arg_matches(matches)? })

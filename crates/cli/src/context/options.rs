@@ -2,7 +2,8 @@
 
 use crate::complete;
 use crate::output::Format;
-use clap::Args;
+use clap::parser::ValueSource;
+use clap::{ArgMatches, Args, FromArgMatches as _};
 
 /// The target of a command, and the format of its output.
 #[derive(Args, Clone, Debug, Default)]
@@ -36,4 +37,28 @@ pub struct Options {
     /// Print each request on standard error
     #[arg(short, long, global = true, env = "GUARDIAN_VERBOSE", hide_env = true)]
     pub verbose: bool,
+    #[arg(skip)]
+    pub explicit: ExplicitTarget,
+}
+
+/// The parts of the target that are on the command line. Environment variables are only defaults, so they are not here.
+#[derive(Clone, Debug, Default)]
+pub struct ExplicitTarget {
+    pub project: Option<String>,
+    pub environment: Option<String>,
+    pub servers: Vec<String>,
+}
+
+impl Options {
+    /// Reads the options of a command, and records which of them are explicit.
+    pub fn parse(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let options = Self::from_arg_matches(matches)?;
+        let is_explicit = |id| matches.value_source(id) == Some(ValueSource::CommandLine);
+        let explicit = ExplicitTarget {
+            project: options.project.clone().filter(|_| is_explicit("project")),
+            environment: options.environment.clone().filter(|_| is_explicit("environment")),
+            servers: if is_explicit("server") { options.server.clone() } else { Vec::new() },
+        };
+        Ok(Self { explicit, ..options })
+    }
 }

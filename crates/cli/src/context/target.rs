@@ -75,6 +75,24 @@ impl Target {
             .map_or("default", String::as_str)
     }
 
+    /// For commands that take their environments from `source`, such as a file. Fails if `--env` is given, because the
+    /// command would ignore it and change other environments.
+    pub fn refuse_environment(&self, source: &str) -> Result {
+        let Some(name) = &self.options.explicit.environment else { return Ok(()) };
+        let message =
+            format!("--env {name} cannot be used: this command takes its environments from {source}");
+        Err(Failure::usage(message).advise("omit --env"))
+    }
+
+    /// For commands that take their project from `source`. Fails if `--project` names another one.
+    pub fn require_project(&self, project: &str, source: &str) -> Result {
+        let Some(name) = self.options.explicit.project.as_ref().filter(|name| *name != project) else {
+            return Ok(());
+        };
+        let message = format!("--project {name} cannot be used: {source} names the project {project}");
+        Err(Failure::usage(message).advise("omit --project"))
+    }
+
     /// A client with the credential of the command.
     pub fn client(&self) -> Result<Client> {
         self.client_as(self.credential())

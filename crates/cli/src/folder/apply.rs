@@ -33,7 +33,7 @@ pub struct ApplyArgs {
 /// Runs the command. It can be interrupted and repeated: completed changes are not repeated.
 pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     let manifest = Manifest::require(&args.folder)?;
-    let project = invocation.client()?.project(&manifest.project);
+    let project = manifest.project(&invocation.target)?;
     let plan = Plan::make(&project, &args.folder, &manifest, args.prune).await?;
     if plan.is_empty() {
         return plan.print(invocation);

@@ -1,9 +1,11 @@
 //! `guardian.yaml`: the project, its environments and the bindings of its configs.
 
 use super::files::check_link;
+use crate::context::Target;
 use crate::document::read;
 use crate::failure::{Failure, Result};
 use crate::replacement::replace;
+use guardian_client::ProjectClient;
 use guardian_client::api::BaseField;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -81,6 +83,13 @@ impl Manifest {
             .advise("name another folder for the schemas, as in `schemas: json-schemas`"));
         }
         Ok(Some(manifest))
+    }
+
+    /// A client for the project of the manifest. Fails if `--project` or `--env` asks for something else.
+    pub fn project(&self, target: &Target) -> Result<ProjectClient> {
+        target.require_project(&self.project, FILE)?;
+        target.refuse_environment(FILE)?;
+        Ok(target.client()?.project(&self.project))
     }
 
     /// Whether an environment has settings, such as a base.

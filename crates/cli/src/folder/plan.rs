@@ -49,7 +49,7 @@ pub struct Plan {
 /// Runs the command.
 pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
     let manifest = Manifest::require(&args.folder)?;
-    let project = invocation.client()?.project(&manifest.project);
+    let project = manifest.project(&invocation.target)?;
     let plan = Plan::make(&project, &args.folder, &manifest, args.prune).await?;
     plan.print(invocation)?;
     plan.check(&project).await?;

@@ -43,12 +43,11 @@ struct PullCounts {
 /// Runs the command.
 pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     let PullArgs { folder, format } = args;
-    let client = invocation.client()?;
     let mut manifest = match Manifest::read(&folder)? {
         Some(manifest) => manifest,
-        None => whole_project(&client.project(invocation.target.project_name()?)).await?,
+        None => whole_project(&invocation.project()?).await?,
     };
-    let project = client.project(&manifest.project);
+    let project = manifest.project(&invocation.target)?;
     let mut written = PullCounts::default();
     let schemas = schemas(&project).await?;
     written.replace(&folder.join(&manifest.schemas), &schemas, format)?;

@@ -122,6 +122,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let migration = Migration { system, source: args.file, prefix, dry_run: args.dry_run, yes: args.yes };
         return migration.run(invocation, args.message.as_deref()).await;
     }
+    invocation.target.refuse_environment("the file")?;
     let failed = |error| Failure::usage(format!("cannot read {}: {error}", args.file.display()));
     let file = File::open(&args.file).map_err(failed)?;
     let total = file.metadata().map_err(failed)?.len();
