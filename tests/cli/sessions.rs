@@ -161,3 +161,20 @@ async fn a_user_signs_in_at_a_provider() {
     assert!(login.wait().expect("it exits").success(), "{:?}", messages.collect::<Vec<_>>());
     assert!(shell.run(&["whoami"]).ok().starts_with("Ann Lee (ann@example.org)"));
 }
+
+#[tokio::test]
+async fn credentials_stay_with_the_servers_of_their_context() {
+    let shell = Shell::without_project().await;
+    let refused = shell.run(&["login", "--email", "a@b", "--server", "https://prod.test"]).fails(2);
+    assert!(refused.contains("https://prod.test is not a server of the context dev"), "{refused}");
+
+    // A sign-in without a current context does not replace the context `default`.
+    shell.run(&["context", "set", "default", "--server", "https://prod.test"]).ok();
+    shell.run(&["context", "delete", "dev"]).ok();
+    let shell = shell.with("GUARDIAN_SERVER", "https://other.test");
+    shell.run(&["login", "--email", "a@b"]).fails(2);
+    // A variable is not stored.
+    shell.run(&["context", "set", "default", "-p", "shop"]).ok();
+    let listed = shell.run(&["context", "list"]).ok();
+    assert!(listed.contains("shop") && listed.contains("https://prod.test"), "{listed}");
+}

@@ -1,5 +1,6 @@
 //! `guardian context`: the named contexts.
 
+use super::options::ExplicitTarget;
 use super::{Context, ContextFile};
 use crate::failure::{Failure, Result};
 use crate::output::{ListTable, Output};
@@ -81,7 +82,7 @@ pub fn run(args: ContextArgs, options: &super::Options, out: &Output) -> Result 
             file.write()?;
             out.text(&format!("Using the context {name}."))
         }
-        ContextCommand::Set(args) => set(file, args, options, out),
+        ContextCommand::Set(args) => set(file, args, &options.explicit, out),
         ContextCommand::Delete { name } => {
             file.get(&name)?;
             file.content.contexts.remove(&name);
@@ -114,7 +115,7 @@ fn list(file: &ContextFile, out: &Output) -> Result {
     out.list(&listed, &table)
 }
 
-fn set(mut file: ContextFile, args: SetArgs, options: &super::Options, out: &Output) -> Result {
+fn set(mut file: ContextFile, args: SetArgs, options: &ExplicitTarget, out: &Output) -> Result {
     let SetArgs { name, api_key_file, ca_file, client_certificate_file } = args;
     if name.is_empty()
         || !name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
@@ -125,8 +126,8 @@ fn set(mut file: ContextFile, args: SetArgs, options: &super::Options, out: &Out
         )));
     }
     let context = file.content.contexts.entry(name.clone()).or_default();
-    if !options.server.is_empty() {
-        context.servers.clone_from(&options.server);
+    if !options.servers.is_empty() {
+        context.servers.clone_from(&options.servers);
     }
     let absolute =
         |path: &Path| std::path::absolute(path).map_err(|error| Failure::io(path.display(), &error));

@@ -60,10 +60,23 @@ pub async fn login(invocation: &Invocation, args: LoginArgs, options: &Options) 
 fn context(invocation: &Invocation, options: &Options) -> Result<(String, SessionFile)> {
     let target = &invocation.target;
     if let (Some(name), Some(session)) = (target.context_name(), target.session()) {
+        // Later commands send the tokens to the servers of the context, so they must come from one of these.
+        let (own, asked) = (&target.file().get(name)?.servers, target.servers()?);
+        let is_own =
+            |server: &str| own.iter().any(|own| own.trim_end_matches('/') == server.trim_end_matches('/'));
+        if let Some(other) = asked.iter().find(|server| !own.is_empty() && !is_own(server)) {
+            let advice = format!("guardian context set NAME --server {other}; guardian login --context NAME");
+            return Err(
+                Failure::usage(format!("{other} is not a server of the context {name}")).advise(advice)
+            );
+        }
         target.file().create_folder()?;
         return Ok((name.to_owned(), session));
     }
     let mut file = ContextFile::read_for_change()?;
+    if file.content.contexts.contains_key(CONTEXT) {
+        return Err(Failure::usage("there is no current context").advise("use --context NAME"));
+    }
     let context = Context {
         servers: target.servers()?.to_vec(),
         project: options.project.clone(),
