@@ -256,3 +256,17 @@ async fn an_option_that_a_file_overrides_is_refused() {
     let project = shell.variable("GUARDIAN_PROJECT").to_owned();
     shell.with("GUARDIAN_ENVIRONMENT", "staging").run(&["apply", "-f", "f", "--yes", "-p", &project]).ok();
 }
+
+#[tokio::test]
+async fn pull_removes_no_file_that_never_came_from_the_server() {
+    let shell = Shell::new().await;
+    for name in ["schemas/openapi.yaml", "default/values.yaml"] {
+        let foreign = shell.write(name, "a: 1\n");
+        assert!(shell.run(&["pull"]).fails(2).contains(name));
+        fs::remove_file(foreign).expect("the file still exists");
+    }
+    manifest(&shell, "");
+    let unapplied = shell.write("f/prod/a.json", "1");
+    assert!(shell.run(&["pull", "-f", "f"]).err.contains("the server has no environment prod"));
+    assert!(unapplied.exists());
+}

@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+const MODES: [LayerModeBody; 3] = [LayerModeBody::Replace, LayerModeBody::Merge, LayerModeBody::Hide];
+
 /// `guardian pull`.
 #[derive(Args, Debug)]
 pub struct PullArgs {
@@ -45,12 +47,11 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     let PullArgs { folder, format } = args;
     let mut manifest = match Manifest::read(&folder)? {
         Some(manifest) => manifest,
-        None => whole_project(&invocation.project()?).await?,
+        None => whole_project(&invocation.project()?, &folder).await?,
     };
     let project = manifest.project(&invocation.target)?;
-    let mut written = PullCounts::default();
-    let schemas = schemas(&project).await?;
-    written.replace(&folder.join(&manifest.schemas), &schemas, format)?;
+    // Read everything before the first write, so that a failed request leaves the folder unchanged.
+    let mut folders = vec![(folder.join(&manifest.schemas), schemas(&project).await?)];
     for environment in server::environments(&project).await? {
         if let Some(settings) = manifest.environments.get_mut(&environment.name) {
             *settings = EnvironmentSettings::of(&environment);
@@ -60,7 +61,12 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     let mut bindings = BTreeMap::<String, BTreeSet<Option<String>>>::new();
     for environment in &environments {
         let is_based = manifest.environments.get(environment).is_some_and(|known| !known.base.is_missing());
-        let configs = server::configs(&project, environment, is_based).await?.unwrap_or_default();
+        let Some(configs) = server::configs(&project, environment, is_based).await? else {
+            note(&format!(
+                "warning: the server has no environment {environment}, so its files were not changed"
+            ));
+            continue;
+        };
         for (key, config) in configs.own.iter().filter(|(_, config)| config.mode != LayerModeBody::Hide) {
             let binding = config.binding.as_ref().map(|(name, pin)| match pin {
                 Some(version) => format!("{name}@{version}"),
@@ -68,10 +74,10 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
             });
             bindings.entry(key.clone()).or_default().insert(binding);
         }
-        for mode in [LayerModeBody::Replace, LayerModeBody::Merge, LayerModeBody::Hide] {
+        for mode in MODES {
             let configs = configs.own.iter().filter(|(_, config)| config.mode == mode);
             let documents = configs.map(|(key, config)| (key.clone(), config.content.clone())).collect();
-            written.replace(&mode_folder(&folder.join(environment), mode), &documents, format)?;
+            folders.push((mode_folder(&folder.join(environment), mode), documents));
         }
     }
     for (key, mut found) in bindings {
@@ -84,6 +90,10 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
             )),
         }
     }
+    let mut written = PullCounts::default();
+    for (path, documents) in &folders {
+        written.replace(path, documents, format)?;
+    }
     manifest.write(&folder)?;
     let PullCounts { written, removed } = written;
     invocation.out.text(&format!(
@@ -93,8 +103,8 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     ))
 }
 
-/// A manifest with every environment of a project.
-async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
+/// A manifest with every environment of a project, for the first pull into `folder`.
+async fn whole_project(project: &ProjectClient, folder: &Path) -> Result<Manifest> {
     let mut manifest = Manifest::new(project.name());
     for EnvironmentBody { name, .. } in server::environments(project).await? {
         if !is_folder(&name) {
@@ -107,7 +117,22 @@ async fn whole_project(project: &ProjectClient) -> Result<Manifest> {
         // names cannot contain `_`.
         manifest.schemas.push('_');
     }
+    require_no_documents(folder, &manifest)?;
     Ok(manifest)
+}
+
+/// Fails if the first pull would overwrite or remove a file. Without `guardian.yaml`, the files belong to something else.
+fn require_no_documents(folder: &Path, manifest: &Manifest) -> Result {
+    let layers =
+        manifest.environments.keys().flat_map(|name| MODES.map(|mode| mode_folder(&folder.join(name), mode)));
+    for own in layers.chain([folder.join(&manifest.schemas)]) {
+        if let Some(path) = files::find(&own)?.values().next() {
+            let message =
+                format!("{} would be overwritten or removed, and there is no guardian.yaml", path.display());
+            return Err(Failure::usage(message).advise("pull into a new folder: --folder DIR"));
+        }
+    }
+    Ok(())
 }
 
 /// The newest version of each schema.
