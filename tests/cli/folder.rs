@@ -26,6 +26,7 @@ async fn a_folder_is_applied_once() {
     shell.write("f/prod/web.json", r#"{"port": 443}"#);
     let plan = shell.run(&["plan", "-f", "f", "--exit-code"]);
     assert_eq!(plan.status, 8, "{}", plan.err);
+    assert!(plan.err.contains("no document was checked"), "{}", plan.err);
     for part in [
         "create environment prod",
         "create schema web",

@@ -10,7 +10,7 @@ use super::server;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Format, ListTable, coloured, counted};
+use crate::output::{Format, ListTable, coloured, counted, note};
 use clap::Args;
 use guardian_client::ProjectClient;
 use guardian_client::api::{BaseField, BindingField, LayerModeBody};
@@ -53,6 +53,11 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
     let plan = Plan::make(&project, &args.folder, &manifest, args.prune).await?;
     plan.print(invocation)?;
     plan.check(&project).await?;
+    if !plan.changes_only_configs() && !plan.configs.is_empty() {
+        note(
+            "warning: no document was checked, because schemas or environments change too. `apply` checks them.",
+        );
+    }
     if args.exit_code && !plan.is_empty() {
         return Err(Failure::silent(exit::DIFFERENT));
     }
@@ -124,7 +129,11 @@ impl Plan {
 
     /// Whether the folder and the server agree.
     pub fn is_empty(&self) -> bool {
-        self.environments.is_empty() && self.schemas.is_empty() && self.configs.is_empty()
+        self.changes_only_configs() && self.configs.is_empty()
+    }
+
+    fn changes_only_configs(&self) -> bool {
+        self.environments.is_empty() && self.schemas.is_empty()
     }
 
     /// Checks the changes with dry runs. Documents can be checked only when the server has the environments
@@ -134,7 +143,7 @@ impl Plan {
             let tried = schema.call(project).query("dry_run", true).send().await;
             tried.map_err(|error| Failure::from(error).during(schema.path.display()))?;
         }
-        if self.environments.is_empty() && self.schemas.is_empty() {
+        if self.changes_only_configs() {
             self.check_configs(project).await?;
         }
         Ok(())
