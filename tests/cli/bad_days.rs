@@ -114,6 +114,33 @@ async fn a_concurrent_change_is_merged_in_the_editor() {
 }
 
 #[tokio::test]
+async fn a_concurrent_change_of_the_base_is_merged_in_the_editor() {
+    let shell = Shell::new().await;
+    shell.run(&["env", "create", "prod", "--base", "default"]).ok();
+    shell.run(&["set", "web", r#"{"hosts": ["a", "x", "y", "z"]}"#]).ok();
+    let (guardian, changed) = (guardian().display(), r#"{"hosts": ["a", "x", "y", "z", "b"]}"#);
+    let script = format!(
+        "if ! grep -q 'were merged' \"$1\"; then {guardian} set web '{changed}' > /dev/null; sed -i 's/- a/- c/' \"$1\"; fi"
+    );
+    let editor = shell.script("editor", &script);
+    let shell = shell.with("EDITOR", &editor);
+    shell.run(&["edit", "web", "-e", "prod"]).ok();
+    assert_eq!(shell.run(&["get", "web", "-e", "prod"]).ok(), r#"{"hosts":["c","x","y","z","b"]}"#);
+}
+
+#[tokio::test]
+async fn the_text_is_kept_if_the_editor_fails_after_a_refusal() {
+    let shell = Shell::new().await;
+    shell.run(&["set", "web", "1"]).ok();
+    let editor = shell.script("editor", "grep -q '^#!' \"$1\" && exit 1; echo '[my work' > \"$1\"");
+    let folder = shell.path("").display().to_string();
+    let shell = shell.with("EDITOR", &editor).with("TMPDIR", &folder);
+    let message = shell.run(&["edit", "web"]).fails(1);
+    let kept = message.lines().find_map(|line| line.strip_prefix("Your text is in ")?.strip_suffix('.'));
+    assert_eq!(fs::read_to_string(kept.expect(&message)).expect("the file"), "[my work\n");
+}
+
+#[tokio::test]
 async fn a_closed_pipe_is_not_a_failure() {
     let shell = Shell::new().await;
     let long = format!("[{}1]", "1,".repeat(100_000));

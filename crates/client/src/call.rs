@@ -61,6 +61,9 @@ impl Call {
     pub fn precondition(self, precondition: CallPrecondition) -> Self {
         match precondition {
             CallPrecondition::Version(version) => self.header("If-Match", format_args!("\"{version}\"")),
+            CallPrecondition::Layers { version, revision } => {
+                self.header("If-Match", format_args!("\"{version}.{revision}\""))
+            }
             CallPrecondition::Exists => self.header("If-Match", "*"),
             CallPrecondition::Absent => self.header("If-None-Match", "*"),
             CallPrecondition::Any => self.query("overwrite", true),

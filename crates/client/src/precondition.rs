@@ -5,6 +5,13 @@
 pub enum CallPrecondition {
     /// The config has this version.
     Version(u64),
+    /// In an environment with a base: no layer of the config has changed. [`Self::Version`] checks only the own layer.
+    Layers {
+        /// The `version` of the config.
+        version: u64,
+        /// The `revision` of the config.
+        revision: u64,
+    },
     /// The config exists.
     Exists,
     /// The config does not exist.

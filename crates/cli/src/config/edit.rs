@@ -11,7 +11,7 @@ use crate::invocation::Invocation;
 use crate::output::{note, pretty};
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
-use guardian_client::api::{Code, ConfigBody, Document, LayerBody, LayerModeBody};
+use guardian_client::api::{Code, ConfigBody, ConfigMeta, Document, LayerBody, LayerModeBody};
 use guardian_client::{CallPrecondition, EnvironmentClient};
 use std::io::{ErrorKind, Write as _};
 use std::process::Command;
@@ -52,7 +52,13 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
         Draft { syntax, text: show(&base.content, syntax)?, remarks: Vec::new(), is_merged: false };
     loop {
         let before = draft.text.clone();
-        draft.text = draft.open()?;
+        // After the first round, the text contains the user's work.
+        let is_edited = !draft.remarks.is_empty();
+        draft.text = draft.open().inspect_err(|_| {
+            if is_edited {
+                draft.keep();
+            }
+        })?;
         if draft.text == before && !draft.is_merged {
             return match draft.remarks.first() {
                 None => invocation.out.text("Nothing was changed."),
@@ -67,7 +73,8 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                     return invocation.out.value(&config, &done.name, || done.text);
                 }
                 Err(failure) if failure.code == Some(Code::VersionConflict) => {
-                    base = draft.merge_with_newest(&environment, &base).await?;
+                    base =
+                        draft.merge_with_newest(&environment, &base).await.inspect_err(|_| draft.keep())?;
                     continue;
                 }
                 Err(failure) if matches!(failure.status, exit::INVALID | exit::USAGE) => failure,
@@ -96,17 +103,17 @@ async fn save(
     base: &ConfigBody,
     new: &Document,
 ) -> Result<ConfigBody> {
-    let state = CallPrecondition::Version(base.meta.version);
+    let ConfigMeta { version, revision, .. } = base.meta;
     if is_merged(base) {
         // Only the changed members are written to the layer of this environment.
         let patch = difference(&base.content, new)?;
-        let change = environment.merge(&args.key, &patch, state);
+        let change = environment.merge(&args.key, &patch, CallPrecondition::Layers { version, revision });
         return Ok(match &args.message {
             Some(message) => change.message(message).await?,
             None => change.await?,
         });
     }
-    let put = environment.put(&args.key, new, state);
+    let put = environment.put(&args.key, new, CallPrecondition::Version(version));
     Ok(match &args.message {
         Some(message) => put.message(message).await?,
         None => put.await?,
@@ -166,15 +173,12 @@ impl Draft {
     ) -> Result<ConfigBody> {
         let newest = environment.config(&base.meta.key).await?;
         if self.syntax == Syntax::Yaml && !yaml::is_exact(&newest.content) {
-            self.keep();
             let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
             return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
         }
         let (old, new) = (show(&base.content, self.syntax)?, show(&newest.content, self.syntax)?);
         let merged = merge(&old, &self.text, &new);
-        let version = newest.meta.version;
-        self.remarks =
-            vec![format!("Version {version} was written by {} meanwhile.", newest.meta.updated_by)];
+        self.remarks = vec![format!("The config was changed by {} meanwhile.", newest.meta.updated_by)];
         self.remarks.push(if merged.has_conflicts {
             "Your changes and theirs are on the same lines: resolve the conflicts marked below.".to_owned()
         } else {
