@@ -5,7 +5,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
-use testkit::{Options, Project, TestCluster, guardian, until};
+use testkit::{Metrics, Options, Project, TestCluster, guardian, until};
 use tokio::time::sleep;
 
 /// Whether the state at a revision can be restored from a folder with backups.
@@ -109,4 +109,38 @@ async fn backups_and_increments_become_a_new_cluster() {
     })
     .await;
     assert_eq!(found["content"], json!({ "max": 4 }));
+}
+
+/// One node that writes an increment every second, and its backup folder.
+async fn with_increments() -> (TestCluster, PathBuf) {
+    let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1")];
+    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
+    let folder = cluster.node(0).folder().join("backups");
+    (cluster, folder)
+}
+
+/// Waits until a revision can be restored from the folder.
+async fn backed_up(folder: &Path, revision: u64) {
+    let restorable = async || has_revision(folder, revision).then_some(());
+    until(&format!("revision {revision} is in the backups"), Duration::from_mins(1), restorable).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn backups_of_an_earlier_cluster_with_the_same_id_stop_new_backups() {
+    let (cluster, folder) = with_increments().await;
+    let first = first_backup(&folder).await;
+    cluster.kill(0);
+    let (id, _) = first.to_str().and_then(|path| path.rsplit_once('-')).expect("an id and a revision");
+    let earlier = PathBuf::from(format!("{id}-5000.backup"));
+    std::fs::rename(&first, &earlier).expect("the file exists");
+    cluster.restart(0).await;
+    until("the failure is counted", Duration::from_mins(1), async || {
+        let metrics = Metrics::parse(cluster.client(0).get("/metrics").send().await.is(200).text());
+        (metrics.sum("guardian_backup_failures_total", &[]) > 0.0).then_some(())
+    })
+    .await;
+    assert_eq!(backups(&folder), [earlier.as_path()]);
+    std::fs::remove_file(earlier).expect("the file exists");
+    first_backup(&folder).await;
 }

@@ -240,13 +240,19 @@ impl BackupSchedule {
         Ok(())
     }
 
-    /// The files of the cluster in the folder, sorted by revision. A file with a revision that the cluster does not
-    /// have belongs to an earlier cluster with the same id. Such a file is never deleted, and no increment builds on
-    /// it.
+    /// The files of the cluster in the folder, sorted by revision. Fails if a file has a revision that the cluster does
+    /// not have. Such a file is from an earlier cluster with the same id, and a restore could not tell the two apart.
     async fn names(&self, node: &RaftNode) -> io::Result<Vec<BackupName>> {
         let (mut names, newest) = (self.files.list().await?, node.position().revision.0);
-        names.retain(|name| name.cluster == self.cluster_id.as_str() && name.revision <= newest);
-        Ok(names)
+        names.retain(|name| name.cluster == self.cluster_id.as_str());
+        match names.last().filter(|name| name.revision > newest) {
+            None => Ok(names),
+            Some(name) => Err(io::Error::other(format!(
+                "{} is from an earlier cluster with the same id, because this cluster has only revision {newest}; \
+                 move the old files away, or set another backup.dir",
+                self.files.display_path(name).display()
+            ))),
+        }
     }
 
     fn name(&self, after: Option<u64>, revision: u64) -> BackupName {
