@@ -144,3 +144,13 @@ async fn backups_of_an_earlier_cluster_with_the_same_id_stop_new_backups() {
     std::fs::remove_file(earlier).expect("the file exists");
     first_backup(&folder).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lost_backup_is_replaced_without_a_restart() {
+    let (cluster, folder) = with_increments().await;
+    let first = first_backup(&folder).await;
+    let project = Project::create(cluster.client(0)).await;
+    backed_up(&folder, project.create_config("a", &json!(1)).await.revision()).await;
+    std::fs::remove_file(first).expect("the file exists");
+    backed_up(&folder, project.write("a", &json!(2)).await.revision()).await;
+}

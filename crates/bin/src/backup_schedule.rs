@@ -23,6 +23,8 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_AFTER: Duration = Duration::from_mins(1);
 /// Pause after a failure to read the folder.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(5);
+/// The leader checks that its files still exist once in this number of increment intervals: every minute by default.
+const INTERVALS_PER_CHECK: u32 = 12;
 /// Size limit for extending an increment, in bytes. If the last increment is smaller, it is rewritten to include the
 /// new changes. This avoids many small files.
 const EXTENDED_BYTES_MAX: u64 = 256 * 1024;
@@ -55,6 +57,8 @@ struct BackupProgress {
     last: Option<LastIncrement>,
     /// The time of the last attempt to write an increment.
     extended: Option<Instant>,
+    /// The time of the last check that the files still exist.
+    checked: Option<Instant>,
     /// The time of the last failed backup.
     failed: Option<Instant>,
 }
@@ -183,11 +187,31 @@ impl BackupSchedule {
             return;
         }
         known.extended = Some(Instant::now());
+        if let Err(error) = self.check_if_due(node, known).await {
+            tracing::warn!(%error, "backup files not checked");
+        }
         match self.extend(node, known).await {
             Ok(()) if known.is_based && known.end.is_some() => metrics.backups_complete_up_to(now.0 / 1000),
             Ok(()) => {}
             Err(error) => failed(metrics, &error),
         }
+    }
+
+    /// Starts over with a new backup if files were lost, for example with a replaced volume. Later increments would be
+    /// useless without them.
+    async fn check_if_due(&self, node: &RaftNode, known: &mut BackupProgress) -> io::Result<()> {
+        let is_early =
+            known.checked.is_some_and(|last| last.elapsed() < self.increment_every * INTERVALS_PER_CHECK);
+        let Some(end) = known.end.as_ref().filter(|_| known.is_based && !is_early) else { return Ok(()) };
+        known.checked = Some(Instant::now());
+        let names = self.names(node).await?;
+        let newest = names.iter().rfind(|name| name.after.is_none());
+        let restorable = newest.map(|backup| chain(&names, backup.revision).pop().unwrap_or(backup).revision);
+        if restorable < Some(end.revision.0) {
+            tracing::warn!("backup files are missing: writing a new backup");
+            known.end = None;
+        }
+        Ok(())
     }
 
     /// Writes the changes after the last increment, if there are any.
