@@ -151,6 +151,13 @@ fn check_end(names: &[BackupName], target: RestoreTarget, revision: u64) -> anyh
              missing changes: --to-revision {revision}"
         );
     }
+    if let (RestoreTarget::Time(_), Some(next)) = (target, names.iter().find(|name| name.revision > revision))
+    {
+        bail!(
+            "the state at that time is unknown: no increment has the changes between revision {revision} and {next}. \
+             To restore the state before these changes: --to-revision {revision}"
+        );
+    }
     if let RestoreTarget::Revision(wanted) = target {
         bail!("the backups end at revision {revision}, before revision {wanted}");
     }
@@ -164,6 +171,18 @@ mod tests {
     fn ends(names: &[&str], target: RestoreTarget, revision: u64) -> String {
         let names: Vec<_> = names.iter().map(|name| BackupName::parse(name).expect("a name")).collect();
         check_end(&names, target, revision).map_or_else(|error| error.to_string(), |()| "complete".to_owned())
+    }
+
+    #[test]
+    fn a_time_between_the_last_increment_and_the_next_backup_is_refused() {
+        let names = ["c-4.backup", "c-4-9.increment", "c-900.backup"];
+        let time = RestoreTarget::Time(domain::Timestamp::default());
+        let said = ends(&names, time, 9);
+        assert!(
+            said.contains("between revision 9 and c-900.backup") && said.ends_with("--to-revision 9"),
+            "{said}"
+        );
+        assert_eq!(ends(&names[..2], time, 9), "complete");
     }
 
     #[test]
