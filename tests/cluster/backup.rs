@@ -3,7 +3,7 @@
 
 use serde_json::json;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::Duration;
 use testkit::{Metrics, Options, Project, TestCluster, guardian, until};
 use tokio::time::sleep;
@@ -153,4 +153,34 @@ async fn a_lost_backup_is_replaced_without_a_restart() {
     backed_up(&folder, project.create_config("a", &json!(1)).await.revision()).await;
     std::fs::remove_file(first).expect("the file exists");
     backed_up(&folder, project.write("a", &json!(2)).await.revision()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_folder_can_be_verified_while_its_last_increment_is_replaced() {
+    let (cluster, folder) = with_increments().await;
+    let first = first_backup(&folder).await;
+    let project = Project::create(cluster.client(0)).await;
+    backed_up(&folder, project.create_config("a", &json!(1)).await.revision()).await;
+    // A named pipe in place of the backup stops `verify` after it has listed the files, until the test closes it.
+    let (moved, pipe) = (first.with_extension("moved"), first.with_extension("pipe"));
+    std::fs::hard_link(&first, &moved).expect("the file exists");
+    assert!(Command::new("mkfifo").arg(&pipe).status().expect("mkfifo can be run").success());
+    std::fs::rename(pipe, &first).expect("the pipe exists");
+    let mut verify = Command::new(guardian());
+    let verify = verify.args(["backup", "verify"]).arg(&folder).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let verify = verify.spawn().expect("guardian can be run");
+    let pipe = std::fs::File::options().write(true).open(&first).expect("verify opens the pipe");
+    std::fs::rename(&moved, &first).expect("the file exists");
+    let listed: Vec<PathBuf> =
+        std::fs::read_dir(&folder).expect("the folder").flatten().map(|file| file.path()).collect();
+    project.create_config("b", &json!(1)).await;
+    let is_replaced =
+        |path: &PathBuf| path.extension().is_some_and(|kind| kind == "increment") && !path.exists();
+    until("the increment is replaced", Duration::from_mins(1), async || {
+        listed.iter().any(is_replaced).then_some(())
+    })
+    .await;
+    drop(pipe);
+    let output = verify.wait_with_output().expect("it exits");
+    assert!(String::from_utf8_lossy(&output.stdout).contains("configs: 2"), "{output:?}");
 }

@@ -7,11 +7,14 @@ use adapter_raft::store::replay::{Replay, RestoreTarget};
 use anyhow::{Context as _, bail};
 use backup_files::{BackupFiles, BackupName, Keys, chain, decrypted};
 use domain::Revision;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Number of increments that are copied from a bucket at the same time.
 const COPIED_AT_ONCE: usize = 16;
+/// Maximum number of times that the files are listed, if listed increments keep disappearing.
+const LISTINGS_MAX: usize = 10;
 
 /// Produces the requested state as a single backup file. `from` is a path or a bucket URL. `work` is a folder for
 /// intermediate files, which need up to three times the size of the backup.
@@ -29,7 +32,7 @@ pub(crate) async fn prepare(
     if let Some(single) = single {
         return one(target, fetch(&files, &single, work).await?);
     }
-    let names = names(&files, wanted).await?;
+    let mut names = list(&files, wanted).await?;
     let base = base(&files, &names, target).await?;
     let increments = chain(&names, base.revision);
     let file = fetch(&files, base, work).await?;
@@ -40,18 +43,16 @@ pub(crate) async fn prepare(
     terminal::print(format_args!("Applying the changes after {base}."));
     let data_dir = work.join("state");
     let mut replay = Replay::begin(&file, &data_dir, target)?;
-    let mut is_reached = false;
-    for some in increments.chunks(COPIED_AT_ONCE) {
-        for increment in files.fetch(some, work).await? {
-            is_reached = is_reached || replay.add(&increment)?;
-            if increment.starts_with(work) {
-                std::fs::remove_file(increment)?;
+    let mut listings = 1;
+    let is_reached = loop {
+        match apply(&files, &names, &mut replay, work).await {
+            // A running cluster replaces its last increment with a longer one every few seconds.
+            Err(error) if error.kind() == ErrorKind::NotFound && listings < LISTINGS_MAX => {
+                (names, listings) = (list(&files, wanted).await?, listings + 1);
             }
+            applied => break applied?,
         }
-        if is_reached {
-            break;
-        }
-    }
+    };
     let revision = replay.position().revision.0;
     if !is_reached {
         check_end(&names, target, revision)?;
@@ -64,6 +65,28 @@ pub(crate) async fn prepare(
     replay.finish(&restored)?;
     std::fs::remove_dir_all(data_dir)?;
     Ok(restored)
+}
+
+/// Applies the increments that continue the current state of `replay`. Returns whether the target is reached.
+async fn apply(
+    files: &BackupFiles,
+    names: &[BackupName],
+    replay: &mut Replay,
+    work: &Path,
+) -> io::Result<bool> {
+    let mut is_reached = false;
+    for some in chain(names, replay.position().revision.0).chunks(COPIED_AT_ONCE) {
+        for increment in files.fetch(some, work).await? {
+            is_reached = is_reached || replay.add(&increment)?;
+            if increment.starts_with(work) {
+                std::fs::remove_file(increment)?;
+            }
+        }
+        if is_reached {
+            break;
+        }
+    }
+    Ok(is_reached)
 }
 
 /// Uses a single backup file. It holds only one state, so a target revision or time is refused.
@@ -99,7 +122,7 @@ fn target(wanted: &WantedState) -> RestoreTarget {
 }
 
 /// The files of one cluster, sorted by revision.
-async fn names(files: &BackupFiles, wanted: &WantedState) -> anyhow::Result<Vec<BackupName>> {
+async fn list(files: &BackupFiles, wanted: &WantedState) -> anyhow::Result<Vec<BackupName>> {
     let mut names = files.list().await.context("the backups cannot be listed")?;
     if let Some(cluster) = &wanted.cluster {
         names.retain(|name| name.cluster == cluster.as_str());
