@@ -121,7 +121,7 @@ async fn whole_project(project: &ProjectClient, folder: &Path) -> Result<Manifes
     Ok(manifest)
 }
 
-/// Fails if the first pull would overwrite or remove a file. Without `guardian.yaml`, the files belong to something else.
+/// Fails if the first pull would overwrite or remove a file. Without `guardian.yaml`, the files are unrelated.
 fn require_no_documents(folder: &Path, manifest: &Manifest) -> Result {
     let layers =
         manifest.environments.keys().flat_map(|name| MODES.map(|mode| mode_folder(&folder.join(name), mode)));
