@@ -4,6 +4,8 @@ use crate::fixture::{cluster, everywhere, project};
 use serde_json::{Value, json};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use testkit::{Project, TestClient, until};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
 
 /// Reads a config; returns status and code.
 async fn reads(client: &TestClient, path: &str) -> (u16, String) {
@@ -176,4 +178,33 @@ async fn a_rotation_replaces_the_secret() {
     newest.post(&path).send().await.refused(403, "grant_exceeds_own");
     let gone = project.path("/api-keys/nothing/rotate");
     project.client.post(&gone).send().await.refused(404, "api_key_not_found");
+}
+
+#[tokio::test]
+async fn a_request_that_began_before_a_rotation_cannot_create_a_key() {
+    let project = project().await;
+    let (made, leaked) =
+        project.create_key(&json!({ "name": "ci", "permissions": ["project:key:write"] })).await;
+    let body = json!({ "name": "backdoor", "permissions": ["project:key:write"] }).to_string();
+    let address = leaked.url().trim_start_matches("http://");
+    let head = format!(
+        "POST {} HTTP/1.1\r\nHost: {address}\r\nX-API-Key: {}\r\nContent-Type: application/json\r\n\
+         Content-Length: {}\r\nExpect: 100-continue\r\nConnection: close\r\n\r\n",
+        project.path("/api-keys"),
+        leaked.key().expect("a key"),
+        body.len()
+    );
+    let mut sender = TcpStream::connect(address).await.expect("the node listens");
+    sender.write_all(head.as_bytes()).await.expect("the node reads");
+    // The node asks for the body after it has authenticated the request.
+    let mut proceed = *b"HTTP/1.1 100 Continue\r\n\r\n";
+    sender.read_exact(&mut proceed).await.expect("the node responds");
+    assert!(proceed.starts_with(b"HTTP/1.1 100"));
+    let rotate = format!("/api-keys/{}/rotate?overlap_seconds=0", made["id"].as_str().expect("an id"));
+    project.client.post(&project.path(&rotate)).send().await.is(200);
+    // On a very slow machine, the node has stopped waiting for the body. No key is created in either case.
+    if sender.write_all(body.as_bytes()).await.is_ok() {
+        drop(sender.read_to_end(&mut Vec::new()).await);
+    }
+    assert_eq!(project.all(&project.path("/api-keys")).await.len(), 1);
 }

@@ -121,7 +121,7 @@ impl Access {
             expires_at: request.expires_at,
         };
         let command = Command::CreateApiKey { project: Some(request.project), key };
-        with_secret(self.core.commit(ctx, command).await?, minted.secret)
+        with_secret(self.commit(ctx, command).await?, minted.secret)
     }
 
     /// Rotates the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
@@ -142,7 +142,7 @@ impl Access {
         let minted = self.mint.mint();
         let (hash, prefix) = (minted.hash, minted.prefix);
         let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
-        with_secret(self.core.commit(ctx, command).await?, minted.secret)
+        with_secret(self.commit(ctx, command).await?, minted.secret)
     }
 
     /// Permanently revokes an API key.
@@ -153,7 +153,17 @@ impl Access {
         id: ApiKeyId,
     ) -> Result<ChangeResult<()>, Error> {
         let key = KeyRef { project: Some(project), id };
-        Ok(self.core.commit(ctx, Command::RevokeApiKey { key }).await?.done())
+        Ok(self.commit(ctx, Command::RevokeApiKey { key }).await?.done())
+    }
+
+    /// Commits a change of keys if the caller's secret is still valid. The command names only the caller's key, which
+    /// survives a rotation, so applying it does not check the secret.
+    async fn commit(&self, ctx: &RequestContext, command: Command) -> Result<ChangeResult<Receipt>, Error> {
+        if ctx.credential.is_some() {
+            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+            ctx.check_credential(&view, self.core.env.clock.now())?;
+        }
+        self.core.commit(ctx, command).await
     }
 
     /// An API key without its secret.
