@@ -41,7 +41,8 @@ impl Users {
         let mut revoked = 0;
         if revoke {
             let maker = Actor::User(user.clone());
-            let made = caller.view.state.api_keys_made_by(&maker).into_iter();
+            // A key is found through the key that created it. So revoke it first, or a retry would not find it.
+            let made = caller.view.state.api_keys_made_by(&maker).into_iter().rev();
             let keys: Vec<KeyRef> = made.map(|key| key.key.clone()).take(CREATED_KEYS_MAX).collect();
             for key in keys {
                 match self.callers.core.commit(ctx, Command::RevokeApiKey { key }).await {
