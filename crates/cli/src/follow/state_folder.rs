@@ -20,7 +20,14 @@ const LOCK: &str = "lock";
 pub struct StateFolder {
     path: PathBuf,
     /// The lock on the folder, held until the `StateFolder` is dropped.
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for StateFolder {
+    fn drop(&mut self) {
+        // Closing the file is not enough: a child process has a copy of it between `fork` and `exec`.
+        let _ = self.lock.unlock();
+    }
 }
 
 impl StateFolder {
@@ -41,7 +48,7 @@ impl StateFolder {
         }
         let lock = private(&path.join(LOCK))?;
         match lock.try_lock() {
-            Ok(()) => Ok(Self { path: path.to_owned(), _lock: lock }),
+            Ok(()) => Ok(Self { path: path.to_owned(), lock }),
             Err(TryLockError::WouldBlock) => Err(io::Error::other("another process uses it")),
             Err(TryLockError::Error(error)) => Err(error),
         }
@@ -199,5 +206,15 @@ mod tests {
         assert!(
             StateFolder::open(home.path()).expect_err("a group can write").to_string().contains("mode 770")
         );
+    }
+
+    #[test]
+    fn a_copy_of_the_lock_file_does_not_keep_the_folder_locked() {
+        let home = tempfile::tempdir().expect("a folder");
+        let first = StateFolder::open(home.path()).expect("it is new");
+        let _inherited = first.lock.try_clone().expect("a second handle");
+        assert!(StateFolder::open(home.path()).is_err());
+        drop(first);
+        StateFolder::open(home.path()).expect("it is free");
     }
 }
