@@ -1,23 +1,22 @@
 //! Plans the change for a record: makes all checks and changes nothing.
 
 use super::import::Import;
-use super::series::{ResolvedBinding, VersionSlot, find};
+use super::series::{ResolvedBinding, VersionSlot};
 use super::trial::Trial;
 use super::{
     ConfigRecord, EnvironmentRecord, IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, ImportMode,
     SchemaRecord,
 };
 use crate::check::check_document;
-use crate::ports::{Validator, View};
+use crate::ports::{CompiledSchema, View};
 use crate::{
     BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
 };
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
     Binding, ConfigId, Environment, EnvironmentId, EnvironmentName, Permission, Precondition, Rejection,
-    Resource, SchemaId,
+    Resource, SchemaId, SchemaUse,
 };
-use std::sync::Arc;
 
 /// The change that a record requires.
 #[derive(Debug)]
@@ -109,7 +108,8 @@ impl Import {
     /// Plans a schema version. The file's newest version is added unless the target already has it as its newest. A
     /// missing older version is added only if the schema is new, or if the version before it in the file is the
     /// target's newest. Otherwise it is skipped: it would become the target's newest version for a moment, and existing
-    /// documents would have to satisfy this outdated schema.
+    /// documents would have to satisfy this outdated schema. An older version is also skipped if one of its references
+    /// would change its meaning.
     pub(super) async fn plan_schema(
         &mut self,
         view: &View,
@@ -130,15 +130,19 @@ impl Import {
         }
         let live = view.state.schema(&id);
         let found = match live {
-            Some(live) => find(view, live, &record.schema, record.version)?,
+            Some(live) => self.known.find(
+                &self.trial.as_ref().map_or_else(|| view.clone(), Trial::now),
+                live,
+                record,
+            )?,
             None => None,
         };
         let goes_on = match (&previous, live) {
-            (Some(VersionSlot::Planned(_)), _) | (_, None) => true,
+            (Some(VersionSlot::Planned(..)), _) | (_, None) => true,
             (Some(VersionSlot::Registered(version)), Some(live)) => *version == live.latest,
             (Some(VersionSlot::Skipped) | None, Some(_)) => false,
         };
-        let planned_before = matches!(previous, Some(VersionSlot::Planned(_)));
+        let planned_before = self.known.is_planned(&record.name);
         if let (Some(version), Some(live), false) = (found, live, planned_before)
             && (!newest || (version == live.latest && record.mode == live.mode))
         {
@@ -164,34 +168,52 @@ impl Import {
             return Err(Error::Invalid { field: "schema", message });
         }
         let new = live.is_none() && !planned_before;
-        let validator = self.try_schema(&id, record, new, view).await?;
+        let slot = self.try_schema(&id, record, new, newest, view).await?;
+        let is_skipped = matches!(slot, VersionSlot::Skipped);
+        self.known.set(&record.name, record.version, slot);
+        if is_skipped {
+            return Ok(None);
+        }
         self.known.planned_bytes += bytes;
-        self.known.set(&record.name, record.version, VersionSlot::Planned(validator));
         Ok(Some(ImportAction::Schema { id, record: record.clone(), new }))
     }
 
-    /// Registers the version in the in-memory trial state, with the same use case as the real import. Returns its
-    /// validator.
+    /// Registers the version in the in-memory trial state, with the same use case as the real import. If a reference
+    /// would change its meaning, refuses the newest version and skips an older one.
     async fn try_schema(
         &mut self,
         id: &SchemaId,
         record: &SchemaRecord,
         new: bool,
+        newest: bool,
         view: &View,
-    ) -> Result<Arc<dyn Validator>, Error> {
+    ) -> Result<VersionSlot, Error> {
         let core = &self.tools.core;
         let trial = self.trial.get_or_insert_with(|| Trial::new(core, view.clone())).clone();
-        let schemas = trial.schemas(core, &self.tools.engine);
+        let (schemas, view) = (trial.schemas(core, &self.tools.engine), trial.now());
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
-        let validator = self.tools.engine.compile(id, &record.schema, &trial.now()).await?.validator;
+        let CompiledSchema { validator, uses, .. } =
+            self.tools.engine.compile(id, &record.schema, &view).await?;
+        if let Some(SchemaUse { name, version, .. }) = self.known.changed_reference(&view, id, &uses)? {
+            let message = format!(
+                "would refer to version {version} of {name} in this project, which differs from the version in the \
+                 file; in the source, register {} again with a reference to the newest version of {name}",
+                id.name
+            );
+            return if newest {
+                Err(Error::Invalid { field: "schema", message })
+            } else {
+                Ok(VersionSlot::Skipped)
+            };
+        }
         let (id, schema) = (id.clone(), record.schema.clone());
-        if new {
-            schemas.create(&ctx, CreateSchema { id, schema, mode: record.mode }).await?;
+        let made = if new {
+            schemas.create(&ctx, CreateSchema { id, schema, mode: record.mode }).await?.item
         } else {
             let request = UpdateSchema { id, schema, mode: Some(record.mode), expected: None };
-            schemas.update(&ctx, request).await?;
-        }
-        Ok(validator)
+            schemas.update(&ctx, request).await?.item.detail
+        };
+        Ok(VersionSlot::Planned(made.version.version, validator))
     }
 
     pub(super) async fn plan_config(

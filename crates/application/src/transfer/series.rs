@@ -1,9 +1,10 @@
 //! Maps the schema versions in an imported file to the versions in the target project, whose numbers may differ. A
 //! version is *planned* until it is registered. In a dry run, new versions stay planned.
 
+use super::SchemaRecord;
 use crate::Error;
 use crate::ports::{Validator, View};
-use domain::{Binding, Content, EnvironmentName, Schema, SchemaName, SchemaVersion};
+use domain::{Binding, EnvironmentName, Schema, SchemaId, SchemaName, SchemaUse, SchemaVersion};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -16,8 +17,8 @@ const VERSIONS_COMPARED_MAX: usize = 100;
 pub(super) enum VersionSlot {
     /// Registered under this number.
     Registered(SchemaVersion),
-    /// Planned; the validator checks documents until the version is registered.
-    Planned(Arc<dyn Validator>),
+    /// Planned under this number; the validator checks documents until the version is registered.
+    Planned(SchemaVersion, Arc<dyn Validator>),
     /// Left out: an old version that does not fit into the target's history.
     Skipped,
 }
@@ -26,7 +27,7 @@ impl fmt::Debug for VersionSlot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Registered(version) => write!(f, "There({version})"),
-            Self::Planned(_) => f.write_str("Planned"),
+            Self::Planned(version, _) => write!(f, "Planned({version})"),
             Self::Skipped => f.write_str("Skipped"),
         }
     }
@@ -38,6 +39,8 @@ pub(super) struct Series {
     slots: BTreeMap<SchemaVersion, VersionSlot>,
     /// The last version number that was read from the file.
     last: Option<SchemaVersion>,
+    /// Whether a version is planned.
+    is_planned: bool,
 }
 
 /// The schemas and environments of the file that were read so far.
@@ -82,6 +85,11 @@ impl ImportIndex {
         self.series.get(name)?.last
     }
 
+    /// Whether a version of this schema is planned.
+    pub(super) fn is_planned(&self, name: &SchemaName) -> bool {
+        self.series.get(name).is_some_and(|series| series.is_planned)
+    }
+
     /// Records that the file has this schema, even if its versions are refused.
     pub(super) fn mention(&mut self, name: &SchemaName) {
         self.series.entry(name.clone()).or_default();
@@ -90,6 +98,9 @@ impl ImportIndex {
     pub(super) fn set(&mut self, name: &SchemaName, version: SchemaVersion, slot: VersionSlot) {
         let series = self.series.entry(name.clone()).or_default();
         series.last = Some(version);
+        if !matches!(slot, VersionSlot::Skipped) {
+            series.is_planned = matches!(slot, VersionSlot::Planned(..));
+        }
         if series.slots.insert(version, slot).is_none() {
             self.versions += 1;
         }
@@ -118,27 +129,60 @@ impl ImportIndex {
                 let pinned = binding.pinned.map(|_| *version);
                 ResolvedBinding::Registered(Binding { schema: binding.schema.clone(), pinned })
             }
-            Some(VersionSlot::Planned(validator)) => ResolvedBinding::Planned(validator.clone()),
+            Some(VersionSlot::Planned(_, validator)) => ResolvedBinding::Planned(validator.clone()),
             Some(VersionSlot::Skipped) | None => ResolvedBinding::Unknown,
         }
     }
-}
 
-/// Finds a registered version of `schema` whose text is `body`. Tries the version `number` first, then the other
-/// versions, newest first.
-pub(super) fn find(
-    view: &View,
-    schema: &Schema,
-    body: &Content,
-    number: SchemaVersion,
-) -> Result<Option<SchemaVersion>, Error> {
-    let newest_first = schema.all_versions().rev().take(VERSIONS_COMPARED_MAX);
-    let same = schema.has(number).then_some(number);
-    for version in same.into_iter().chain(newest_first) {
-        let stored_version = view.archive.schema_revision(&schema.id, version)?;
-        if stored_version.is_some_and(|stored_version| stored_version.schema == *body) {
-            return Ok(Some(version));
+    /// Finds a registered version of `schema` that has the text and the references of the record. Tries the record's
+    /// version number first, then the other versions, newest first. `view` must include the planned versions.
+    pub(super) fn find(
+        &self,
+        view: &View,
+        schema: &Schema,
+        record: &SchemaRecord,
+    ) -> Result<Option<SchemaVersion>, Error> {
+        let newest_first = schema.all_versions().rev().take(VERSIONS_COMPARED_MAX);
+        let same = schema.has(record.version).then_some(record.version);
+        for version in same.into_iter().chain(newest_first) {
+            let Some(stored) = view.archive.schema_revision(&schema.id, version)? else { continue };
+            if stored.schema == record.schema
+                && self.changed_reference(view, &schema.id, &stored.uses)?.is_none()
+            {
+                return Ok(Some(version));
+            }
         }
+        Ok(None)
     }
-    Ok(None)
+
+    /// The first of these references of the schema `id` that resolves to another schema in the target than in the file.
+    /// A reference to a version that is not in the file always means the target's version. `view` must include the
+    /// planned versions.
+    pub(super) fn changed_reference<'a>(
+        &self,
+        view: &View,
+        id: &SchemaId,
+        uses: &'a [SchemaUse],
+    ) -> Result<Option<&'a SchemaUse>, Error> {
+        for used in uses {
+            let Some(Series { slots, .. }) = self.series.get(&used.name) else { continue };
+            let meant = if used.newest { slots.values().next_back() } else { slots.get(&used.version) };
+            let id = SchemaId { project: id.project.clone(), name: used.name.clone() };
+            let meaning = |version| {
+                let stored = view.archive.schema_revision(&id, version);
+                stored.map(|stored| stored.map(|stored| (stored.schema, stored.uses)))
+            };
+            let is_same = match meant {
+                Some(VersionSlot::Registered(version) | VersionSlot::Planned(version, _)) => {
+                    *version == used.version || meaning(*version)? == meaning(used.version)?
+                }
+                Some(VersionSlot::Skipped) => false,
+                None => true,
+            };
+            if !is_same {
+                return Ok(Some(used));
+            }
+        }
+        Ok(None)
+    }
 }

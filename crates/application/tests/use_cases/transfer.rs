@@ -216,3 +216,73 @@ async fn replace_deletes_nothing_if_a_schema_that_stays_needs_a_missing_one() {
         assert!(world.test.node.state().config(&config("key")).is_some());
     }
 }
+
+const PORT_1: &str = "{\"required\":[\"a\"]}";
+const PORT_2: &str = "{\"required\":[\"b\"]}";
+const SERVICE: &str = "{\"$ref\":\"schema:port\"}";
+
+/// Imports schema versions, each given as name, number and text. Returns the report.
+async fn import_schemas(world: &World, dry_run: bool, versions: &[(&str, u64, &str)]) -> ImportReport {
+    let record = |&(name, version, text): &(&str, u64, &str)| {
+        ExportRecord::Schema(SchemaRecord {
+            name: schema(name).name,
+            version: SchemaVersion(version),
+            mode: SchemaMode::Strict,
+            schema: content(text),
+            newest: Some(versions.iter().all(|later| later.0 != name || later.1 <= version)),
+        })
+    };
+    import(world, ImportMode::Merge, dry_run, &versions.iter().map(record).collect::<Vec<_>>()).await
+}
+
+/// For each version of `service`, the version of `port` that it refers to.
+async fn ports_of_service(world: &World) -> Vec<u64> {
+    let view = world.test.ports.state.view(Freshness::default()).await.expect("a view");
+    let versions = view.state.schema(&schema("service")).into_iter().flat_map(domain::Schema::all_versions);
+    let stored = |version| view.archive.schema_revision(&schema("service"), version).expect("readable");
+    versions.flat_map(|version| stored(version).expect("exists").uses).map(|used| used.version.0).collect()
+}
+
+#[tokio::test]
+async fn the_same_text_with_other_references_is_a_new_version() {
+    let world = World::new().await;
+    let file = [("port", 1, PORT_1), ("service", 1, SERVICE), ("port", 2, PORT_2), ("service", 2, SERVICE)];
+    assert_eq!(import_schemas(&world, false, &file[..2]).await.schemas.created, 2);
+    for (dry_run, updated) in [(true, 2), (false, 2), (false, 0)] {
+        let report = import_schemas(&world, dry_run, &file).await;
+        assert_eq!((report.failed, report.schemas.updated), (0, updated), "{report:?}");
+    }
+    assert_eq!(ports_of_service(&world).await, [1, 2]);
+}
+
+#[tokio::test]
+async fn a_reference_never_changes_its_meaning() {
+    for service in [SERVICE, "{\"$ref\":\"schema:port@1\"}"] {
+        let world = World::new().await;
+        world.create_schema("port", "{\"required\":[\"unrelated\"]}").await.expect("created");
+        let file =
+            [("port", 1, PORT_1), ("service", 1, service), ("port", 2, PORT_2), ("service", 2, SERVICE)];
+        for dry_run in [true, false] {
+            let report = import_schemas(&world, dry_run, &file[..3]).await;
+            let errors: Vec<_> =
+                report.failures.iter().map(|one| (one.line, one.error.to_string())).collect();
+            assert!(matches!(&errors[..], [(2, one)] if one.contains("version 1 of port")), "{errors:?}");
+        }
+        // An older version with such a reference is skipped.
+        for created in [1, 0] {
+            let report = import_schemas(&world, false, &file).await;
+            assert_eq!((report.failed, report.schemas.created), (0, created), "{report:?}");
+            assert_eq!(ports_of_service(&world).await, [2]);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_reference_may_resolve_to_an_equal_version() {
+    let world = World::new().await;
+    let history = [("port", 1, PORT_1), ("port", 2, PORT_2), ("port", 3, PORT_1)];
+    assert_eq!(import_schemas(&world, false, &history).await.failed, 0);
+    let report =
+        import_schemas(&world, false, &[history[0], ("service", 1, SERVICE), history[1], history[2]]).await;
+    assert_eq!((report.failed, ports_of_service(&world).await), (0, vec![3]), "{report:?}");
+}
