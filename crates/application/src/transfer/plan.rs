@@ -86,7 +86,9 @@ impl Import {
             return Err(Error::Invalid { field: "base", message: message.to_owned() });
         }
         self.known.add_environment(name.clone());
-        self.known.has_layers |= base.is_some() || *is_abstract;
+        if base.is_some() || *is_abstract {
+            self.known.layered.extend(base.iter().chain([name]).cloned());
+        }
         if is_moved {
             self.require(view, Permission::EnvironmentWrite, resource)?;
             let (expected, base, is_abstract) = (None, BaseChange::Set(base.clone()), Some(*is_abstract));
@@ -270,7 +272,8 @@ impl Import {
     ) -> Result<PlannedBinding, Error> {
         let Some(binding) = &record.binding else { return Ok(PlannedBinding::Registered(None)) };
         // In a layered environment, the effective documents are checked when they are written.
-        let is_layered = self.known.has_layers || view.state.is_layered(&id.environment_id());
+        let is_layered =
+            self.known.layered.contains(&id.environment) || view.state.is_layered(&id.environment_id());
         match resolve_binding {
             None | Some(ResolvedBinding::Unknown) => {
                 let (id, version) = (id.schema_id(&binding.schema), binding.pinned);

@@ -48,8 +48,8 @@ pub(super) struct Series {
 pub(super) struct ImportIndex {
     series: BTreeMap<SchemaName, Series>,
     environments: BTreeSet<EnvironmentName>,
-    /// Whether an environment of the file has a base or is abstract.
-    pub(super) has_layers: bool,
+    /// The environments that, according to the file, have a base, are a base or are abstract.
+    pub(super) layered: BTreeSet<EnvironmentName>,
     /// The number of versions in `series`.
     pub(super) versions: usize,
     /// The size of the planned schemas, in bytes.

@@ -4,12 +4,12 @@ use crate::world::*;
 use application::ports::Freshness;
 use application::testing::InjectedFault;
 use application::{
-    ConfigRecord, Error, ExportHeader, ExportLine, ExportRecord, ImportMode, ImportReport, ImportRequest,
-    RequestContext, SchemaRecord, Totals,
+    ConfigRecord, EnvironmentRecord, Error, ExportHeader, ExportLine, ExportRecord, ImportMode, ImportReport,
+    ImportRequest, RequestContext, SchemaRecord, Totals,
 };
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigWrite, LayerMode, Message, Precondition, Rejection, Revision,
-    SchemaMode, SchemaVersion, Version,
+    Binding, BindingChange, ChangeKind, Command, ConfigWrite, Description, LayerMode, Message, Precondition,
+    Rejection, Revision, SchemaMode, SchemaVersion, Version,
 };
 
 fn record(key: &str, text: &str) -> ExportRecord {
@@ -285,4 +285,29 @@ async fn a_reference_may_resolve_to_an_equal_version() {
     let report =
         import_schemas(&world, false, &[history[0], ("service", 1, SERVICE), history[1], history[2]]).await;
     assert_eq!((report.failed, ports_of_service(&world).await), (0, vec![3]), "{report:?}");
+}
+
+fn environment_record(name: &str, base: Option<&str>, is_abstract: bool) -> ExportRecord {
+    ExportRecord::Environment(EnvironmentRecord {
+        name: environment(name).name,
+        base: base.map(|base| environment(base).name),
+        is_abstract,
+        description: Description::default(),
+    })
+}
+
+/// The config `a` with the document `{}`, bound to the schema `s`.
+fn bound_record() -> ExportRecord {
+    let ExportRecord::Config(record) = record("a", "{}") else { panic!("a config") };
+    let binding = Some(Binding { schema: schema("s").name, pinned: None });
+    ExportRecord::Config(ConfigRecord { binding, ..record })
+}
+
+#[tokio::test]
+async fn a_dry_run_checks_plain_environments_beside_layered_ones() {
+    let world = World::new().await;
+    world.create_schema("s", PORT_1).await.expect("created");
+    let records = [environment_record("common", None, true), bound_record()];
+    let report = import(&world, ImportMode::Merge, true, &records).await;
+    assert!(matches!(&report.failures[..], [one] if one.line == 2), "{report:?}");
 }
