@@ -14,8 +14,8 @@ use crate::{
 };
 use domain::access::authorize_somewhere;
 use domain::{
-    ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, Precondition, ProjectName,
-    Rejection, Resource, SchemaName,
+    Binding, ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, Precondition,
+    ProjectName, Rejection, Resource, SchemaName,
 };
 use std::collections::{BTreeSet, HashSet};
 
@@ -79,6 +79,8 @@ pub struct Import {
     pub(super) trial: Option<Trial>,
     /// With `Replace`: the configs not to delete.
     pub(super) configs_to_keep: BTreeSet<ConfigId>,
+    /// With `Replace`: the schemas that these configs are bound to.
+    pub(super) bound_schemas: BTreeSet<SchemaName>,
     /// New environments that are temporarily marked abstract, because their documents may be incomplete until all
     /// layers are imported. Each comes with its line number in the file.
     pub(super) unfinished: Vec<(u64, EnvironmentId)>,
@@ -135,6 +137,7 @@ impl Transfer {
             trial: None,
             report: ImportReport { revision: view.state.revision(), ..ImportReport::default() },
             configs_to_keep: BTreeSet::new(),
+            bound_schemas: BTreeSet::new(),
             unfinished: Vec::new(),
             seen: HashSet::new(),
             window: Vec::new(),
@@ -295,7 +298,7 @@ impl Import {
                 ExportRecord::Schema(schema) => self.plan_schema(view, schema, newest).await,
                 ExportRecord::Config(config) => {
                     let id = self.config_id(config);
-                    match self.first(&id).and_then(|()| self.keep(&id)) {
+                    match self.first(&id).and_then(|()| self.keep(&id, config.binding.as_ref())) {
                         Ok(()) => self.plan_config(view, config).await,
                         Err(error) => Err(error),
                     }
@@ -311,7 +314,7 @@ impl Import {
     }
 
     /// Marks a config as part of the file, so that the mode `Replace` does not delete it.
-    fn keep(&mut self, id: &ConfigId) -> Result<(), Error> {
+    fn keep(&mut self, id: &ConfigId, binding: Option<&Binding>) -> Result<(), Error> {
         if self.mode != ImportMode::Replace {
             return Ok(());
         }
@@ -321,6 +324,7 @@ impl Import {
             return Err(Error::Invalid { field: "config", message });
         }
         self.configs_to_keep.insert(id.clone());
+        self.bound_schemas.extend(binding.map(|binding| binding.schema.clone()));
         Ok(())
     }
 

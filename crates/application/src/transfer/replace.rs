@@ -7,8 +7,8 @@ use crate::transactions::is_conflict;
 use crate::{EffectAction, Error, ResourceKind, Step, Transact};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    Config, ConfigKey, Environment, EnvironmentId, EnvironmentName, Precondition, Schema, SchemaId,
-    SchemaName,
+    Config, ConfigKey, Environment, EnvironmentId, EnvironmentName, LayerMode, Precondition, Schema,
+    SchemaId, SchemaName,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -23,6 +23,7 @@ impl Import {
         if let Some(only) = self.scope.clone() {
             return self.delete_configs(&[EnvironmentId { project, name: only }]).await;
         }
+        self.refuse_missing_lines()?;
         let schemas = self.schemas_to_delete(&view)?;
         let roots = view.state.environments(&project).filter(|environment| environment.base().is_none());
         for tree in roots.map(|root| view.state.subtree(&root.id)).collect::<Vec<_>>() {
@@ -60,6 +61,22 @@ impl Import {
             self.report.schemas.deleted += 1;
         }
         Ok(())
+    }
+
+    /// Fails if the file needs an environment or a schema that it does not list. The import would have to delete it.
+    fn refuse_missing_lines(&self) -> Result<(), Error> {
+        let mut environments =
+            self.configs_to_keep.iter().map(|id| &id.environment).chain(&self.known.layered);
+        let environment = environments.find(|name| !self.known.has_environment(name));
+        let schema = self.bound_schemas.iter().find(|name| !self.mentions(name));
+        let missing = match (environment, schema) {
+            (Some(name), _) => format!("environment {name}"),
+            (None, Some(name)) => format!("schema {name}"),
+            (None, None) => return Ok(()),
+        };
+        let message =
+            format!("{missing} is not in the file, but another line needs it, so nothing is deleted");
+        Err(Error::Invalid { field: "mode", message })
     }
 
     /// The schemas that are missing from the file, each before the schemas that it refers to. Fails if a schema that
@@ -126,7 +143,9 @@ impl Import {
     /// of its layers may break its schema.
     fn next_deletions(&self, view: &View, tree: &[EnvironmentId], after: Option<&ConfigKey>) -> Vec<Step> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        let gone = |config: &&Config| !self.configs_to_keep.contains(&config.id);
+        // A file of effective documents lacks the hidden configs. Deleting such a layer would make its config visible.
+        let stays_hidden = |config: &Config| !self.has_modes && config.mode == LayerMode::Hide;
+        let gone = |config: &&Config| !self.configs_to_keep.contains(&config.id) && !stays_hidden(config);
         let configs = tree.iter().map(|id| view.state.configs_from(id, from).filter(gone).peekable());
         let (mut configs, mut steps): (Vec<_>, Vec<Step>) = (configs.collect(), Vec::new());
         let deletion = |config: &Config| Step::Delete {

@@ -3,10 +3,10 @@
 use crate::layered::*;
 use crate::world::*;
 use application::{
-    BaseChange, CreateEnvironment, Error, Export, ExportHeader, ExportLine, ExportRecord, ImportMode,
-    ImportReport, ImportRequest,
+    BaseChange, CreateEnvironment, Error, Export, ExportLine, ExportRecord, ImportMode, ImportReport,
+    ImportRequest,
 };
-use domain::{Description, DisplayName, EnvironmentId, LayerMode, Message, Precondition, Revision};
+use domain::{Description, DisplayName, EnvironmentId, LayerMode, Message, Precondition};
 
 /// Exports the project `p` and imports it into `q`.
 async fn copy_project(world: &World, change_bases: bool) -> ImportReport {
@@ -18,7 +18,7 @@ async fn copy_project(world: &World, change_bases: bool) -> ImportReport {
 /// Imports the export into a project, and deletes everything in the project that is not in the export.
 async fn import_into(world: &World, name: &str, change_bases: bool, mut export: Export) -> ImportReport {
     let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
-    let source = ExportHeader { project: project("p"), environment: None, revision: Revision(1), own: true };
+    let Ok(Some(ExportLine::Header(source))) = export.next().await else { panic!("the header is first") };
     let (mode, message) = (ImportMode::Replace, Message::default());
     let request = ImportRequest { project: project(name), mode, change_bases, source, message };
     let mut import = transfer.import(admin, request).await.expect("permitted");
@@ -165,4 +165,17 @@ async fn the_export_of_a_project_keeps_the_layers_of_a_key_together() {
         }
     }
     assert_eq!(found, ["default/a", "prod/a", "eu/a", "default/b", "prod/b", "eu/b"]);
+}
+
+#[tokio::test]
+async fn an_import_of_effective_documents_keeps_a_config_hidden() {
+    let world = World::layered().await;
+    world.put("debug", "true").await;
+    world.layer("prod", "debug", LayerMode::Hide, "").await.expect("accepted");
+    let (transfer, admin, before) =
+        (&world.test.application.transfer, &world.test.admin, layers_of(&world, "p"));
+    let export = transfer.export_environment(admin, &environment("prod"), false, FRESH).await;
+    world.layer("prod", "later", LayerMode::Replace, "1").await.expect("accepted");
+    let report = import_into(&world, "p", false, export.expect("permitted")).await;
+    assert_eq!((report.failed, layers_of(&world, "p")), (0, before), "{report:?}");
 }

@@ -311,3 +311,24 @@ async fn a_dry_run_checks_plain_environments_beside_layered_ones() {
     let report = import(&world, ImportMode::Merge, true, &records).await;
     assert!(matches!(&report.failures[..], [one] if one.line == 2), "{report:?}");
 }
+
+#[tokio::test]
+async fn replace_deletes_nothing_if_the_file_needs_what_it_does_not_list() {
+    let default = environment_record("default", None, false);
+    for (records, missing) in [
+        (vec![record("a", "1")], "environment default"),
+        (vec![environment_record("prod", Some("default"), true)], "environment default"),
+        (vec![default, bound_record()], "schema s"),
+    ] {
+        let world = World::new().await;
+        world.create_schema("s", "{}").await.expect("created");
+        world.put("key", "1").await;
+        for dry_run in [true, false] {
+            let report = import(&world, ImportMode::Replace, dry_run, &records).await;
+            let errors: Vec<String> =
+                report.failures.iter().map(|failure| failure.error.to_string()).collect();
+            assert!(matches!(&errors[..], [one] if one.contains(missing)), "{errors:?}");
+            assert!(world.test.node.state().config(&config("key")).is_some());
+        }
+    }
+}
