@@ -306,7 +306,7 @@ impl Import {
             };
             match action {
                 Ok(Some(action)) => planned.push(PlannedRecord { line, action }),
-                Ok(None) => self.count_unchanged(&record),
+                Ok(None) => self.count_without_action(line, &record),
                 Err(error) => self.report.fail(line, error),
             }
         }
@@ -340,7 +340,15 @@ impl Import {
         Err(Error::Rejected(Rejection::ConfigRepeated(id.clone())))
     }
 
-    fn count_unchanged(&mut self, record: &ExportRecord) {
+    /// Counts a record as unchanged, unless the end of the import will clear its abstract flag.
+    fn count_without_action(&mut self, line: u64, record: &ExportRecord) {
+        if let Some((_, id)) = self.unfinished.last().filter(|(at, _)| *at == line) {
+            self.report.environments.updated += 1;
+            if self.ctx.dry_run {
+                self.report.effect(EffectAction::Update, ResourceKind::Environment, id.to_string());
+            }
+            return;
+        }
         let counts = match record {
             ExportRecord::Environment(_) => &mut self.report.environments,
             ExportRecord::Schema(_) => &mut self.report.schemas,

@@ -74,15 +74,15 @@ impl Import {
         let there = present.is_some() || self.known.has_environment(name);
         let permission = if there { Permission::EnvironmentRead } else { Permission::EnvironmentWrite };
         self.require(view, permission, resource)?;
-        // If the environment is abstract here but not in the file, assume that an interrupted import left it so.
-        let is_unfinished = present.is_some_and(Environment::is_abstract) && !is_abstract;
+        // If an environment with a base is abstract here but not in the file, assume that an interrupted import left it so.
+        let is_unfinished = present.is_some_and(Environment::is_abstract) && !is_abstract && base.is_some();
         let is_same = |present: &Environment| {
             present.base() == base.as_ref() && (present.is_abstract() == *is_abstract || is_unfinished)
         };
         let is_moved = present.is_some_and(|present| self.scope.is_none() && !is_same(present));
         if is_moved && !self.change_bases {
-            let message = "differs from the base of the existing environment; make them equal, or \
-                           import with bases=change";
+            let message = "differs from the base or the abstract flag of the existing environment; make them \
+                           equal, or import with bases=change";
             return Err(Error::Invalid { field: "base", message: message.to_owned() });
         }
         self.known.add_environment(name.clone());
@@ -99,6 +99,7 @@ impl Import {
         // the import is complete.
         let is_new = !there && base.is_some() && !is_abstract;
         if self.scope.is_none() && (is_new || is_unfinished) {
+            self.require(view, Permission::EnvironmentWrite, resource)?;
             self.unfinished.push((line, id.clone()));
         }
         let (base, description) = (base.clone(), description.clone());

@@ -332,3 +332,18 @@ async fn replace_deletes_nothing_if_the_file_needs_what_it_does_not_list() {
         }
     }
 }
+
+#[tokio::test]
+async fn an_import_never_clears_the_abstract_flag_silently() {
+    let world = World::new().await;
+    let file = |common, prod| {
+        [environment_record("common", None, common), environment_record("prod", Some("common"), prod)]
+    };
+    assert_eq!(import(&world, ImportMode::Merge, false, &file(true, true)).await.environments.created, 2);
+    let report = import(&world, ImportMode::Merge, false, &file(false, true)).await;
+    assert!(matches!(&report.failures[..], [one] if one.line == 1), "{report:?}");
+    for (dry_run, updated) in [(true, 1), (false, 1), (false, 0)] {
+        let report = import(&world, ImportMode::Merge, dry_run, &file(true, false)).await;
+        assert_eq!((report.failed, report.environments.updated), (0, updated), "{report:?}");
+    }
+}
