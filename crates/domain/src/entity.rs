@@ -8,7 +8,7 @@ use crate::limits::{HISTORY_ROW_BYTES, SCHEMA_HOLD_MS};
 use crate::{
     Actor, ApiKeyId, ConfigKey, Digest, DisplayName, EnvironmentName, HistorySize, KeyLabel, LayerMode,
     LayersHold, NumberGaps, Permission, ProjectName, Quotas, Retention, Revision, SchemaName, SchemaVersion,
-    Timestamp, Version,
+    Timestamp, UserId, Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -333,6 +333,10 @@ pub struct ApiKey {
     pub expires_at: Option<Timestamp>,
     pub created_at: Timestamp,
     pub created_by: Actor,
+    /// For a key that another key created: the user who created the first key of the chain. `None` if no user did, or
+    /// if the key was created under format version 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<UserId>,
     /// The revision that created it or last rotated its secret.
     pub revision: Revision,
     /// The previous secret, which may still be valid.

@@ -15,8 +15,8 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// The newest format version that this release supports.
 ///
 /// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents,
-/// members that remain learners, the replacement of a member in one command, history segments, and delta
-/// snapshots.
+/// members that remain learners, the replacement of a member in one command, history segments, delta
+/// snapshots, and the origin of API keys.
 pub const FORMAT_VERSION_MAX: u32 = 2;
 
 /// The default format version for commands and rows that do not specify a version.

@@ -5,7 +5,7 @@ use super::Users;
 use super::audit_trail::AuditedAction;
 use super::callers::AuthorizedCaller;
 use crate::{Error, RequestContext};
-use domain::{Actor, ApiKey, Command, KeyRef, Permission, Resource, UserId};
+use domain::{ApiKey, Command, KeyRef, Permission, Resource, UserId};
 
 /// Maximum number of API keys that one request lists or revokes.
 pub const CREATED_KEYS_MAX: usize = 1000;
@@ -40,9 +40,9 @@ impl Users {
         let caller = self.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;
         let mut revoked = 0;
         if revoke {
-            let maker = Actor::User(user.clone());
-            // A key is found through the key that created it. So revoke it first, or a retry would not find it.
-            let made = caller.view.state.api_keys_made_by(&maker).into_iter().rev();
+            // A key without an origin is found through the key that created it. So revoke it first, or a retry would
+            // not find it.
+            let made = caller.view.state.api_keys_made_by(user).into_iter().rev();
             let keys: Vec<KeyRef> = made.map(|key| key.key.clone()).take(CREATED_KEYS_MAX).collect();
             for key in keys {
                 match self.callers.core.commit(ctx, Command::RevokeApiKey { key }).await {
@@ -64,9 +64,9 @@ impl Users {
 
     /// The valid keys that a user created. Lists only the keys that the caller may read.
     fn valid_keys(&self, caller: &AuthorizedCaller, user: &UserId) -> CreatedKeys {
-        let (now, maker) = (self.callers.now(), Actor::User(user.clone()));
+        let now = self.callers.now();
         let mut found = CreatedKeys::default();
-        for key in caller.view.state.api_keys_made_by(&maker) {
+        for key in caller.view.state.api_keys_made_by(user) {
             if key.expires_at.is_some_and(|expiry| expiry <= now) {
                 continue;
             }

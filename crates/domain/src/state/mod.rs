@@ -302,14 +302,15 @@ impl State {
         self.api_keys.get(key)
     }
 
-    /// The API keys that an actor created, directly or through other API keys that the actor created. Covers all
+    /// The API keys that a user created, directly or through other API keys, even through revoked ones. Covers all
     /// projects and the platform.
-    pub fn api_keys_made_by(&self, maker: &Actor) -> Vec<&ApiKey> {
-        let mut by_maker: BTreeMap<&Actor, Vec<&ApiKey>> = BTreeMap::new();
+    pub fn api_keys_made_by(&self, user: &UserId) -> Vec<&ApiKey> {
+        let mut by_maker: BTreeMap<Actor, Vec<&ApiKey>> = BTreeMap::new();
         for key in self.api_keys.values() {
-            by_maker.entry(&key.created_by).or_default().push(key);
+            let maker = key.origin.clone().map_or_else(|| key.created_by.clone(), Actor::User);
+            by_maker.entry(maker).or_default().push(key);
         }
-        let mut made = by_maker.remove(maker).unwrap_or_default();
+        let mut made = by_maker.remove(&Actor::User(user.clone())).unwrap_or_default();
         let mut at = 0;
         while let Some(key) = made.get(at) {
             made.extend(by_maker.remove(&Actor::ApiKey(key.key.clone())).unwrap_or_default());

@@ -161,6 +161,7 @@ fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
         expires_at: new.expires_at,
         created_at: at,
         created_by: Actor::System,
+        origin: None,
         revision,
         previous: None,
     }

@@ -4,8 +4,13 @@ use super::Decision;
 use crate::access::{Permission, Resource, may_grant};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
 use crate::{
-    ApiKey, Event, KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, ProjectName, Rejection, Timestamp,
+    Actor, ApiKey, Event, KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, ProjectName, Rejection,
+    Timestamp, UserId,
 };
+
+/// Maximum number of keys that the search for the origin of a new key follows. Only keys of format version 1 need more
+/// than one step.
+const CHAIN_KEYS_MAX: usize = 100;
 
 impl Decision<'_> {
     pub(super) fn create_api_key(
@@ -100,9 +105,27 @@ impl Decision<'_> {
             expires_at: new.expires_at,
             created_at: self.proposal.at,
             created_by: self.proposal.actor.clone(),
+            origin: self.origin(),
             revision: self.state.revision().next(),
             previous: None,
         }
+    }
+
+    /// See [`ApiKey::origin`].
+    fn origin(&self) -> Option<UserId> {
+        // A member with the previous release would not store the field, so the states would differ.
+        if self.state.header().active_version < 2 {
+            return None;
+        }
+        let key_of = |actor: &Actor| match actor {
+            Actor::ApiKey(key) => self.state.api_key(key),
+            Actor::System | Actor::User(_) => None,
+        };
+        let chain = std::iter::successors(key_of(&self.proposal.actor), |key| key_of(&key.created_by));
+        chain.take(CHAIN_KEYS_MAX).find_map(|key| match &key.created_by {
+            Actor::User(user) => Some(user.clone()),
+            Actor::System | Actor::ApiKey(_) => key.origin.clone(),
+        })
     }
 }
 

@@ -20,6 +20,7 @@ fn key(owner: Option<&str>, permissions: &[Permission]) -> ApiKey {
         created_at: Timestamp(0),
         created_by: Actor::System,
         revision: Revision(1),
+        origin: None,
         previous: None,
     }
 }

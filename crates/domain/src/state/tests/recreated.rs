@@ -195,7 +195,23 @@ fn api_keys_made_by_includes_keys_that_a_users_keys_created() {
     maker(&mut state, Actor::ApiKey(key_ref("one")), "two", 2);
     maker(&mut state, Actor::ApiKey(key_ref("two")), "three", 3);
     maker(&mut state, Actor::System, "other", 4);
-    let made: BTreeSet<KeyRef> =
-        state.api_keys_made_by(&ann()).into_iter().map(|key| key.key.clone()).collect();
-    assert_eq!(made, ["one", "two", "three"].map(key_ref).into());
+    let made = |state: &State| -> BTreeSet<KeyRef> {
+        let keys = state.api_keys_made_by(&UserId::parse("ann").expect("an id"));
+        keys.into_iter().map(|key| key.key.clone()).collect()
+    };
+    assert_eq!(made(&state), ["one", "two", "three"].map(key_ref).into());
+    assert!(
+        state.api_keys(Some(&project("p"))).all(|key| key.origin.is_none()),
+        "format version 1 has no origin"
+    );
+
+    // From format version 2 on, a key is found even if the keys before it are revoked.
+    accept(&mut state, Command::ActivateVersion { version: 2 });
+    maker(&mut state, Actor::ApiKey(key_ref("three")), "four", 5);
+    maker(&mut state, Actor::ApiKey(key_ref("other")), "unrelated", 6);
+    for id in ["one", "two", "three"] {
+        accept(&mut state, Command::RevokeApiKey { key: key_ref(id) });
+    }
+    maker(&mut state, Actor::ApiKey(key_ref("four")), "five", 7);
+    assert_eq!(made(&state), ["four", "five"].map(key_ref).into());
 }
