@@ -58,6 +58,9 @@ pub trait EngineView: Send + Sync {
         reverse: bool,
         visit: Visit<'_>,
     ) -> io::Result<()>;
+
+    /// The keys in `range`, in ascending order. Reads values only if the index does not have every key.
+    fn keys(&self, table: Table, range: (Bound<&[u8]>, Bound<&[u8]>)) -> io::Result<Vec<Vec<u8>>>;
 }
 
 /// An ordered key-value store. All errors are failures of the disk or the file.

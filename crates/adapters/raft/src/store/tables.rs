@@ -179,10 +179,9 @@ fn remove_range(
     keys: Range<Vec<u8>>,
 ) -> io::Result<()> {
     let Range { start, end } = keys;
-    view.scan(table, (Bound::Included(&start), Bound::Excluded(&end)), false, &mut |key, _| {
-        batch.changes.push((table, key.to_vec(), None));
-        Ok(true)
-    })
+    let keys = view.keys(table, (Bound::Included(&start), Bound::Excluded(&end)))?;
+    batch.changes.extend(keys.into_iter().map(|key| (table, key, None)));
+    Ok(())
 }
 
 /// Reads the header of the state; `None` before the first change.

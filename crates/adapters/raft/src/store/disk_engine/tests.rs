@@ -45,6 +45,7 @@ fn check(view: &dyn EngineView, model: &Model, range: (Bound<u8>, Bound<u8>)) {
     for table in TABLES {
         let within = model.iter().filter(|((of, key), _)| *of == table && range.contains(&key[0]));
         let mut expected: Vec<_> = within.map(|((_, key), value)| (key.clone(), value.clone())).collect();
+        assert!(view.keys(table, bounds).expect("reads").iter().eq(expected.iter().map(|(key, _)| key)));
         for reverse in [false, true] {
             let mut found = Vec::new();
             let visit = &mut |key: &[u8], value: &[u8]| {
@@ -211,6 +212,9 @@ fn every_damage_is_refused_with_file_and_offset() {
         // Valid blocks in the wrong order.
         refused(&[&sound[sound.len() / 2..], &sound[..sound.len() / 2]].concat(), 0);
         refused(&sound[..9], 0);
+        // Pruning needs only the keys of documents, so it does not read their segments.
+        let keys = engine.view().expect("a view").keys(table, (Bound::Unbounded, Bound::Unbounded));
+        assert_eq!(keys.is_ok(), table == Table::Configs);
         drop(engine);
         let error = || try_open(dir.path()).expect_err("damaged").to_string();
         assert!(error().ends_with("00000001.seg is damaged: it ends too early (at byte 9)"), "{}", error());

@@ -47,6 +47,20 @@ impl EngineView for DiskView {
         }
     }
 
+    fn keys(&self, table: Table, range: (Bound<&[u8]>, Bound<&[u8]>)) -> io::Result<Vec<Vec<u8>>> {
+        let Some(index) = self.tables.get(&table) else { return Ok(Vec::new()) };
+        if table.layout() != RowLayout::Packed {
+            let entries = index.range::<&[u8]>(range).map_err(other)?;
+            return entries.map(|entry| Ok(entry.map_err(other)?.0.value().to_vec())).collect();
+        }
+        let mut keys = Vec::new();
+        self.scan(table, range, false, &mut |key, _| {
+            keys.push(key.to_vec());
+            Ok(true)
+        })?;
+        Ok(keys)
+    }
+
     fn scan(
         &self,
         table: Table,
