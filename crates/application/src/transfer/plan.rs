@@ -8,7 +8,7 @@ use super::{
     SchemaRecord,
 };
 use crate::check::check_document;
-use crate::ports::{CompiledSchema, View};
+use crate::ports::{CompiledSchema, SchemaFault, View};
 use crate::{
     BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
 };
@@ -132,12 +132,9 @@ impl Import {
             return Err(Error::Invalid { field: "schema", message });
         }
         let live = view.state.schema(&id);
+        let with_planned = self.trial.as_ref().map_or_else(|| view.clone(), Trial::now);
         let found = match live {
-            Some(live) => self.known.find(
-                &self.trial.as_ref().map_or_else(|| view.clone(), Trial::now),
-                live,
-                record,
-            )?,
+            Some(live) => self.known.find(&with_planned, live, record, newest)?,
             None => None,
         };
         let goes_on = match (&previous, live) {
@@ -146,8 +143,11 @@ impl Import {
             (Some(VersionSlot::Skipped) | None, Some(_)) => false,
         };
         let planned_before = self.known.is_planned(&record.name);
+        // If the file continues the target's history, even a version that repeats an earlier one is added, because
+        // later references may mean it.
+        let continues = goes_on && self.known.last_number(&record.name) == live.map(|live| live.latest);
         if let (Some(version), Some(live), false) = (found, live, planned_before)
-            && (!newest || (version == live.latest && record.mode == live.mode))
+            && if newest { version == live.latest && record.mode == live.mode } else { !continues }
         {
             self.known.set(&record.name, record.version, VersionSlot::Registered(version));
             return Ok(None);
@@ -196,7 +196,13 @@ impl Import {
         let (schemas, view) = (trial.schemas(core, &self.tools.engine), trial.now());
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
         let CompiledSchema { validator, uses, .. } =
-            self.tools.engine.compile(id, &record.schema, &view).await?;
+            match self.tools.engine.compile(id, &record.schema, &view).await {
+                // An older version cannot be compiled if it refers to a skipped version.
+                Err(SchemaFault::Invalid(_)) if !newest && self.known.has_skipped => {
+                    return Ok(VersionSlot::Skipped);
+                }
+                compiled => compiled?,
+            };
         if let Some(SchemaUse { name, version, .. }) = self.known.changed_reference(&view, id, &uses)? {
             let message = format!(
                 "would refer to version {version} of {name} in this project, which differs from the version in the \

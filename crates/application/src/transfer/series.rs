@@ -50,6 +50,8 @@ pub(super) struct ImportIndex {
     environments: BTreeSet<EnvironmentName>,
     /// The environments that, according to the file, have a base, are a base or are abstract.
     pub(super) layered: BTreeSet<EnvironmentName>,
+    /// Whether a version of any schema was skipped.
+    pub(super) has_skipped: bool,
     /// The number of versions in `series`.
     pub(super) versions: usize,
     /// The size of the planned schemas, in bytes.
@@ -98,7 +100,9 @@ impl ImportIndex {
     pub(super) fn set(&mut self, name: &SchemaName, version: SchemaVersion, slot: VersionSlot) {
         let series = self.series.entry(name.clone()).or_default();
         series.last = Some(version);
-        if !matches!(slot, VersionSlot::Skipped) {
+        if matches!(slot, VersionSlot::Skipped) {
+            self.has_skipped = true;
+        } else {
             series.is_planned = matches!(slot, VersionSlot::Planned(..));
         }
         if series.slots.insert(version, slot).is_none() {
@@ -134,17 +138,23 @@ impl ImportIndex {
         }
     }
 
-    /// Finds a registered version of `schema` that has the text and the references of the record. Tries the record's
-    /// version number first, then the other versions, newest first. `view` must include the planned versions.
+    /// Finds a registered version of `schema` that has the text and the references of the record. `newest` says whether
+    /// the record is the file's newest version. `view` must include the planned versions.
     pub(super) fn find(
         &self,
         view: &View,
         schema: &Schema,
         record: &SchemaRecord,
+        newest: bool,
     ) -> Result<Option<SchemaVersion>, Error> {
+        // Several versions may match. Prefer the version that an earlier import of the same file registered.
+        let next = match self.last(&record.name) {
+            Some(VersionSlot::Registered(previous)) => previous.next(),
+            _ => schema.first,
+        };
+        let likely = newest.then_some(schema.latest).into_iter().chain([record.version, next]);
         let newest_first = schema.all_versions().rev().take(VERSIONS_COMPARED_MAX);
-        let same = schema.has(record.version).then_some(record.version);
-        for version in same.into_iter().chain(newest_first) {
+        for version in likely.filter(|version| schema.has(*version)).chain(newest_first) {
             let Some(stored) = view.archive.schema_revision(&schema.id, version)? else { continue };
             if stored.schema == record.schema
                 && self.changed_reference(view, &schema.id, &stored.uses)?.is_none()

@@ -278,6 +278,43 @@ async fn a_reference_never_changes_its_meaning() {
 }
 
 #[tokio::test]
+async fn an_import_can_resume_after_every_schema_version() {
+    let file = [
+        ("port", 1, PORT_1),
+        ("port", 2, PORT_2),
+        ("port", 3, PORT_1),
+        ("service", 1, SERVICE),
+        ("port", 4, "{}"),
+    ];
+    for done in 0..=file.len() {
+        let world = World::new().await;
+        assert_eq!(import_schemas(&world, false, &file[..done]).await.failed, 0);
+        let report = import_schemas(&world, false, &file).await;
+        assert_eq!((report.failed, report.schemas.unchanged), (0, done as u64), "{report:?}");
+        assert_eq!(ports_of_service(&world).await, [3]);
+    }
+}
+
+#[tokio::test]
+async fn a_second_import_of_a_file_adds_no_schema_version() {
+    const APP: &str = "{\"$ref\":\"schema:service\"}";
+    let unrelated = [("port", 1, "{}")];
+    let history = [("port", 1, PORT_1), ("port", 2, PORT_2)];
+    let chain = [("port", 4, PORT_1), ("service", 4, SERVICE), ("app", 1, APP), ("port", 5, PORT_2)];
+    let reverted = [&chain[..], &[("port", 6, PORT_1), ("service", 5, SERVICE)]].concat();
+    let renewed = [&chain[..], &[("service", 5, SERVICE), ("app", 2, APP)]].concat();
+    for (before, file) in [(&history[..], &history[..1]), (&[], &reverted), (&unrelated, &renewed)] {
+        let world = World::new().await;
+        for versions in [before, file] {
+            let report = import_schemas(&world, false, versions).await;
+            assert_eq!(report.failed, 0, "{report:?}");
+        }
+        let report = import_schemas(&world, false, file).await;
+        assert_eq!((report.failed, report.schemas.unchanged), (0, file.len() as u64), "{report:?}");
+    }
+}
+
+#[tokio::test]
 async fn a_reference_may_resolve_to_an_equal_version() {
     let world = World::new().await;
     let history = [("port", 1, PORT_1), ("port", 2, PORT_2), ("port", 3, PORT_1)];
