@@ -13,7 +13,7 @@ use tonic::{Status, Streaming};
 use super::{SNAPSHOT_CHUNK_BYTES, SnapshotFile};
 use crate::codec::proto::SnapshotFrame;
 use crate::codec::proto::snapshot_frame::{Frame, Head};
-use crate::disk;
+use crate::disk::{self, PacedFile};
 use crate::space::Space;
 
 /// Maximum number of snapshots that are received at a time.
@@ -90,7 +90,7 @@ async fn write(
     frames: &mut Streaming<SnapshotFrame>,
 ) -> Result<u64, Status> {
     let path = path.to_owned();
-    let created = disk::blocking(move || File::create_new(path)).await;
+    let created = disk::blocking(move || File::create_new(path).map(PacedFile::new)).await;
     let mut file = created.map_err(|cause| disk_error(&cause))?;
     let mut total: u64 = 0;
     loop {
@@ -116,7 +116,7 @@ async fn write(
                 file = written.map_err(|cause| disk_error(&cause))?;
             }
             Some(Frame::Tail(tail)) if tail.bytes == total => {
-                let synced = disk::blocking(move || file.sync_all()).await;
+                let synced = disk::blocking(move || file.file.sync_all()).await;
                 synced.map_err(|cause| disk_error(&cause))?;
                 return Ok(total);
             }

@@ -6,6 +6,7 @@ use super::marker::Marker;
 use super::tables;
 use super::{Batch, Engine, EngineView, Table};
 use crate::delta_start::DeltaStart;
+use crate::disk::PacedFile;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::LogId;
@@ -60,7 +61,7 @@ pub fn write_while(
     let mut out = match start {
         Some(start) => {
             let head = [start.encode(), marker.encode()].concat();
-            FrameWriter::begin(BufWriter::new(File::create(path)?), &DELTA_FORMAT, &head)?
+            FrameWriter::begin(create(path)?, &DELTA_FORMAT, &head)?
         }
         None => begin(path, &marker)?,
     };
@@ -86,14 +87,18 @@ pub fn write_while(
     Ok(SnapshotSummary { marker, start, bytes: end(out)? })
 }
 
+fn create(path: &Path) -> io::Result<BufWriter<PacedFile>> {
+    Ok(BufWriter::new(PacedFile::new(File::create(path)?)))
+}
+
 /// Begins a snapshot file.
-pub(super) fn begin(path: &Path, marker: &Marker) -> io::Result<FrameWriter<BufWriter<File>>> {
-    FrameWriter::begin(BufWriter::new(File::create(path)?), &FORMAT, &marker.encode())
+pub(super) fn begin(path: &Path, marker: &Marker) -> io::Result<FrameWriter<BufWriter<PacedFile>>> {
+    FrameWriter::begin(create(path)?, &FORMAT, &marker.encode())
 }
 
 /// Ends a snapshot file, writes it to disk, and returns its size in bytes.
-pub(super) fn end(out: FrameWriter<BufWriter<File>>) -> io::Result<u64> {
-    let file = out.finish()?.into_inner().map_err(io::IntoInnerError::into_error)?;
+pub(super) fn end(out: FrameWriter<BufWriter<PacedFile>>) -> io::Result<u64> {
+    let file = out.finish()?.into_inner().map_err(io::IntoInnerError::into_error)?.file;
     file.sync_all()?;
     Ok(file.metadata()?.len())
 }

@@ -8,6 +8,7 @@
     reason = "blocking I/O on real disks; the simulation has its own files"
 )]
 
+use crate::disk::PacedFile;
 use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::FileExt as _;
@@ -20,7 +21,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// The state file or a segment.
 #[derive(Debug)]
 pub(super) struct DataFile {
-    file: File,
+    paced: PacedFile,
     /// Maximum time that a write waits for disk space.
     space_timeout: Duration,
 }
@@ -28,35 +29,36 @@ pub(super) struct DataFile {
 impl DataFile {
     /// Opens an existing file.
     pub(super) fn open(path: &Path, space_timeout: Duration) -> io::Result<Self> {
-        Ok(Self { file: File::options().read(true).write(true).open(path)?, space_timeout })
+        Ok(Self { paced: PacedFile::new(File::options().read(true).write(true).open(path)?), space_timeout })
     }
 
     /// Opens a file, or creates it if it is missing.
     pub(super) fn open_or_create(path: &Path, space_timeout: Duration) -> io::Result<Self> {
         let open = || File::options().read(true).write(true).create(true).truncate(false).open(path);
-        Ok(Self { file: wait_for_space(space_timeout, open)?, space_timeout })
+        Ok(Self { paced: PacedFile::new(wait_for_space(space_timeout, open)?), space_timeout })
     }
 }
 
 impl redb::StorageBackend for DataFile {
     fn len(&self) -> io::Result<u64> {
-        Ok(self.file.metadata()?.len())
+        Ok(self.paced.file.metadata()?.len())
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.file.read_exact_at(out, offset)
+        self.paced.file.read_exact_at(out, offset)
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {
-        wait_for_space(self.space_timeout, || self.file.set_len(len))
+        wait_for_space(self.space_timeout, || self.paced.file.set_len(len))
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.file.sync_data()
+        self.paced.sync_data()
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        wait_for_space(self.space_timeout, || self.file.write_all_at(data, offset))
+        wait_for_space(self.space_timeout, || self.paced.file.write_all_at(data, offset))?;
+        self.paced.wrote(data.len())
     }
 }
 
