@@ -6,8 +6,8 @@ use std::collections::HashMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use tokio::sync::{Mutex as Turns, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::sync::{Mutex as Turns, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
 /// Total document size at which a command counts as large and must wait for its turn, in bytes.
 const LARGE_BYTES: usize = 64 * 1024;
@@ -17,6 +17,10 @@ const BURST: Duration = Duration::from_secs(1);
 const PROJECT_KIB_MAX: usize = 16 * 1024;
 /// Maximum total size of waiting and running large commands of all projects on this node, in KiB.
 const NODE_KIB_MAX: usize = 128 * 1024;
+/// Maximum total size of the large commands that the leader replicates at a time, in KiB. A larger command goes alone.
+const WINDOW_KIB: u32 = 1024;
+/// Maximum wait for room in that window. The command is then proposed anyway, so the window refuses nothing.
+const WINDOW_WAIT: Duration = Duration::from_secs(1);
 /// When the number of tracked projects exceeds this limit, the queues of idle projects are removed.
 const PROJECTS_KEPT: usize = 1024;
 
@@ -27,6 +31,8 @@ pub(super) struct LargeCommands {
     projects: Mutex<HashMap<Option<ProjectName>, ProjectQueue>>,
     /// One permit for each KiB.
     room: Arc<Semaphore>,
+    /// One permit for each KiB that the leader may replicate.
+    window: Semaphore,
 }
 
 /// The state of one project.
@@ -57,7 +63,19 @@ impl fmt::Debug for WriteTurn {
 
 impl LargeCommands {
     pub(super) fn new(bytes_per_second: u64) -> Self {
-        Self { bytes_per_second, projects: Mutex::default(), room: Arc::new(Semaphore::new(NODE_KIB_MAX)) }
+        let (room, window) = (Arc::new(Semaphore::new(NODE_KIB_MAX)), Semaphore::new(WINDOW_KIB as usize));
+        Self { bytes_per_second, projects: Mutex::default(), room, window }
+    }
+
+    /// On the leader, waits until a command with this encoded size may enter the log. Keep the permit until the command
+    /// is applied. The log is applied in order, so a small command waits for every large command ahead of it. Without
+    /// the window, that would be one command for each project and node. A small command does not wait for the window.
+    pub(super) async fn enter_window(&self, bytes: usize) -> Option<SemaphorePermit<'_>> {
+        if bytes < LARGE_BYTES || self.bytes_per_second == 0 {
+            return None;
+        }
+        let kib = u32::try_from(bytes.div_ceil(1024)).unwrap_or(u32::MAX).min(WINDOW_KIB);
+        timeout(WINDOW_WAIT, self.window.acquire_many(kib)).await.ok()?.ok()
     }
 
     /// Waits for the project's turn, in order of arrival. `None` if `deadline` passes first, or if too many bytes are
@@ -176,6 +194,19 @@ mod tests {
             refused += usize::from(large.turn(&long, deadline).await.is_none());
         }
         assert!(refused > 0, "a turn that comes after the deadline is refused at once");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_leader_replicates_a_bounded_size_of_large_commands() {
+        const HALF: usize = WINDOW_KIB as usize * 1024 / 2;
+        let (large, began) = (LargeCommands::new(1_000_000), Instant::now());
+        let halves = [large.enter_window(HALF).await, large.enter_window(HALF).await];
+        large.enter_window(LARGE_BYTES - 1).await;
+        assert_eq!(began.elapsed(), Duration::ZERO, "two halves fit, and a small command does not wait");
+        large.enter_window(LARGE_BYTES).await;
+        assert_eq!(began.elapsed(), WINDOW_WAIT, "the window is full");
+        drop(halves);
+        assert!(large.enter_window(8 * HALF).await.is_some(), "a larger command goes alone");
     }
 
     #[tokio::test]

@@ -32,6 +32,7 @@ pub(super) async fn propose_here(
     payload: Bytes,
     deadline: Instant,
 ) -> Result<Bytes, LocalError> {
+    let _window = shared.large.enter_window(payload.len()).await;
     if shared.space.refuses(&payload) {
         return Err(LocalError::DiskFull);
     }
