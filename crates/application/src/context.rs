@@ -1,6 +1,6 @@
 //! The context of a request: the first parameter of every use case.
 
-use crate::ports::View;
+use crate::ports::{BlockingThreads, View};
 use crate::{Error, KeyFilter};
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
@@ -51,6 +51,8 @@ pub struct RequestContext {
     pub credential: Option<Digest>,
     /// The idempotency key, if the request has one.
     pub idempotency: Option<Idempotency>,
+    /// The threads for work on large documents. With `None`, that work stays on the caller's thread.
+    pub threads: Option<Arc<dyn BlockingThreads>>,
 }
 
 impl RequestContext {
@@ -66,6 +68,15 @@ impl RequestContext {
             expires_at: None,
             credential: None,
             idempotency: None,
+            threads: None,
+        }
+    }
+
+    /// Moves to a blocking thread if `bytes` is large; returns whether it moved. See [`BlockingThreads::enter`].
+    pub(crate) async fn before_work(&self, bytes: usize) -> Result<bool, Error> {
+        match &self.threads {
+            Some(threads) => threads.enter(bytes).await,
+            None => Ok(false),
         }
     }
 

@@ -39,6 +39,19 @@ pub(crate) fn require_environment(view: &View, environment: &EnvironmentId) -> R
     Ok(())
 }
 
+/// Adds the digests of the documents to a large command. Otherwise every test of the command would compute them again,
+/// and so would every node when it applies the command, which delays all later commands.
+pub(crate) async fn add_digests(ctx: &RequestContext, command: &mut Command) -> Result<(), Error> {
+    let bytes = command.content_bytes();
+    if bytes >= LARGE_COMMAND_BYTES && command.writes_mut().iter().any(|write| write.digest.is_none()) {
+        ctx.before_work(bytes).await?;
+        for write in command.writes_mut() {
+            write.digest = Some(write.content.digest());
+        }
+    }
+    Ok(())
+}
+
 impl Core {
     /// A view in which the caller has `permission` on `resource`.
     pub(crate) async fn authorized_view(
@@ -110,12 +123,13 @@ impl Core {
     pub(crate) async fn commit(
         &self,
         ctx: &RequestContext,
-        command: Command,
+        mut command: Command,
     ) -> Result<ChangeResult<Receipt>, Error> {
         let (bytes, bytes_max) = (command.content_bytes(), COMMAND_CONTENT_BYTES_MAX);
         if bytes > bytes_max {
             return Err(DocumentFault::TooLarge { field: "transaction", bytes, bytes_max }.into());
         }
+        add_digests(ctx, &mut command).await?;
         let proposal = self.env.proposal(ctx, command);
         self.require_version(proposal.command.format_version()).await?;
         if ctx.dry_run {

@@ -235,6 +235,7 @@ impl Transactions {
                         kind,
                         keep_same,
                         mode,
+                        digest: None,
                     })
                 }
             });

@@ -75,7 +75,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         admin_key: admin_key(settings.admin_key_hash)?,
         snapshot_every_entries: values.raft.snapshot_every_entries,
         snapshot_every_bytes: values.raft.snapshot_every_bytes,
-        large_bytes_per_second: values.limits.large_mib_per_second * 1024 * 1024,
+        large_bytes_per_second: values.limits.large_bytes_per_second(),
         cache_bytes: usize::try_from(values.storage.cache_bytes).unwrap_or(usize::MAX),
         space: SpaceLimits { free_bytes_min: values.storage.free_bytes_min },
         clock: Arc::new(SystemClock),

@@ -169,6 +169,19 @@ impl Command {
             _ => 0,
         }
     }
+
+    /// The writes of documents in the command.
+    pub fn writes_mut(&mut self) -> Vec<&mut ConfigWrite> {
+        match self {
+            Self::PutConfig { write, .. } => vec![write],
+            Self::Transact { operations, .. } => operations
+                .iter_mut()
+                .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
+                .collect(),
+            Self::Layered { command, .. } => command.writes_mut(),
+            _ => Vec::new(),
+        }
+    }
 }
 
 impl<C> Proposal<C> {

@@ -106,6 +106,7 @@ mod tests {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: LayerMode::Replace,
+            digest: None,
         }
     }
 

@@ -28,6 +28,10 @@ pub struct ConfigWrite {
     /// How the document combines with the base's document. A write that hides a config has an empty document.
     #[serde(default, skip_serializing_if = "LayerMode::is_replace")]
     pub mode: LayerMode,
+    /// The digest of `content`, if the proposer has computed it. Otherwise every node computes it when it applies the
+    /// write. Older releases ignore this field and get the same result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub digest: Option<Digest>,
 }
 
 /// The requested base and description of an environment.

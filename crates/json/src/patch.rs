@@ -173,6 +173,11 @@ impl<'a> PatchedDocument<'a> {
         Self { bytes_at_most: root.bytes(), root, limits }
     }
 
+    /// An upper bound on the length of the document's text, in bytes.
+    pub fn bytes_at_most(&self) -> usize {
+        self.bytes_at_most
+    }
+
     /// The document after the last operation.
     pub fn into_root(self) -> JsonNode<'a> {
         self.root

@@ -58,5 +58,6 @@ attacks! {
     short "watches" tables::watches: "as many watches as one viewer may open",
     short "refused" tables::refused: "refused requests, with a key and without",
     short "large-writes" documents::large: "documents of the largest size, as fast as they are accepted",
+    long "large-patches" documents::patches: "small patches that fail on a document of the largest size",
     short "peer-port" connections::peer_port: "silent connections on the peer port while a member restarts",
 }

@@ -1,9 +1,9 @@
 //! Patches: the first line of the input is the document, the rest is the patch. The result must be a
 //! document, and must agree with a simpler implementation of the RFC and with the computed difference.
 
-use application::{Error, PATCH_OPERATIONS_MAX, Patch, Versions, compact, difference};
+use application::{Error, PATCH_OPERATIONS_MAX, Patch, RequestContext, Versions, compact, difference};
 use domain::limits::DOCUMENT_BYTES_MAX;
-use domain::{Content, Version};
+use domain::{Actor, Content, RequestId, Version};
 use exact_json::JsonChange;
 use fuzz::Target;
 use serde_json::Value;
@@ -41,7 +41,8 @@ fn text(changes: &[JsonChange]) -> String {
 
 /// The document after the patch; `None` if the patch fails.
 fn applied(runtime: &Runtime, patch: &Patch, document: &Content) -> Option<Content> {
-    match runtime.block_on(patch.apply(document)) {
+    let ctx = RequestContext::new(Actor::System, RequestId::parse("fuzz").expect("an id"));
+    match runtime.block_on(patch.apply(&ctx, document)) {
         Ok(after) => {
             let again = compact("content", after.as_str(), DOCUMENT_BYTES_MAX).expect("a document");
             assert_eq!(again, after, "{:?} is not compact", after.as_str());

@@ -16,7 +16,7 @@ mod edge;
 mod export_stream;
 mod extract;
 mod import_slots;
-mod large_bodies;
+mod large_documents;
 mod limit;
 mod media_type;
 mod openapi;

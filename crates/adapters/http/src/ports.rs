@@ -143,6 +143,9 @@ pub struct EdgeRules {
     /// Maximum number of requests in progress in each `Pool`; 0 means unlimited. Watches, waiting reads and imports do
     /// not count.
     pub requests_max: usize,
+    /// The rate at which a project may write large documents, in bytes per second; 0 means unlimited. The rate of work
+    /// on large documents is derived from it.
+    pub large_bytes_per_second: u64,
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,
     /// Access to the log filter.

@@ -1,7 +1,7 @@
 //! Metadata of a request, shared by the `edge` middleware and the extractors.
 
 use crate::client_address::ClientAddress;
-use crate::large_bodies::ThreadRequest;
+use crate::large_documents::ThreadRequest;
 use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
@@ -36,7 +36,7 @@ pub(crate) struct RequestInfo {
     pub(crate) limit_state: OnceLock<LimitState>,
     /// The refusal of a sign-in over the address limit. Ignored if the user recently signed in from this address.
     pub(crate) over_limit: OnceLock<Problem>,
-    /// Moves the handler to a blocking thread when a large body has arrived.
+    /// Moves the handler to a blocking thread for work on large documents.
     pub(crate) thread_request: ThreadRequest,
     /// The slot of the request while it is in progress.
     slot: Mutex<Option<RequestSlot>>,

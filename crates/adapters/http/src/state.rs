@@ -3,7 +3,7 @@
 use crate::compress::PrecompressedText;
 use crate::export_stream::ExportSlots;
 use crate::import_slots::ImportSlots;
-use crate::large_bodies::ParserThreads;
+use crate::large_documents::DocumentThreads;
 use crate::limit::RateLimits;
 use crate::openapi::Operations;
 use crate::ports::HttpPorts;
@@ -24,7 +24,7 @@ pub(crate) struct ApiState {
     pub(crate) watchers: Watchers,
     pub(crate) export_slots: ExportSlots,
     pub(crate) import_slots: ImportSlots,
-    pub(crate) parser_threads: ParserThreads,
+    pub(crate) document_threads: DocumentThreads,
     pub(crate) response_budget: ResponseBudget,
     pub(crate) limits: RateLimits,
     pub(crate) request_slots: RequestSlots,
@@ -55,7 +55,7 @@ impl ApiState {
             watchers: Watchers::new(&ports),
             export_slots: ExportSlots::new(),
             import_slots: ImportSlots::new(),
-            parser_threads: ParserThreads::new(),
+            document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second),
             response_budget: ResponseBudget::new(ports.edge.response_budget),
             limits: RateLimits::new(&ports.edge.limits),
             request_slots: RequestSlots::new(ports.edge.requests_max, ports.request_timeout),

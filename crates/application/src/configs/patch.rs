@@ -18,6 +18,8 @@ use exact_json::{JsonOperations, PatchError, PatchLimits, PatchedDocument, compo
 
 /// Maximum number of operations in one patch.
 pub const PATCH_OPERATIONS_MAX: usize = 128;
+/// Number of operations that a patch applies to a large document in one turn on a blocking thread.
+const OPERATIONS_PER_TURN: usize = 16;
 /// The limits that the document must meet after each operation of a patch.
 const PATCH_LIMITS: PatchLimits = PatchLimits { bytes_max: DOCUMENT_BYTES_MAX, nesting_max: NESTING_MAX };
 
@@ -54,21 +56,32 @@ impl Patch {
     }
 
     /// Applies the patch to a document.
-    pub async fn apply(&self, document: &Content) -> Result<Content, Error> {
+    pub async fn apply(&self, ctx: &RequestContext, document: &Content) -> Result<Content, Error> {
+        let (Self::Merge(patch) | Self::Operations(patch)) = self;
+        let mut left = next_turn(ctx, document.as_str().len() + patch.as_str().len()).await?;
         let target = parse(document.as_str()).ok_or_else(unreadable)?;
         let after = match self {
-            Self::Merge(patch) => merge(target, parse(patch.as_str()).ok_or_else(unreadable)?),
-            Self::Operations(patch) => {
+            Self::Merge(_) => merge(target, parse(patch.as_str()).ok_or_else(unreadable)?),
+            Self::Operations(_) => {
                 let mut patched = PatchedDocument::new(target, PATCH_LIMITS);
                 for (at, operation) in operations(patch)?.into_iter().enumerate() {
+                    if left == 0 {
+                        yield_now().await;
+                        left = next_turn(ctx, patched.bytes_at_most()).await?;
+                    }
                     patched.apply(at, operation)?;
-                    yield_now().await;
+                    left -= 1;
                 }
                 patched.into_root()
             }
         };
         Ok(compact("content", &after.text(), DOCUMENT_BYTES_MAX)?)
     }
+}
+
+/// Waits for a turn to work on a document of this size; returns the number of operations that the turn allows.
+async fn next_turn(ctx: &RequestContext, bytes: usize) -> Result<usize, Error> {
+    Ok(if ctx.before_work(bytes).await? { OPERATIONS_PER_TURN } else { 1 })
 }
 
 fn operations(patch: &Content) -> Result<JsonOperations<'_>, Error> {
@@ -136,12 +149,12 @@ impl Configs {
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
         let put = if is_based(&view, &id.environment_id()) {
-            patched_layer(&view, request).await?
+            patched_layer(ctx, &view, request).await?
         } else {
             let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
             let version = expected(request.expected, config)?;
             let current = Self::read_version(&view, id, version)?.item.content;
-            let content = request.patch.apply(&current.ok_or_else(unreadable)?).await?;
+            let content = request.patch.apply(ctx, &current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
         // Use the same view for the check as for the patch, so that the commit detects any later change.
@@ -163,7 +176,7 @@ fn put_of(
 /// Builds the write of the patched layer, in an environment with a base. If the config is inherited, the merge patch
 /// itself becomes the new layer. The precondition is checked at commit, and the commit fails if a layer changed after
 /// the view was taken.
-async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, Error> {
+async fn patched_layer(ctx: &RequestContext, view: &View, request: &PatchConfig) -> Result<PutConfig, Error> {
     let id = &request.id;
     if !view.state.stack(id).exists() {
         return Err(Error::no_config(id));
@@ -176,9 +189,12 @@ async fn patched_layer(view: &View, request: &PatchConfig) -> Result<PutConfig, 
     };
     let content = match (&request.patch, layer) {
         (Patch::Merge(patch), None) => patch.clone(),
-        (Patch::Merge(patch), Some(_)) if mode == LayerMode::Merge => composed(&current, patch)?,
+        (Patch::Merge(patch), Some(_)) if mode == LayerMode::Merge => {
+            ctx.before_work(current.as_str().len() + patch.as_str().len()).await?;
+            composed(&current, patch)?
+        }
         (Patch::Operations(_), None) => return Err(Error::LayerModeRequired(id.clone())),
-        (patch, Some(_)) => patch.apply(&current).await?,
+        (patch, Some(_)) => patch.apply(ctx, &current).await?,
     };
     Ok(put_of(request, content, Some(mode), request.expected))
 }

@@ -92,6 +92,7 @@ impl Configs {
                 kind: kind.clone(),
                 keep_same: keeps_same(ctx, view, id, kind, self.core.env.clock.now()),
                 mode,
+                digest: None,
             },
             message: request.message.clone(),
         };

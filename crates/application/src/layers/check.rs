@@ -4,6 +4,7 @@
 //! document may become invalid. A document that is the same in several environments is checked once.
 
 use super::compare::{ChangeViews, Comparison};
+use crate::core::add_digests;
 use crate::effects::LayerEffects;
 use crate::ports::{Archive, SchemaEngine, View};
 use crate::trial_archive::TrialArchive;
@@ -50,12 +51,13 @@ impl LayerChecks {
         &self,
         ctx: &RequestContext,
         view: &View,
-        command: Command,
+        mut command: Command,
         since: Option<Revision>,
     ) -> Result<CheckedChange, Error> {
         if !concerns_layers(&view.state, &command) || self.is_answered(ctx, view) {
             return Ok(CheckedChange::without_effects(command));
         }
+        add_digests(ctx, &mut command).await?;
         let command = Command::Layered { checked: view.state.revision(), command: Box::new(command) };
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let mut state = State::clone(&view.state);

@@ -10,6 +10,7 @@ mod ids;
 mod key_mint;
 mod schema_engine;
 mod state_reader;
+mod threads;
 
 pub use backup::{Backup, BackupContent, BackupSource};
 pub use changes::{
@@ -26,3 +27,4 @@ pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
 pub use schema_engine::{CheckFault, CompiledSchema, SchemaEngine, SchemaFault, Validator, Violation};
 pub use state_reader::{Archive, ArchiveError, Consistency, Freshness, StateReader, View};
+pub use threads::BlockingThreads;

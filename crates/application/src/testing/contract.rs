@@ -83,6 +83,7 @@ fn put(id: &ConfigId, content: &str, expected: Precondition) -> Command {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     }

@@ -101,6 +101,7 @@ impl World {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: LayerMode::Replace,
+            digest: None,
         };
         self.rival_checked(Command::PutConfig { write, message: Message::default() })
     }

@@ -4,6 +4,7 @@ mod access;
 mod bases;
 mod configs;
 mod failures;
+mod large_documents;
 mod layer_reads;
 mod layer_refusals;
 mod layer_transfer;

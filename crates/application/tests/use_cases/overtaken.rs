@@ -19,6 +19,7 @@ impl World {
                 kind: ChangeKind::Update,
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
+                digest: None,
             },
             message: Message::default(),
         };

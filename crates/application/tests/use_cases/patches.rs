@@ -36,6 +36,7 @@ impl World {
                 kind: ChangeKind::Update,
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
+                digest: None,
             },
             message: Message::default(),
         };

@@ -70,6 +70,7 @@ async fn documents_bound_during_the_check_are_checked_too() {
                 kind: ChangeKind::Update,
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
+                digest: None,
             },
             message: Message::default(),
         };

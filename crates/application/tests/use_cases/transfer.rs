@@ -54,6 +54,7 @@ fn rival(world: &World) {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     };

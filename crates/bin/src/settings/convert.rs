@@ -10,6 +10,13 @@ const MIB: usize = 1024 * 1024;
 /// request waits up to 80 ms for the others. Writes reach their peak throughput below this limit.
 const REQUESTS_PER_CORE_MAX: usize = 256;
 
+impl LimitsSection {
+    /// The rate at which a project may write large documents, in bytes per second; 0 means unlimited.
+    pub(crate) fn large_bytes_per_second(&self) -> u64 {
+        self.large_mib_per_second * 1024 * 1024
+    }
+}
+
 impl Settings {
     /// The rules for requests.
     pub(crate) fn edge_rules(&self, log: NodeLog) -> EdgeRules {
@@ -18,6 +25,7 @@ impl Settings {
             cors_origins: self.http.cors_origins.clone(),
             limits: limit_rules(&self.limits),
             requests_max: requests_max(&self.limits),
+            large_bytes_per_second: self.limits.large_bytes_per_second(),
             response_budget: ResponseBudgetRules {
                 per_principal_bytes: self.limits.answer_mib_per_principal * MIB,
                 total_bytes: self.limits.answer_mib * MIB,

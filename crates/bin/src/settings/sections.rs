@@ -303,7 +303,8 @@ pub struct LimitsSection {
     pub anonymous_per_second: u32,
     /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
     /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5 seconds
-    /// and is then refused with 503 `overloaded`. At most 16 MiB of changes per project may wait.
+    /// and is then refused with 503 `overloaded`. At most 16 MiB of changes per project may wait. Parsing, patching
+    /// and hashing large documents is limited to four times this rate, including dry runs and refused requests.
     #[default = 4]
     #[schemars(range(max = 65_536))]
     pub large_mib_per_second: u64,

@@ -121,6 +121,7 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
             kind: ChangeKind::Update,
             keep_same: false,
             mode: crate::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     }

@@ -119,7 +119,7 @@ pub(super) async fn receive(
     let body = timeout_at(deadline, read(request, limits.bytes)).await.map_err(|_| {
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
     })??;
-    api.parser_threads.enter(body.len(), info.actor.get(), &info.thread_request, deadline).await?;
+    api.document_threads.enter(body.len(), info.actor.get(), &info.thread_request, deadline).await?;
     no_mark(&body)?;
     if is_nested_deeper(&body, NESTING_MAX + limits.envelope) {
         let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");

@@ -4,6 +4,7 @@
 use super::{asked_wait, check_parameters};
 use crate::client_address::TlsConnection;
 use crate::cookie;
+use crate::large_documents::UseCaseThreads;
 use crate::limit::Class;
 use crate::openapi::Handling;
 use crate::problem::{Code, Problem};
@@ -18,6 +19,7 @@ use http::header::AUTHORIZATION;
 use http::request::Parts;
 use http::{Extensions, HeaderMap, HeaderName, Uri};
 use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
 const API_KEY: HeaderName = HeaderName::from_static("x-api-key");
 
@@ -29,7 +31,7 @@ impl FromRequestParts<Api> for Caller {
 
     async fn from_request_parts(parts: &mut Parts, api: &Api) -> Result<Self, Problem> {
         let info = RequestInfo::of(&parts.extensions)?;
-        let ctx = match identify(api, info, parts).await {
+        let mut ctx = match identify(api, info, parts).await {
             Ok(ctx) => ctx,
             // The middleware has already applied the rate limit to requests without a credential.
             Err(problem) if !has_credential(&parts.headers, &parts.extensions) => return Err(problem),
@@ -38,6 +40,10 @@ impl FromRequestParts<Api> for Caller {
         admit(api, info, &ctx.actor)?;
         occupy(api, info, &ctx.actor, &parts.uri).await?;
         info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
+        // Only the handler of a change can move to another thread.
+        if !parts.method.is_safe() {
+            ctx.threads = Some(Arc::new(UseCaseThreads::new(api.clone(), info.clone())));
+        }
         Ok(Self(ctx))
     }
 }

@@ -69,7 +69,7 @@ impl Lines {
             self.line += 1;
             if !text.iter().all(u8::is_ascii_whitespace) {
                 let (actor, request) = (self.info.actor.get(), &self.info.thread_request);
-                self.api.parser_threads.enter(text.len(), actor, request, self.until).await?;
+                self.api.document_threads.enter(text.len(), actor, request, self.until).await?;
                 return Ok(Some((self.line, text)));
             }
         }

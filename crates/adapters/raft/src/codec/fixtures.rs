@@ -76,6 +76,7 @@ fn put(binding: BindingChange, expected: Precondition, kind: ChangeKind) -> Comm
             kind,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::parse("why").expect("short"),
     }

@@ -153,6 +153,7 @@ mod tests {
                 kind: ChangeKind::Update,
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
+                digest: None,
             },
             message: Message::default(),
         }

@@ -79,6 +79,7 @@ fn put(key: u8, text: &str, expected: Precondition) -> Command {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     }
@@ -111,6 +112,7 @@ fn command() -> impl Strategy<Value = Command> {
                 kind: ChangeKind::Update,
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
+                digest: None,
             },
             message: Message::default(),
         },
@@ -278,6 +280,7 @@ fn a_checkpoint_is_due_when_much_waits_for_it() {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     };

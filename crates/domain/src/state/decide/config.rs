@@ -88,7 +88,7 @@ impl Decision<'_> {
             self.checked_against(write, binding.as_ref(), schema.as_ref())?;
             BTreeSet::new()
         };
-        let digest = write.content.digest();
+        let digest = write.digest.unwrap_or_else(|| write.content.digest());
         let same = |config: &&Config| {
             (config.digest, &config.binding) == (digest, &binding)
                 && (config.mode, config.inherits_binding) == (write.mode, inherits_binding)

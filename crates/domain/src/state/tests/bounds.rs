@@ -24,6 +24,7 @@ fn put_text(key: &str, text: &str, expected: Precondition) -> Command {
             kind,
             keep_same: false,
             mode: crate::LayerMode::Replace,
+            digest: None,
         },
         message,
     }
@@ -90,6 +91,7 @@ fn quotas_count_a_transaction_as_a_whole() {
             kind,
             keep_same: false,
             mode: crate::LayerMode::Replace,
+            digest: None,
         })
     };
     let swap = vec![put("b"), Operation::Delete { id: id("a"), expected: Precondition::Present }];

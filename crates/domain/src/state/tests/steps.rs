@@ -350,6 +350,7 @@ impl CommandRecipe {
                 keep_same: self.detail.is_multiple_of(2),
                 mode: self.mode(state, &id),
                 id,
+                digest: None,
             },
             message: Message::parse("why").expect("text"),
         }

@@ -19,6 +19,7 @@ fn put_operation(key: &str, expected: Precondition) -> Operation {
         kind,
         keep_same: false,
         mode: crate::LayerMode::Replace,
+        digest: None,
     })
 }
 

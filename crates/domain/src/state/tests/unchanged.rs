@@ -84,6 +84,7 @@ fn a_transaction_reports_unchanged_configs() {
             kind: ChangeKind::Update,
             keep_same: true,
             mode: crate::LayerMode::Replace,
+            digest: None,
         })
     };
     let both =
@@ -138,4 +139,13 @@ fn the_history_names_the_source_of_a_restored_config() {
     let applied = state.apply(&by_system(command));
     let made = applied.committed.expect("accepted").config_revisions().next().expect("a version");
     assert_eq!((made.version, made.kind), (Version(3), ChangeKind::Undelete { from: Version(1) }));
+}
+
+#[test]
+fn a_digest_from_the_proposer_is_not_computed_again() {
+    let (mut state, given) = (with_project(), Digest([7; 32]));
+    let mut command = quiet("a", Precondition::Absent);
+    command.writes_mut()[0].digest = Some(given);
+    accept(&mut state, command);
+    assert_eq!(state.config(&id("a")).map(|config| config.digest), Some(given));
 }

@@ -21,6 +21,7 @@ fn hide(key: u8) -> Command {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Hide,
+            digest: None,
         },
         message: Message::default(),
     }
@@ -39,6 +40,7 @@ pub(super) fn filled(dir: &Path) -> Store {
             kind: ChangeKind::Update,
             keep_same: false,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message: Message::default(),
     };

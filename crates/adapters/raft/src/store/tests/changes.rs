@@ -252,6 +252,7 @@ fn watchers_are_notified_only_of_relevant_changes() {
             kind,
             keep_same,
             mode: domain::LayerMode::Replace,
+            digest: None,
         },
         message,
     };
