@@ -119,12 +119,13 @@ class Client(threading.Thread):
                     time.sleep(0.01)
                     continue
                 headers = {**precondition, "Idempotency-Key": f"{self.number}-{self.rounds}"}
-                status, answer_headers, answer = self.send("PUT", path, {"content": self.rounds}, headers)
+                content = self.cluster.content(self.rounds)
+                status, answer_headers, answer = self.send("PUT", path, {"content": content}, headers)
                 if status not in (200, 201):
                     raise RuntimeError(f"write {self.rounds}: {status} {answer.decode()}")
                 precondition = {"If-Match": answer_headers["ETag"]}
                 status, _, answer = self.send("GET", path)
-                if status != 200 or json.loads(answer)["content"] != self.rounds:
+                if status != 200 or json.loads(answer)["content"] != content:
                     raise RuntimeError(f"read {self.rounds}: {status} {answer.decode()}")
                 self.rounds += 1
         except Exception as error:  # Reported by the main thread.
@@ -162,8 +163,9 @@ class Cluster:
     def view(self):
         return json.loads(self.ask("GET", "/api/v1/cluster")[2])
 
-    def load(self, clients, retried=(503,)):
-        """Starts the clients."""
+    def load(self, clients, retried=(503,), content=lambda number: number):
+        """Starts the clients. `content` returns the document for the write with this number."""
+        self.content = content
         self.expect(201, "POST", "/api/v1/projects", {"name": PROJECT})
         self.clients = [Client(number, self, retried) for number in range(clients)]
         for client in self.clients:
