@@ -1,11 +1,13 @@
 # Sourced by scripts that use tools from PyPI.
 
-# python_venv HOME PACKAGE...: installs packages from PyPI, with their exact versions, into HOME/venv, once.
+. "$(dirname "${BASH_SOURCE[0]}")/cache.sh"
+
+# python_venv HOME PACKAGE...: installs packages from PyPI, with their exact versions, into the cache, once. HOME/venv
+# is a link to them.
 python_venv() {
-    local home=$1 name
+    local home=$1 name folder
     shift
     name=${0#"$PWD"/}
-    [ "$(cat "$home/venv/installed" 2>/dev/null)" != "$*" ] || return 0
     if ! python3 -c 'import venv, ensurepip' 2>/dev/null; then
         if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
             apt-get update -qq
@@ -15,9 +17,15 @@ python_venv() {
             return 2
         fi
     fi
-    rm -rf "$home/venv"
+    folder=$(cached_tool "python-${home##*/}" "$* $(python3 -c 'import sys; print(sys.base_prefix, sys.version)')" \
+        create_venv "$@") || return
+    [ "$(readlink "$home/venv")" != "$folder" ] || return 0
     mkdir -p "$home"
-    python3 -m venv "$home/venv"
-    "$home/venv/bin/pip" install --quiet --disable-pip-version-check "$@"
-    echo "$*" >"$home/venv/installed"
+    rm -rf "$home/venv"
+    ln -s "$folder" "$home/venv"
+}
+
+# create_venv PACKAGE... FOLDER
+create_venv() {
+    python3 -m venv "${!#}" && "${!#}/bin/pip" install --quiet --disable-pip-version-check "${@:1:$#-1}"
 }
