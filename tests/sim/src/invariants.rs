@@ -58,8 +58,8 @@ impl Invariants {
     /// never comes from an earlier leadership.
     ///
     /// The time at which a node *claims* leadership proves nothing. The last vote that a candidate needs may
-    /// be delayed by the network or a slow disk. Meanwhile, a node with a higher id can win the same term
-    /// (seed 5211). When the vote arrives, the first candidate claims leadership too, but it commits nothing,
+    /// be delayed by the network or a slow disk. Meanwhile, a node with a higher id can win the same term.
+    /// When the vote arrives, the first candidate claims leadership too, but it commits nothing,
     /// because a majority has since voted for the other node.
     fn check_applied(
         &mut self,

@@ -175,8 +175,7 @@ impl Machine {
         self.terminate.notify_one();
     }
 
-    /// Discards a signal that a killed process did not receive, so that the next process does not get it
-    /// (seed 413).
+    /// Discards a signal that a killed process did not receive, so that the next process does not get it.
     pub fn drop_signal(&self) {
         let _ = self.terminate.notified().now_or_never();
     }

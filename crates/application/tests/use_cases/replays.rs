@@ -57,7 +57,7 @@ async fn a_version_pruned_during_a_read_is_reported_as_pruned() {
     assert_eq!(listed.expect("the current state").items.len(), 2);
 }
 
-/// Found by the simulation (seed 33): the replay got 404 `version_not_found`.
+/// The change was made, so its replay must not get 404 `version_not_found`.
 #[tokio::test]
 async fn a_replay_reports_that_its_version_was_pruned() {
     let world = World::new().await;
@@ -99,8 +99,8 @@ async fn a_replay_reports_that_its_version_was_pruned() {
     assert_eq!(world.test.node.state().config(&config("a")).expect("exists").version, Version(5));
 }
 
-/// Found by schemathesis: the replay got 404 `version_not_found`. A later schema with the same name is
-/// a different schema.
+/// The version was registered, so the replay must not get 404 `version_not_found`. A later schema with the same name
+/// is a different schema.
 #[tokio::test]
 async fn a_replay_reports_that_its_schema_was_deleted() {
     let world = World::new().await;
