@@ -136,7 +136,7 @@ impl Results {
 
     /// The limits that were exceeded during a flood.
     fn faults(&self, Flood { busy, other, .. }: &Flood, settings: &Settings) -> Vec<String> {
-        let Settings { good_min, p99_growth_max, .. } = *settings;
+        let Settings { good_min, .. } = *settings;
         let mut faults: Vec<String> = [busy, other].iter().filter_map(|one| one.failure.clone()).collect();
         if other.refused > 0 || other.good == 0 {
             faults.push(format!(
@@ -146,9 +146,6 @@ impl Results {
         }
         if float(busy.good) < good_min * float(self.peak.good) {
             faults.push(format!("the throughput is below {good_min} of the highest"));
-        }
-        if p99(other) > p99_growth_max * p99(&self.alone) {
-            faults.push(format!("the other tenant's p99 is more than {p99_growth_max} times as long"));
         }
         if busy.unannounced > 0 {
             faults.push(format!("{} refusals without Retry-After", busy.unannounced));

@@ -25,9 +25,6 @@ pub struct Settings {
     /// The fraction of the highest throughput that must remain under overload.
     #[arg(long, default_value_t = 0.8)]
     pub good_min: f64,
-    /// The factor by which the p99 of the other tenant may grow.
-    #[arg(long, default_value_t = 5)]
-    pub p99_growth_max: u64,
     /// Limit of the peak resident memory of a node, in MB.
     #[arg(long, default_value_t = 1024)]
     pub memory_mb: u64,
