@@ -24,6 +24,8 @@ use crate::testing::Counter;
 use crate::type_config::{NodeId, PeerInfo, TypeConfig};
 
 pub(super) const CLUSTER: &str = "test-1";
+/// The node whose status is that of the first release.
+pub(super) const FIRST_RELEASE_NODE: NodeId = 27;
 
 pub(super) struct Ca {
     issuer: Issuer<'static, KeyPair>,
@@ -83,7 +85,8 @@ impl PeerHandler for Echo {
     }
 
     async fn status(&self, _: u64) -> NodeStatus {
-        NodeStatus { node_id: self.0, revision: 5, ..NodeStatus::default() }
+        let format_version_max = if self.0 == FIRST_RELEASE_NODE { 0 } else { domain::FORMAT_VERSION_MAX };
+        NodeStatus { node_id: self.0, revision: 5, format_version_max, ..NodeStatus::default() }
     }
 
     async fn join(&self) -> Result<(), String> {

@@ -5,6 +5,7 @@ mod authorize;
 mod channel;
 mod client;
 mod error;
+mod first_release;
 #[cfg(test)]
 mod fixture;
 mod forward;
