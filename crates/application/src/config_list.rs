@@ -34,7 +34,7 @@ impl Moment {
     pub(crate) fn seen(self, view: &View, now: Timestamp) -> Result<Instant, Error> {
         let newest = view.state.revision();
         // This node's clock may be behind the clock of the leader that accepted the newest change.
-        let now = now.max(view.state.header().time);
+        let now = now.max(view.state.header().time.unwrap_or_default());
         match self {
             Self::Now => Ok(Instant { revision: newest, time: None }),
             // The view is stale, so the revision may exist although this node has not applied it yet.

@@ -40,6 +40,10 @@ impl Housekeeping {
     /// call this regularly. It is safe to call it on any node, at any time.
     pub async fn prune(&self) -> Result<u64, Error> {
         let view = self.core.state.view(Freshness::STALE).await?;
+        // Until the migration, a project without a retention is one that keeps all versions.
+        if view.state.needs_migration() {
+            return Ok(0);
+        }
         let now = self.core.env.clock.now();
         let (mut plan, mut gone) = (PrunePlan::default(), 0);
         let projects: Vec<Project> = view.state.projects_after(None).cloned().collect();
@@ -140,7 +144,7 @@ impl PruneRule {
     /// Whether there may be something to prune. Looks only at the project's usage, not at each config.
     fn may_apply(&self, usage: &Usage) -> bool {
         let many = self.retention.versions().is_some_and(|count| usage.history.versions >= count);
-        many || self.part.is_some() || (self.retention.age_ms.is_some() && usage.history.versions > 0)
+        many || self.part.is_some() || (self.retention.age_ms().is_some() && usage.history.versions > 0)
     }
 
     /// The oldest version to keep under the version count limit.
@@ -180,7 +184,7 @@ async fn oldest(
     now: Timestamp,
 ) -> Result<Version, Error> {
     let by_count = rule.by_count(view.state.oldest_retained(id), newest, &view.state.version_gaps(id));
-    let Some(age_ms) = rule.retention.age_ms else { return Ok(by_count) };
+    let Some(age_ms) = rule.retention.age_ms() else { return Ok(by_count) };
     let since = Timestamp(now.0.saturating_sub(age_ms));
     // Scan newest first. The first version older than `since` was current at that time, so it is kept.
     let floor = view.state.oldest_retained(id).max(by_count);

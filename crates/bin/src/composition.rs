@@ -84,6 +84,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     })
     .await
     .context("cannot start the node")?;
+    node.refuse_first_release().await?;
     let schemas = JsonSchemaEngine::default();
     let ports = Ports {
         consensus: node.clone(),

@@ -6,7 +6,7 @@
 //! Equal heads at equal revisions mean equal histories.
 
 use crate::{
-    Admission, ChangeAction, ChangeKind, Commit, ConfigTombstone, Digest, EnvironmentName, Event,
+    Admission, ApplyRules, ChangeAction, ChangeKind, Commit, ConfigTombstone, Digest, EnvironmentName, Event,
     FORMAT_VERSION_MIN, LayerMode, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewSchemaVersion,
     Permission, ProjectBounds, PrunedVersions, Quotas, Retention, Revision, TraceId,
 };
@@ -103,6 +103,17 @@ struct ChangeContent<'a> {
     version: Option<u64>,
 }
 
+impl ChangeContent<'_> {
+    /// The change as these rules record it.
+    fn under(mut self, rules: ApplyRules) -> Self {
+        if rules == ApplyRules::FirstRelease {
+            self.message = self.display_name.take().or(self.message);
+            self.schema = self.references.take().map(|names| names.join(" ")).or(self.schema);
+        }
+        self
+    }
+}
+
 /// The quotas and retention of a project; `null` means the default.
 #[derive(Serialize)]
 struct BoundsContent {
@@ -139,7 +150,7 @@ fn canonical(committed: &Commit) -> String {
         actor: committed.actor.to_string(),
         address: committed.provenance.address,
         at: committed.at.0,
-        changes: committed.events.iter().filter_map(change).collect(),
+        changes: committed.events.iter().filter_map(change).map(|one| one.under(committed.rules)).collect(),
         message: committed.provenance.message.as_ref().map(crate::Message::as_str),
         request_id: committed.request_id.as_str(),
         revision: committed.revision.0,

@@ -88,6 +88,7 @@ impl Command {
             | Self::UpdateMember { .. }
             | Self::SetReadOnly { .. }
             | Self::ActivateVersion { .. }
+            | Self::Migrate
             | Self::Recover => None,
         }
     }
@@ -135,6 +136,7 @@ impl Command {
             | Self::UpdateMember { .. }
             | Self::SetReadOnly { .. }
             | Self::ActivateVersion { .. }
+            | Self::Migrate
             | Self::Recover => false,
         }
     }
@@ -154,6 +156,7 @@ impl Command {
                 | Self::UpdateMember { .. }
                 | Self::SetReadOnly { .. }
                 | Self::ActivateVersion { .. }
+                | Self::Migrate
                 | Self::Recover
         )
     }
@@ -357,4 +360,7 @@ pub enum Command {
     /// Skips the revision and version numbers of lost changes, as a restore does. Proposed only when a cluster is
     /// recovered from the data of one member. System actor only.
     Recover,
+    /// Ends [the rules of the first release](crate::ApplyRules::FirstRelease), and keeps the history of that release's
+    /// projects unlimited. Changes nothing in any other state. System actor only.
+    Migrate,
 }

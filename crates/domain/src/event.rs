@@ -1,9 +1,9 @@
 //! The events of accepted commands. They carry everything that the state and the archive need.
 
 use crate::{
-    Actor, Admission, ApiKey, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content, Description,
-    Dialect, Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, KeyRef, LayerMode, MemberId,
-    Message, NewMember, ProjectName, Provenance, Quotas, RequestId, Retention, Revision, SchemaId,
+    Actor, Admission, ApiKey, ApplyRules, AuditAnchor, Binding, ChangeKind, ClusterId, ConfigId, Content,
+    Description, Dialect, Digest, DisplayName, EnvironmentId, EnvironmentName, Epoch, KeyRef, LayerMode,
+    MemberId, Message, NewMember, ProjectName, Provenance, Quotas, RequestId, Retention, Revision, SchemaId,
     SchemaMode, SchemaName, SchemaRef, SchemaUse, SchemaVersion, Timestamp, UserId, Version,
 };
 use serde::{Deserialize, Serialize};
@@ -203,4 +203,6 @@ pub struct Commit {
     pub provenance: Provenance,
     /// The events, in order.
     pub events: Vec<Event>,
+    /// The rules by which the events are folded and recorded.
+    pub rules: ApplyRules,
 }

@@ -52,6 +52,8 @@ impl Command {
             // after all members support the version that it activates.
             Self::Bootstrap(_)
             | Self::ActivateVersion { .. }
+            // Proposed only in clusters of the first release, whose members are all upgraded at once.
+            | Self::Migrate
             | Self::CreateProject { .. }
             | Self::DeleteProject { .. }
             | Self::CreateEnvironment { .. }

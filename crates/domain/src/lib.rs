@@ -78,5 +78,5 @@ pub use payload::{
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
-pub use state::{ApplyResult, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
+pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{Description, DisplayName, KeyLabel, Message, TextError};

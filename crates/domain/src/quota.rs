@@ -4,8 +4,8 @@ use crate::limits::{
     API_KEYS_PER_PROJECT_DEFAULT, BYTES_PER_PROJECT_DEFAULT, DOCUMENTS_PER_PROJECT_DEFAULT,
     EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT, HISTORY_BYTES_PER_DOCUMENT_BYTE,
     HISTORY_BYTES_PER_PROJECT_DEFAULT, HISTORY_BYTES_PER_PROJECT_MIN, HISTORY_ROW_BYTES,
-    HISTORY_VERSIONS_PER_PROJECT_DEFAULT, RETENTION_VERSIONS_DEFAULT, SCHEMA_BYTES_PER_PROJECT_DEFAULT,
-    SCHEMA_VERSIONS_PER_PROJECT_DEFAULT, WATCHERS_PER_PROJECT_DEFAULT,
+    HISTORY_VERSIONS_PER_PROJECT_DEFAULT, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_DEFAULT,
+    SCHEMA_BYTES_PER_PROJECT_DEFAULT, SCHEMA_VERSIONS_PER_PROJECT_DEFAULT, WATCHERS_PER_PROJECT_DEFAULT,
 };
 use serde::{Deserialize, Serialize};
 
@@ -110,6 +110,14 @@ pub struct Retention {
 }
 
 impl Retention {
+    /// Keeps all versions. The largest age stands for no limit, because a retention without limits means the default.
+    pub const UNLIMITED: Self = Self { versions: None, age_ms: Some(RETENTION_AGE_MS_MAX) };
+
+    /// How long superseded versions are kept, in milliseconds; `None` if it is not limited.
+    pub fn age_ms(&self) -> Option<i64> {
+        self.age_ms.filter(|age_ms| *age_ms < RETENTION_AGE_MS_MAX)
+    }
+
     /// Whether the project set a retention. If not, the default retention applies, and extra versions are pruned when
     /// the history quota is nearly used up.
     pub fn is_chosen(&self) -> bool {

@@ -76,6 +76,13 @@ impl SingleNode {
         inner.state.insert(Row::Header(header));
     }
 
+    /// Makes the state look as if the first release had written it.
+    pub fn use_first_release_rules(&self) {
+        let mut inner = self.inner();
+        let header = Header { time: None, ..inner.state.header().clone() };
+        inner.state.insert(Row::Header(header));
+    }
+
     /// Replaces the state by an earlier one, as a restore from a backup does.
     pub fn restore(&self, mut backup: State, restore: &Restore) {
         let (committed, audit) = backup.restore(restore).expect("the restore has another cluster id");

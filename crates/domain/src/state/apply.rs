@@ -1,7 +1,7 @@
 //! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
 //! chain.
 
-use super::{RowKey, State, decide, evolve, rows};
+use super::{ApplyRules, RowKey, State, decide, evolve, rows};
 use crate::access::identify;
 use crate::limits::{ANSWERS_CLEARED_MAX, ANSWERS_MAX, ANSWERS_PER_PROJECT_MAX};
 use crate::{
@@ -43,6 +43,11 @@ impl State {
                 let outcome = Outcome::Rejected { revision: self.revision(), rejection };
                 ApplyResult { outcome, committed: None, audit: None }
             }
+            // Several leaders may propose the migration.
+            Ok(_) if proposal.command == Command::Migrate && !self.needs_migration() => {
+                let outcome = Outcome::Accepted { revision: self.revision(), receipt: Receipt::Nothing };
+                ApplyResult { outcome, committed: None, audit: None }
+            }
             // Nothing changed, and there is no idempotency key to store a receipt for.
             Ok(events)
                 if proposal.idempotency.is_none()
@@ -59,7 +64,7 @@ impl State {
                     Event::ReceiptStored(NewReceipt {
                         key: own.key,
                         request: own.request,
-                        project: proposal.command.project().cloned(),
+                        project: proposal.command.project().filter(|_| !self.needs_migration()).cloned(),
                     })
                 }));
                 let at = self.time_of(proposal.at);
@@ -71,6 +76,7 @@ impl State {
                     request_id: proposal.request_id.clone(),
                     provenance: proposal.provenance.clone(),
                     events,
+                    rules: self.rules_from(proposal),
                 };
                 let audit = evolve(self, &committed);
                 let receipt = self.receipt(&committed.events);
@@ -92,7 +98,7 @@ impl State {
     /// against the leader's clock, not against the recorded time. Otherwise a clock that was once far ahead would push
     /// the recorded time forward for good, and everything would stay expired.
     pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
-        at.max(self.header.time)
+        self.header.time.map_or(at, |time| at.max(time))
     }
 
     /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
@@ -100,6 +106,9 @@ impl State {
     fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
         if proposal.idempotency.is_none() {
             return Vec::new();
+        }
+        if self.needs_migration() {
+            return self.first_release_evictions(proposal.at);
         }
         let expired = |key: &&Digest| self.answer(key, proposal.at).is_none();
         let oldest = self.answers_by_age.values().take_while(expired).take(ANSWERS_CLEARED_MAX);
@@ -238,7 +247,7 @@ impl Commit {
     /// including that version.
     pub fn schemas_gone(&self) -> impl Iterator<Item = (&SchemaId, SchemaVersion)> + '_ {
         self.events.iter().filter_map(|event| match event {
-            Event::SchemaDeleted { id, version } => Some((id, *version)),
+            Event::SchemaDeleted { id, version } if self.rules == ApplyRules::Current => Some((id, *version)),
             _ => None,
         })
     }

@@ -1,7 +1,7 @@
 //! Folding events into the state. This module only writes and cannot fail: all checks are in `decide`.
 
-use super::State;
 use super::usage::ConfigUsage;
+use super::{ApplyRules, State};
 use crate::{
     AuditEntry, BaseLink, Commit, Config, ConfigId, ConfigTombstone, DeletedConfig, DisplayName, Environment,
     EnvironmentName, Event, KeyRef, LayersHold, NewConfigVersion, NewEnvironmentVersion, NewKeySecret,
@@ -19,7 +19,7 @@ pub fn evolve(state: &mut State, committed: &Commit) -> AuditEntry {
     let audit = AuditEntry::seal(state.header.audit_head, committed);
     state.header.revision = committed.revision;
     state.header.audit_head = audit.head;
-    state.header.time = state.time_of(committed.at);
+    state.header.time = (committed.rules == ApplyRules::Current).then(|| state.time_of(committed.at));
     audit
 }
 
@@ -155,6 +155,7 @@ fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion
     let earlier = state.schemas.get(id).filter(|_| !first);
     let mut all_uses = earlier.map(|schema| schema.uses.clone()).unwrap_or_default();
     all_uses.extend(uses.iter().map(|used| used.name.clone()));
+    let bytes = earlier.map_or(0, |schema| schema.bytes).saturating_add(content.as_str().len() as u64);
     let schema = Schema {
         id: id.clone(),
         latest: *version,
@@ -167,7 +168,7 @@ fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion
         bound_changed: earlier.map_or(committed.revision, |schema| schema.bound_changed),
         uses: all_uses,
         held_at: None,
-        bytes: earlier.map_or(0, |schema| schema.bytes).saturating_add(content.as_str().len() as u64),
+        bytes: state.counted(bytes).unwrap_or(0),
         gaps: earlier
             .map_or_else(NumberGaps::default, |schema| schema.gaps.continued(schema.latest.0, version.0)),
     };
@@ -208,7 +209,7 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
         updated_at: committed.at,
         updated_by: committed.actor.clone(),
         oldest,
-        past_bytes: Some(history),
+        past_bytes: state.counted(history),
         gaps: gaps.continued(last.0, version.0),
     };
     if let Some(binding) = binding.as_ref().filter(|binding| binding.pinned.is_none())
@@ -225,7 +226,7 @@ fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: 
     let mut past_bytes = 0;
     if let Some(config) = state.configs.remove(id) {
         state.unbind(&config, None);
-        past_bytes = config.past_documents().saturating_add(config.bytes.into());
+        past_bytes = state.counted(config.past_documents().saturating_add(config.bytes.into())).unwrap_or(0);
         state.count_layer(None, Some(&config));
         let before = ConfigUsage::by(&config, state.seen_above(id));
         state.count(&id.project, &ConfigUsage::default(), &before);
@@ -249,13 +250,18 @@ impl PrunedVersions {
 }
 
 impl State {
+    /// The size to store in a row; `None` under the rules of the first release, which counts no sizes.
+    fn counted(&self, bytes: u64) -> Option<u64> {
+        (!self.needs_migration()).then_some(bytes)
+    }
+
     fn prune_history(&mut self, gone: &PrunedVersions) {
-        let id = &gone.id;
+        let (id, is_counted) = (&gone.id, !self.needs_migration());
         if let Some(config) = self.configs.get_mut(id) {
             let before = ConfigUsage::by(config, 0);
             let (documents, versions) = (config.past_documents(), before.history.versions);
             let config = Arc::make_mut(config);
-            config.past_bytes = Some(gone.rest(documents, versions, &config.gaps));
+            config.past_bytes = is_counted.then(|| gone.rest(documents, versions, &config.gaps));
             config.oldest = gone.oldest;
             let now = ConfigUsage::by(config, 0);
             self.count(&id.project, &now, &before);

@@ -15,8 +15,9 @@ pub struct Header {
     /// The active format version.
     pub active_version: u32,
     /// The recorded time of the last accepted command. It never decreases, even if a leader's clock is behind.
-    #[serde(default)]
-    pub time: Timestamp,
+    /// `None` while [the rules of the first release](crate::ApplyRules::FirstRelease) are in force.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit_anchor: Option<AuditAnchor>,
     /// Whether the cluster is read-only. It then accepts only upkeep, such as pruning and revocations.

@@ -6,6 +6,7 @@
 mod apply;
 mod decide;
 mod evolve;
+mod first_release;
 mod header;
 mod layers;
 mod restore;
@@ -21,6 +22,7 @@ mod usage;
 pub use apply::ApplyResult;
 pub use decide::decide;
 pub use evolve::evolve;
+pub use first_release::ApplyRules;
 pub use header::Header;
 pub use layers::LayerStack;
 pub use restore::{Restore, RestoreError};
@@ -86,7 +88,7 @@ impl Default for State {
             audit_head: Digest::default(),
             // This value must be the same in all releases, because every replica starts from it.
             active_version: FORMAT_VERSION_MIN,
-            time: Timestamp::default(),
+            time: Some(Timestamp::default()),
             audit_anchor: None,
             read_only: false,
             member_changes: MemberChanges::default(),

@@ -62,6 +62,7 @@ impl State {
             request_id: RequestId::parse("restore").expect("the constant is a request id"),
             provenance: Provenance::default(),
             events,
+            rules: self.rules(),
         };
         let audit = evolve(self, &commit);
         Ok((commit, audit))

@@ -3,6 +3,7 @@
 mod access;
 mod bounds;
 mod checks;
+mod first_release;
 mod layers;
 mod members;
 mod memory;

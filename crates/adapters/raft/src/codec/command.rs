@@ -3,7 +3,7 @@
 //!
 //! Every later release must be able to read the log, so the test fixtures must always decode.
 
-use super::row;
+use super::{first_release, row};
 use bytes::Bytes;
 use domain::{ClusterBootstrap, Command, FORMAT_VERSION_MAX, Outcome, Proposal, Timestamp};
 use std::io;
@@ -30,11 +30,16 @@ pub fn taken(command: &[u8], at: Timestamp) -> Bytes {
 }
 
 fn decode(bytes: &[u8]) -> io::Result<Proposal<Command>> {
-    let Some((&TAKEN_VERSION, rest)) = bytes.split_first() else { return row::decode(bytes) };
+    let Some((&TAKEN_VERSION, rest)) = bytes.split_first() else { return decode_any_form(bytes) };
     let (at, command) = rest.split_first_chunk::<8>().ok_or(io::ErrorKind::UnexpectedEof)?;
-    let mut proposal: Proposal<Command> = row::decode(command)?;
+    let mut proposal = decode_any_form(command)?;
     proposal.at = Timestamp(i64::from_be_bytes(*at));
     Ok(proposal)
+}
+
+/// If the bytes have neither form, the error is that of the current form.
+fn decode_any_form(bytes: &[u8]) -> io::Result<Proposal<Command>> {
+    row::decode(bytes).or_else(|error| first_release::decode(bytes).map_err(|_| error))
 }
 
 /// Decodes a command from the log. A failure means that a newer release wrote the command, or that the log is damaged;

@@ -1,6 +1,7 @@
 //! One encoded command of each kind, in the form in which it was first written. The files are never edited:
 //! if a file no longer decodes to the same command, clusters with such a log cannot be upgraded.
 
+mod first_release;
 mod layers;
 
 use super::command::{decode_command, encode_command, taken};
@@ -288,6 +289,7 @@ fn commands() -> Vec<(&'static str, Command)> {
         ("update_member", Command::UpdateMember { member: new_member() }),
         ("set_read_only", Command::SetReadOnly { on: true }),
         ("recover", Command::Recover),
+        ("migrate", Command::Migrate),
         (
             "replace_member",
             Command::AdmitMember(AdmissionRequest {

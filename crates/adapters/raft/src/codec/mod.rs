@@ -3,6 +3,7 @@
 
 pub mod command;
 mod entry;
+mod first_release;
 #[cfg(test)]
 mod fixtures;
 mod members;

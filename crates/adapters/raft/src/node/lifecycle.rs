@@ -202,7 +202,8 @@ async fn look(shared: &NodeState, members: &[NodeMember]) -> Responses {
     seen
 }
 
-/// Proposes the bootstrap command while this node is the leader and the state has no cluster id.
+/// Proposes the bootstrap command while this node is the leader and the state has no cluster id. Then migrates the
+/// state if the first release wrote it.
 async fn name_cluster(shared: &NodeState, admin_key: NewApiKey) -> io::Result<()> {
     while shared.store.published().state.header().cluster_id.is_none() {
         if shared.raft.is_leader() {
@@ -213,7 +214,7 @@ async fn name_cluster(shared: &NodeState, admin_key: NewApiKey) -> io::Result<()
         }
         tokio::time::sleep(FORMING_INTERVAL).await;
     }
-    Ok(())
+    shared.migrate().await
 }
 
 fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> io::Result<Payload> {

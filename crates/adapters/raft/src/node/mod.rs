@@ -18,6 +18,7 @@ mod log_entries;
 mod lost_disk;
 mod members;
 mod membership;
+mod migration;
 mod missing;
 mod peer;
 mod platform;

@@ -65,6 +65,9 @@ impl Consensus for RaftNode {
         }
         let began = Instant::now();
         let deadline = began + PROPOSE_TIMEOUT;
+        if !shared.is_migrated_by(began + LEADER_WAIT).await {
+            return Err(ConsensusError::NoLeader);
+        }
         // `LEADER_WAIT` is long enough for an election. If no leader is known by then, assume that there is no
         // majority.
         while let Some(leader) = shared.leader_by(began + LEADER_WAIT).await {

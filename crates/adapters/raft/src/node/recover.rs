@@ -126,7 +126,7 @@ impl Survivor {
 
     /// The time of the newest change in this data.
     pub fn newest_change(&self) -> Timestamp {
-        self.state.header().time
+        self.state.header().time.unwrap_or_default()
     }
 
     /// The number of log entries that may not have reached a majority. They stay in the log, although clients may have

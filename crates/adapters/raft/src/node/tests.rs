@@ -217,7 +217,7 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
         trio.start(n).await;
     }
     trio.ready().await;
-    let formed_at = trio.node(0).shared.store.published().state.header().time;
+    let formed_at = trio.node(0).shared.store.published().state.header().time.expect("the current rules");
     assert!(formed_at > Timestamp(0), "the bootstrap has no time");
     for n in 0..3 {
         assert!(matches!(create(trio.node(n), &format!("p{n}")).await, Outcome::Accepted { .. }));

@@ -26,7 +26,7 @@ impl LogPosition {
         Self {
             index: marker.applied.map_or(0, |log_id| log_id.index),
             revision: header.revision,
-            time: header.time,
+            time: header.time.unwrap_or_default(),
             audit_head: header.audit_head,
         }
     }

@@ -187,7 +187,11 @@ impl Store {
                     let command = decode_command(&payload)?;
                     #[cfg(feature = "simulation")]
                     let command = crate::planted_faults::altered(&state, command);
+                    let needed_migration = state.needs_migration();
                     let applied = state.apply(&command);
+                    if needed_migration && !state.needs_migration() {
+                        dirty.extend(tables::reencoded_rows(&state));
+                    }
                     if let Some(committed) = &applied.committed {
                         dirty.extend(committed.touched_rows());
                         touched.by(&state, committed);

@@ -151,6 +151,13 @@ pub(super) fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::R
     Ok(batch)
 }
 
+/// The rows that the first release encoded differently. The migration writes them again, so that the tables are equal on
+/// all members, whichever release applied the earlier entries.
+pub(super) fn reencoded_rows(state: &State) -> impl Iterator<Item = RowKey> + '_ {
+    let differs = |row: &Row| matches!(row, Row::Schema(_) | Row::RetiredConfig(..) | Row::Answer(..));
+    state.rows().filter(differs).map(|row| row.key())
+}
+
 /// Adds the removal of these versions of a config.
 pub(super) fn remove_versions(
     batch: &mut Batch,

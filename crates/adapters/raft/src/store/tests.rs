@@ -3,6 +3,7 @@
 mod backup;
 mod changes;
 mod delta;
+mod first_release;
 mod formats;
 mod increment;
 

@@ -49,7 +49,9 @@ impl Decision<'_> {
             self.existing_project(name)?;
         }
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
-        self.within_own_rights(present)?;
+        if !self.state.needs_migration() {
+            self.within_own_rights(present)?;
+        }
         Ok(vec![Event::ApiKeyRevoked { key: key.clone() }])
     }
 

@@ -67,7 +67,7 @@ impl Decision<'_> {
             if growth.inherited > 0 {
                 self.room_for_effective(name, growth.documents + growth.inherited)?;
             }
-            if !growth.writes {
+            if !growth.writes || self.state.needs_migration() {
                 continue;
             }
             let check_quota = |limit: Limit, max: u64, used: u64, more: i64| {
@@ -118,7 +118,8 @@ impl Decision<'_> {
 
     /// Rejects a new schema version if the project would exceed a quota.
     pub(super) fn room_for_schema(&self, name: &ProjectName, schema: &Content) -> Result<(), Rejection> {
-        let Some(project) = self.state.project(name) else { return Ok(()) };
+        let limited = self.state.project(name).filter(|_| !self.state.needs_migration());
+        let Some(project) = limited else { return Ok(()) };
         let (used, quotas, bytes) = (self.state.usage(name), &project.quotas, schema.as_str().len() as u64);
         if used.schema_versions >= quotas.schema_versions() {
             return exceeded(name, Limit::SchemaVersions, quotas.schema_versions(), used.schema_versions);

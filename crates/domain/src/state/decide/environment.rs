@@ -131,7 +131,7 @@ impl Decision<'_> {
         if self.holds_configs(id) {
             return Err(Rejection::EnvironmentNotEmpty(id.clone()));
         }
-        let keys = self.state.api_keys(Some(&id.project));
+        let keys = self.state.api_keys(Some(&id.project)).filter(|_| !self.state.needs_migration());
         let named = keys.filter(|key| key.environments.as_ref().is_some_and(|all| all.contains(&id.name)));
         let narrowed =
             named.map(|key| Event::ApiKeyNarrowed { key: key.key.clone(), environment: id.name.clone() });

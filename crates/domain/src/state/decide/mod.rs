@@ -60,6 +60,7 @@ impl Decision<'_> {
             Command::SetReadOnly { on } => self.set_read_only(*on),
             Command::ActivateVersion { version } => self.activate_version(*version),
             Command::Recover => self.recover(),
+            Command::Migrate => self.require_system().map(|()| self.state.migration()),
             Command::Layered { checked, command } => {
                 Self { checked: Some(*checked), ..*self }.events(command)
             }

@@ -81,7 +81,7 @@ fn data_folders_of_every_format_are_read() {
     }
 }
 
-fn copy_folder(from: &Path, to: &Path, convert: fn(&[u8]) -> io::Result<Vec<u8>>) {
+pub(super) fn copy_folder(from: &Path, to: &Path, convert: fn(&[u8]) -> io::Result<Vec<u8>>) {
     std::fs::create_dir_all(to).expect("a folder");
     for entry in std::fs::read_dir(from).expect("a folder").flatten() {
         let (from, to) = (entry.path(), to.join(entry.file_name()));
