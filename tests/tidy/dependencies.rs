@@ -17,11 +17,13 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("domain", &[]),
     // This crate is independent of Guardian.
     ("exact-json", &[]),
+    // Only openraft uses this crate.
+    ("openraft-rt", &[]),
     ("application", &["domain", "exact-json"]),
     ("adapter-http", &["application", "domain", "exact-json", "guardian-api"]),
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-raft", &["application", "domain", "planted"]),
+    ("adapter-raft", &["application", "domain", "openraft-rt", "planted"]),
     ("adapter-schema", &["application", "domain", "planted"]),
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain"]),

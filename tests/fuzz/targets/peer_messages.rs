@@ -1,12 +1,10 @@
 //! Protobuf messages of peers and of the log. Each message is either refused, or survives a round trip through the
 //! encoding without loss.
 
-use adapter_raft::codec::{DecodeError, proto};
-use adapter_raft::type_config::{RaftMembership, SnapshotMeta, StoredMembership, TypeConfig};
+use adapter_raft::codec::{AppendRange, DecodeError, proto};
+use adapter_raft::type_config::{RaftMembership, SnapshotMeta, StoredMembership, TypeConfig, Vote};
 use fuzz::Target;
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
-};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteResponse};
 use prost::Message;
 use std::fmt::Debug;
 
@@ -17,7 +15,13 @@ trait Tidy: Sized {
     }
 }
 
-impl Tidy for proto::VoteRequest {}
+impl Tidy for proto::VoteRequest {
+    /// No leader precedes the term 0.
+    fn tidy(self) -> Self {
+        let has_leader = self.vote.is_some_and(|vote| vote.term > 0);
+        Self { leadership_transfer: self.leadership_transfer && has_leader, ..self }
+    }
+}
 impl Tidy for proto::VoteReply {}
 impl Tidy for proto::TransferLeaderRequest {}
 impl Tidy for proto::TransferLeaderReply {}
@@ -104,12 +108,21 @@ fn check(bytes: &[u8]) {
     check_as::<proto::AppendRequest, AppendEntriesRequest<TypeConfig>>(bytes, TryInto::try_into, |request| {
         request.clone().into()
     });
-    check_as::<proto::AppendReply, AppendEntriesResponse<TypeConfig>>(bytes, TryInto::try_into, |reply| {
-        reply.clone().into()
-    });
-    check_as::<proto::VoteRequest, VoteRequest<TypeConfig>>(bytes, TryInto::try_into, |request| {
-        request.clone().into()
-    });
+    let position = |index| Some(proto::LogId { term: 11, node_id: 12, index }.into());
+    let range = AppendRange { previous: position(1_000_003), last: position(1_000_033) };
+    check_as::<proto::AppendReply, _>(
+        bytes,
+        |reply| reply.into_result(range),
+        |result| proto::AppendReply::new(result, range),
+    );
+    check_as::<proto::VoteRequest, _>(
+        bytes,
+        |request| {
+            let term = request.vote.map_or(0, |vote| vote.term);
+            request.into_request(Vote::new_committed(term.saturating_sub(1), 1))
+        },
+        |request| request.clone().into(),
+    );
     check_as::<proto::VoteReply, VoteResponse<TypeConfig>>(bytes, TryInto::try_into, |reply| {
         reply.clone().into()
     });

@@ -71,8 +71,6 @@ faults! {
     StalePin = "stale-pin",
     /// A forwarded proposal with an unknown outcome is sent again.
     ForwardTwice = "forward-twice",
-    /// A leader that crashed resumes its term.
-    LeaderRestore = "leader-restore",
     /// After a restart, one entry that was not applied counts as applied.
     SkipEntry = "skip-entry",
     /// A read with a minimum revision does not wait for it.

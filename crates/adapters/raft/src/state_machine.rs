@@ -26,7 +26,6 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -58,8 +57,6 @@ pub struct StateMachine {
     applied_bytes: Arc<AtomicU64>,
     /// The log position of the last snapshot. The log may be purged up to here, so an older snapshot file is useless.
     covered: Arc<Mutex<Option<LogId>>>,
-    /// The log index of the last snapshot that this process built.
-    built: watch::Sender<u64>,
     /// Held while a snapshot file is written. Records whether the last full snapshot (index 0) and the last delta
     /// (index 1) failed for lack of disk space.
     writing: Arc<Mutex<[SpaceShortage; 2]>>,
@@ -93,31 +90,14 @@ impl StateMachine {
             remove(&current)?;
             remove(&dir.join(BUILDING))?;
         }
-        let (space, applied_bytes, built, writing, transfers, newer) = Default::default();
+        let (space, applied_bytes, writing, transfers, newer) = Default::default();
         let covered = Arc::new(Mutex::new(covered));
-        Ok(Self {
-            store,
-            dir,
-            observer,
-            on_fatal,
-            space,
-            applied_bytes,
-            covered,
-            built,
-            writing,
-            transfers,
-            newer,
-        })
+        Ok(Self { store, dir, observer, on_fatal, space, applied_bytes, covered, writing, transfers, newer })
     }
 
     /// The size of the commands applied since the node started, in bytes.
     pub fn applied_bytes(&self) -> Arc<AtomicU64> {
         self.applied_bytes.clone()
-    }
-
-    /// Receives the log index of each snapshot that is built, shortly before openraft learns of it.
-    pub fn built(&self) -> watch::Receiver<u64> {
-        self.built.subscribe()
     }
 
     /// The same state machine, with checks for disk space.
@@ -367,9 +347,7 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
             machine.observer.snapshot_built(began.elapsed().as_secs_f64());
             Ok(machine.snapshot_of(marker, view))
         };
-        let snapshot = self.blocking(work).await.map_err(|error| self.fatal(error))?;
-        self.built.send_replace(snapshot.meta.last_log_id.map_or(0, |id| id.index));
-        Ok(snapshot)
+        self.blocking(work).await.map_err(|error| self.fatal(error))
     }
 }
 

@@ -7,7 +7,6 @@ use bytes::Bytes;
 use openraft::type_config::alias::{
     LeaderIdOf, LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf, VoteOf,
 };
-use serde::{Deserialize, Serialize};
 
 openraft::declare_raft_types!(
     /// The type configuration of openraft.
@@ -16,7 +15,7 @@ openraft::declare_raft_types!(
         R = EncodedReply,
         NodeId = u64,
         Node = PeerInfo,
-        AsyncRuntime = openraft::TokioRuntime,
+        AsyncRuntime = openraft_rt_tokio::TokioRuntime,
 );
 
 /// Identifies a node for openraft. A node with a new disk has a new id.
@@ -37,8 +36,7 @@ pub type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
 pub type RaftSnapshot = SnapshotOf<TypeConfig, crate::network::SnapshotFile>;
 
 /// A command of a log entry; cheap to clone.
-// openraft's `serde` feature requires these traits; nothing uses them.
-#[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct Payload {
     /// The encoded command.
     pub command: Bytes,
@@ -67,7 +65,7 @@ impl From<Bytes> for Payload {
 }
 
 /// The encoded outcome of applying a command; empty for entries that are not commands.
-#[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct EncodedReply(pub Bytes);
 
 impl fmt::Debug for EncodedReply {
@@ -83,7 +81,7 @@ impl fmt::Display for EncodedReply {
 }
 
 /// The addresses of a member.
-#[derive(Clone, Debug, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct PeerInfo {
     /// The name for operators.
     pub name: String,

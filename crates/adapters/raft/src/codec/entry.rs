@@ -46,7 +46,7 @@ mod tests {
     use super::*;
     use crate::type_config::{LeaderId, LogId};
 
-    fn check(payload: EntryPayload<Payload, u64, crate::type_config::PeerInfo>) {
+    fn check(payload: EntryPayload<Payload, crate::type_config::RaftMembership>) {
         let entry = LogEntry { log_id: LogId::new(LeaderId::new(3, 2), 17), payload };
         let bytes = proto::Entry::from(entry.clone()).encode_to_vec();
         let back = proto::Entry::decode(bytes.as_slice()).expect("our own encoding");

@@ -11,6 +11,8 @@ mod membership;
 pub mod row;
 mod rpc;
 
+pub use rpc::AppendRange;
+
 #[expect(
     clippy::all,
     clippy::pedantic,

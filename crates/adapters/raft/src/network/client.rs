@@ -7,8 +7,8 @@ use std::time::Duration;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
 use openraft::network::{RPCOption, RPCTypes, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
-    TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
+    VoteRequest, VoteResponse,
 };
 use openraft::{EntryPayload, OptionalSend, RaftNetworkFactory};
 use tokio::sync::mpsc;
@@ -18,7 +18,7 @@ use tonic::{Response, Status, Streaming};
 
 use super::channel::{PeerChannels, PeerConnection};
 use super::{Peers, SnapshotFile, snapshot_send};
-use crate::codec::{DecodeError, proto};
+use crate::codec::{AppendRange, DecodeError, proto};
 use crate::space::Level;
 use crate::type_config::{LogEntry, NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote};
 
@@ -153,10 +153,10 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RpcError> {
+    ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let limit = option.soft_ttl() + transfer_time(&rpc.entries);
         let late = self.timeout(RPCTypes::AppendEntries, limit);
-        let (heartbeat, began) = (rpc.entries.is_empty(), Instant::now());
+        let (heartbeat, range, began) = (rpc.entries.is_empty(), AppendRange::from(&rpc), Instant::now());
         // A timeout drops the stream, so that a late response is discarded too.
         let reply = timeout(limit, self.exchange(rpc.into())).await;
         let reply = reply.map_err(|_| RpcError::from(late))??;
@@ -164,7 +164,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
             self.peers.answered(&self.name, began.elapsed().as_secs_f64());
         }
         self.peers.heard_space(self.target, &self.name, Level::from_number(reply.space));
-        reply.try_into().map_err(|cause| nonsense(&cause))
+        reply.into_result(range).map_err(|cause| nonsense(&cause))
     }
 
     async fn vote(

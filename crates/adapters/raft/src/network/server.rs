@@ -7,7 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt as _};
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::RaftError;
+use openraft::raft::VoteRequest;
 use openraft::storage::RaftStateMachine;
 use openraft::{Raft, ReadPolicy};
 use tokio::sync::mpsc;
@@ -24,10 +26,8 @@ use super::{
     STREAM_WINDOW_BYTES, SnapshotFile, WIRE_VERSION,
 };
 use crate::codec::proto::peer_server::{Peer, PeerServer};
-use crate::codec::{DecodeError, proto, required};
+use crate::codec::{AppendRange, DecodeError, proto, required};
 use crate::observe::Observer;
-#[cfg(feature = "simulation")]
-use crate::planted_faults::with_complete_log;
 use crate::space::Space;
 use crate::type_config::{RaftSnapshot, TypeConfig, Vote};
 
@@ -108,6 +108,18 @@ where
         Ok(())
     }
 
+    /// Checks and converts a request for a vote or a pre-vote.
+    fn vote_request(&self, request: Request<proto::VoteRequest>) -> Result<VoteRequest<TypeConfig>, Status> {
+        let sender = Sender::of(&request)?;
+        self.admit_member(sender)?;
+        own_vote(sender, request.get_ref().vote.as_ref())?;
+        let own = self.raft.server_metrics().borrow_watched().vote;
+        let rpc = request.into_inner().into_request(own).map_err(|cause| nonsense(&cause))?;
+        #[cfg(feature = "simulation")]
+        let rpc = crate::planted_faults::with_complete_log(rpc);
+        Ok(rpc)
+    }
+
     /// Serves until the shutdown token is cancelled.
     pub async fn serve(self, listener: PeerListener) -> Result<(), tonic::transport::Error> {
         let (shutdown, observer) = (self.shutdown.clone(), self.observer.clone());
@@ -135,13 +147,6 @@ where
             () = too_late => Ok(()),
         }
     }
-}
-
-#[cfg(not(feature = "simulation"))]
-fn with_complete_log(
-    request: openraft::raft::VoteRequest<TypeConfig>,
-) -> openraft::raft::VoteRequest<TypeConfig> {
-    request
 }
 
 fn nonsense(cause: &DecodeError) -> Status {
@@ -222,11 +227,7 @@ where
     }
 
     async fn vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteReply>, Status> {
-        let sender = Sender::of(&request)?;
-        self.admit_member(sender)?;
-        own_vote(sender, request.get_ref().vote.as_ref())?;
-        let rpc = request.into_inner().try_into();
-        let rpc = with_complete_log(rpc.map_err(|cause| nonsense(&cause))?);
+        let rpc = self.vote_request(request)?;
         let answer = self.raft.vote(rpc).await;
         let answer = answer.map_err(|cause| stopped(&cause))?;
         let leader = answer.vote.leader_id();
@@ -238,11 +239,7 @@ where
         &self,
         request: Request<proto::VoteRequest>,
     ) -> Result<Response<proto::VoteReply>, Status> {
-        let sender = Sender::of(&request)?;
-        self.admit_member(sender)?;
-        own_vote(sender, request.get_ref().vote.as_ref())?;
-        let rpc = request.into_inner().try_into();
-        let rpc = with_complete_log(rpc.map_err(|cause| nonsense(&cause))?);
+        let rpc = self.vote_request(request)?;
         let answer = self.raft.pre_vote(rpc).await;
         let answer = answer.map_err(|cause| stopped(&cause))?;
         Ok(Response::new(answer.into()))
@@ -375,8 +372,9 @@ where
     };
     own_vote(sender, request.vote.as_ref())?;
     let rpc = request.try_into().map_err(|cause| nonsense(&cause))?;
-    let answer = raft.append_entries(rpc).await;
-    answer.map(|answer| Some(answer.into())).map_err(|cause| stopped(&cause))
+    let range = AppendRange::from(&rpc);
+    let answer = raft.append_entries(rpc).await.map_err(|cause| stopped(&cause))?;
+    Ok(Some(proto::AppendReply::new(&answer, range)))
 }
 
 /// Whether the reply accepts the sender as leader, rather than reporting a higher vote.

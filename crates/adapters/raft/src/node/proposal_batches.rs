@@ -10,6 +10,7 @@ use futures::StreamExt as _;
 use futures::future::BoxFuture;
 use openraft::Raft;
 use openraft::errors::ClientWriteError;
+use openraft::raft::WriteOption;
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -114,7 +115,7 @@ impl ProposalBatches {
 async fn propose_batch(raft: Raft<TypeConfig, StateMachine>, batch: Vec<PendingProposal>) {
     let (payloads, replies): (Vec<_>, Vec<_>) =
         batch.into_iter().map(|proposal| (proposal.payload, proposal.reply)).unzip();
-    let mut results = match raft.client_write_many(payloads).await {
+    let mut results = match raft.client_write_many(payloads, WriteOption::default()).await {
         // The stream must not be polled after its end.
         Ok(results) => results.fuse(),
         Err(error) => {

@@ -1,8 +1,5 @@
-//! Purges the log, by the number of its entries and by their size. A few entries with large documents can fill a disk.
-//!
-//! openraft's own purge policy counts only entries. It is turned off, because it conflicts with purging by size: while
-//! a purge by size waits for a slow follower, the policy could lower the target index of the purge. That would fail an
-//! assertion in openraft.
+//! Purges the log by its size. openraft purges it only by the number of its entries, and a few entries with large
+//! documents can fill a disk.
 
 use super::config::NodeConfig;
 use super::{NodeState, StoredBytes};
@@ -18,13 +15,11 @@ use tokio_util::task::TaskTracker;
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Size of the log files that remain even after a full purge, in bytes.
 const FILES_BYTES: u64 = 2 * LOG_FILE_BYTES_MAX as u64;
-/// Time limit for openraft to learn of a snapshot that was built.
-const SNAPSHOT_WAIT: Duration = Duration::from_secs(10);
 /// Maximum number of log entries that are kept for followers; fewer are kept if the snapshot interval is shorter. A
 /// follower that is further behind needs a snapshot file.
 const LOG_RETAINED_ENTRIES: u64 = 100_000;
 
-/// Starts the tasks that purge the log.
+/// Starts the task that purges the log.
 pub(super) fn spawn(
     tasks: &TaskTracker,
     stop: &CancellationToken,
@@ -32,33 +27,12 @@ pub(super) fn spawn(
     config: &NodeConfig,
 ) {
     let log_bytes = StoredBytes::measure(&config.data_dir).log;
-    tasks.spawn(purge_after_snapshots(shared.clone(), stop.clone(), retained_entries(config)));
     tasks.spawn(bound_log(shared.clone(), stop.clone(), config.snapshot_every_bytes, log_bytes));
 }
 
 /// The number of log entries before the last snapshot that are retained for followers.
 pub(super) fn retained_entries(config: &NodeConfig) -> u64 {
     LOG_RETAINED_ENTRIES.min(config.snapshot_every_entries)
-}
-
-/// Purges the log after each snapshot, but keeps the last `retained` entries that the snapshot covers.
-async fn purge_after_snapshots(shared: Arc<NodeState>, stop: CancellationToken, retained: u64) {
-    let mut built = shared.machine.built();
-    // A snapshot may have been built before this task started.
-    built.mark_changed();
-    let purging = async {
-        while built.changed().await.is_ok() {
-            let index = *built.borrow_and_update();
-            let Some(purge_to) = index.checked_sub(retained) else { continue };
-            let wait = shared.raft.wait(Some(SNAPSHOT_WAIT));
-            // If this wait times out, openraft purges only up to the previous snapshot.
-            drop(wait.metrics(|now| now.snapshot.is_some_and(|id| id.index >= index), "a snapshot").await);
-            if shared.raft.trigger().purge_log(purge_to).await.is_err() {
-                return;
-            }
-        }
-    };
-    stop.run_until_cancelled(purging).await;
 }
 
 /// Requests a snapshot after every `limit` bytes of applied commands, and purges the log up to the previous snapshot.

@@ -249,18 +249,12 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         election_timeout_min: ELECTION_MS_MIN,
         election_timeout_max: ELECTION_MS_MAX,
         enable_pre_vote: Some(true),
-        // After a crash, a leader must win a new election before it leads again. If it resumed its term, it would
-        // confirm reads at an outdated commit index. If its disk lost an entry, it could also write a different entry
-        // at the same index.
-        #[cfg(not(feature = "simulation"))]
+        // A former leader would campaign at its start without a pre-vote, and its higher term would depose the new leader.
         enable_leader_restore: Some(false),
-        #[cfg(feature = "simulation")]
-        enable_leader_restore: Some(crate::planted_faults::is(crate::planted_faults::Fault::LeaderRestore)),
         max_payload_entries: APPEND_ENTRIES_MAX,
         install_snapshot_timeout: SNAPSHOT_TIMEOUT_MS,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(config.snapshot_every_entries),
-        // The module `purge` decides what is purged.
-        max_in_snapshot_log_to_keep: u64::MAX,
+        max_in_snapshot_log_to_keep: purge::retained_entries(config),
         replication_lag_threshold: purge::retained_entries(config) * 2,
         // Replicates to followers in parallel with the leader's own disk write.
         broadcast_submitted_on_append: Some(true),

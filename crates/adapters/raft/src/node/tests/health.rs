@@ -27,7 +27,7 @@ async fn the_lag_includes_entries_that_a_follower_has_not_received() {
             entries: Vec::new(),
             leader_commit,
         };
-        raft.append_entries(heartbeat).await.expect("the node runs");
+        raft.append_entries(heartbeat).await.expect("the node runs").expect("the heartbeat is accepted");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     let stats = follower.stats();
