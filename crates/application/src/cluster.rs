@@ -91,8 +91,7 @@ impl Cluster {
     ) -> Result<AddedMember, Error> {
         self.may_write(ctx).await?;
         let command = Command::AdmitMember(AdmissionRequest { member: new.clone(), learner, replaces });
-        self.core.require_version(command.format_version()).await?;
-        let done = self.membership.change(self.core.env.proposal(ctx, command)).await?;
+        let done = self.membership.change(self.core.proposal(ctx, command).await?).await?;
         let seen = self.members.status().await.members.into_iter().find(|one| one.id == new.id);
         let member = seen.unwrap_or_else(|| unseen(&new, !learner));
         Ok(AddedMember { member, created: done.changed, revision: done.revision })
@@ -117,7 +116,7 @@ impl Cluster {
             api_url: change.api_url.map_or_else(|| address(&now.api_url), Ok)?,
         };
         let command = Command::UpdateMember { member: member.clone() };
-        let done = self.membership.change(self.core.env.proposal(ctx, command)).await?;
+        let done = self.membership.change(self.core.proposal(ctx, command).await?).await?;
         let seen = found(self.members.status().await).unwrap_or_else(|| unseen(&member, now.voter));
         Ok(AtRevision { item: seen, revision: done.revision, stale_for_ms: None })
     }
@@ -126,7 +125,7 @@ impl Cluster {
     pub async fn remove_member(&self, ctx: &RequestContext, id: MemberId) -> Result<Revision, Error> {
         self.may_write(ctx).await?;
         let command = Command::RetireMember { id };
-        Ok(self.membership.change(self.core.env.proposal(ctx, command)).await?.revision)
+        Ok(self.membership.change(self.core.proposal(ctx, command).await?).await?.revision)
     }
 
     /// Makes the cluster read-only for maintenance, or writable again. Returns the revision of the change.

@@ -105,6 +105,10 @@ impl RequestContext {
         now: Timestamp,
     ) -> Result<(), Error> {
         self.check_credential(view, now)?;
+        let (needed, active) = (permission.format_version(), view.state.header().active_version);
+        if needed > active {
+            return Err(Error::VersionNotActive { needed, active });
+        }
         authorize(&view.state, self.principal(), permission, resource, now).map_err(Error::from)
     }
 

@@ -130,8 +130,7 @@ impl Core {
             return Err(DocumentFault::TooLarge { field: "transaction", bytes, bytes_max }.into());
         }
         add_digests(ctx, &mut command).await?;
-        let proposal = self.env.proposal(ctx, command);
-        self.require_version(proposal.command.format_version()).await?;
+        let proposal = self.proposal(ctx, command).await?;
         if ctx.dry_run {
             let view = self.state.view(Freshness::LINEARIZABLE).await?;
             let mut state = State::clone(&view.state);
@@ -150,6 +149,22 @@ impl Core {
             return Err(self.refusal(ctx, rejection).await);
         }
         self.answered(ctx, self.consensus.propose(proposal).await?, CommitMode::Committed, None).await
+    }
+
+    /// The proposal of a command, in a form that every member can decode. Fails unless the format version of the
+    /// command is active.
+    pub(crate) async fn proposal(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Result<Proposal<Command>, Error> {
+        let needed = command.format_version();
+        self.require_version(needed).await?;
+        if ctx.user_rights.is_none() {
+            return Ok(self.env.proposal(ctx, command));
+        }
+        let active = self.state.view(Freshness::STALE).await?.state.header().active_version;
+        Ok(self.env.proposal_in(active.max(needed), ctx, command))
     }
 
     /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is

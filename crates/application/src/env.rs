@@ -16,9 +16,20 @@ pub struct Env {
 debug_by_name!(Env);
 
 impl Env {
-    /// Adds the actor, the time, and the id and origin of the request to a command.
+    /// Like [`Self::proposal_in`], for the oldest format version that has the command.
     pub fn proposal(&self, ctx: &RequestContext, command: Command) -> Proposal<Command> {
-        let user_rights = ctx.user_rights.as_ref().map(|user_rights| Arc::new(user_rights.about(&command)));
+        self.proposal_in(command.format_version(), ctx, command)
+    }
+
+    /// Adds the actor, the time, and the id and origin of the request to a command. A user's rights lose the
+    /// permissions that are newer than the format version `active`, because some members could not decode them.
+    pub(crate) fn proposal_in(
+        &self,
+        active: u32,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Proposal<Command> {
+        let user_rights = ctx.user_rights.as_ref().map(|all| Arc::new(all.about(&command).in_format(active)));
         Proposal {
             command,
             actor: ctx.actor.clone(),

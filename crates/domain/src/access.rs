@@ -3,7 +3,7 @@
 pub use crate::authorize::{authorize, authorize_somewhere, holds, identify, may_grant};
 
 use crate::role::{BuiltInRole, UserRights};
-use crate::{ConfigId, EnvironmentId, EnvironmentName, KeyRef, ProjectName, UserId};
+use crate::{ConfigId, EnvironmentId, EnvironmentName, FORMAT_VERSION_MIN, KeyRef, ProjectName, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -31,30 +31,36 @@ impl fmt::Display for Actor {
 }
 
 macro_rules! permissions {
-    ($($(#[$doc:meta])* $name:ident = $text:literal,)*) => {
+    ($($(#[doc = $doc:literal])* $(#[cfg($only:meta)])? $name:ident = $text:literal $(since $version:literal)?,)*) => {
         /// A permission, written `namespace:resource:action`.
         #[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
         pub enum Permission {
-            $($(#[$doc])* #[serde(rename = $text)] $name,)*
+            $($(#[doc = $doc])* $(#[cfg($only)])? #[serde(rename = $text)] $name,)*
         }
 
         impl Permission {
-            /// All permissions.
-            pub const ALL: &'static [Self] = &[$(Self::$name,)*];
+            /// All permissions of this release, even if their format version is not active.
+            pub const ALL: &'static [Self] = &[$($(#[cfg($only)])? Self::$name,)*];
 
             /// The permission in its wire form.
             pub fn as_str(self) -> &'static str {
-                match self { $(Self::$name => $text,)* }
+                match self { $($(#[cfg($only)])? Self::$name => $text,)* }
             }
 
             /// Parses the wire form; `None` if there is no such permission.
             pub fn parse(text: &str) -> Option<Self> {
-                match text { $($text => Some(Self::$name),)* _ => None }
+                match text { $($(#[cfg($only)])? $text => Some(Self::$name),)* _ => None }
+            }
+
+            /// The format version that introduced the permission. Members of older releases cannot decode it.
+            pub fn format_version(self) -> u32 {
+                match self { $($(#[cfg($only)])? Self::$name => FORMAT_VERSION_MIN $(.max($version))?,)* }
             }
         }
     };
 }
 
+// A new permission needs `since` with the open format version.
 permissions! {
     /// Read and watch the members of the cluster.
     ClusterRead = "cluster:member:read",
@@ -114,6 +120,9 @@ permissions! {
     ProjectRead = "project:project:read",
     /// Change projects.
     ProjectWrite = "project:project:write",
+    /// Stands for any new permission of editors.
+    #[cfg(test)]
+    Newer = "test:newer:write" since 3,
 }
 
 /// The target of an action.
@@ -168,6 +177,8 @@ impl Permission {
                 BuiltInRole::Viewer
             }
             Self::DocumentWrite | Self::DocumentDelete | Self::SchemaWrite => BuiltInRole::Editor,
+            #[cfg(test)]
+            Self::Newer => BuiltInRole::Editor,
             Self::SchemaDelete
             | Self::EnvironmentWrite
             | Self::EnvironmentDelete

@@ -6,6 +6,7 @@
 
 use crate::access::{Denial, Principal, Resource, Scope};
 use crate::limits::GRANTS_MAX;
+use crate::role::may_hand_on;
 use crate::{
     Actor, ApiKey, Command, EnvironmentId, EnvironmentName, Grant, Permission, ProjectName, Revision, State,
     Timestamp, UserRights,
@@ -170,7 +171,8 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
 }
 
 /// Whether the principal permanently has all of these permissions in the whole scope. A principal needs this to grant a
-/// role. Always false for an API key that expires.
+/// role. Always false for an API key that expires. Permissions that a built-in role has gained with a format version
+/// are not demanded of principals from before that version.
 pub fn holds(
     state: &State,
     who: Principal<'_>,
@@ -178,19 +180,19 @@ pub fn holds(
     scope: Scope<'_>,
     at: Timestamp,
 ) -> Result<bool, Denial> {
+    let active = state.header().active_version;
     Ok(match rights(state, who, at)? {
         EffectiveRights::All => true,
         EffectiveRights::Key(key) => {
             key.expires_at.is_none()
-                && permissions.is_subset(&key.permissions)
+                && may_hand_on(&key.permissions, permissions, active)
                 && scope.is_within(key.scope())
         }
-        EffectiveRights::Grants(grants) => permissions.iter().all(|permission| {
-            let gives = |grant: &Cow<'_, Grant>| {
-                grant.permissions.contains(permission) && scope.is_within(grant.scope())
-            };
-            grants.iter().any(gives)
-        }),
+        EffectiveRights::Grants(grants) => {
+            let covering = grants.iter().filter(|grant| scope.is_within(grant.scope()));
+            let held = covering.flat_map(|grant| &grant.permissions).copied().collect();
+            may_hand_on(&held, permissions, active)
+        }
     })
 }
 

@@ -360,6 +360,11 @@ impl ApiKey {
             || self.previous.as_ref().is_some_and(|previous| previous.hash == *hash && at < previous.ends_at)
     }
 
+    /// Whether the key was made together with a cluster, by its first start or by a restore.
+    pub fn is_first_administrator(&self) -> bool {
+        self.created_by == Actor::System && self.key.project.is_none()
+    }
+
     /// The scope of its permissions.
     pub fn scope(&self) -> Scope<'_> {
         Scope {

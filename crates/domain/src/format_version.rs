@@ -5,9 +5,10 @@
 //! member can still be downgraded.
 
 use crate::{
-    AdmissionRequest, BindingChange, ChangeKind, Command, ConfigWrite, DeletionRequest, LayerMode, Operation,
-    Precondition, ProjectUpdate, Quotas,
+    AdmissionRequest, BindingChange, ChangeKind, Command, ConfigWrite, DeletionRequest, LayerMode, NewApiKey,
+    Operation, Permission, Precondition, ProjectUpdate, Quotas, UserRights,
 };
+use std::collections::BTreeSet;
 
 /// The oldest format version. A cluster uses this version until a newer version is activated.
 pub const FORMAT_VERSION_MIN: u32 = 1;
@@ -17,7 +18,9 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents,
 /// members that remain learners, the replacement of a member in one command, history segments, delta
 /// snapshots, and the origin of API keys.
-pub const FORMAT_VERSION_MAX: u32 = 2;
+///
+/// Version 3 is open: it is the version of every command, field and permission that is added now.
+pub const FORMAT_VERSION_MAX: u32 = 3;
 
 /// The default format version for commands and rows that do not specify a version.
 pub(crate) fn format_version_min() -> u32 {
@@ -33,9 +36,10 @@ impl Command {
     /// The oldest format version that supports this command with all the features that it uses.
     pub fn format_version(&self) -> u32 {
         let is_of_version_2 = match self {
+            Self::Layered { command, .. } => return command.format_version().max(2),
+            Self::CreateApiKey { key, .. } => return Permission::format_version_of(&key.permissions),
             Self::DefineEnvironment(_)
             | Self::HoldLayers { .. }
-            | Self::Layered { .. }
             | Self::Recover
             | Self::SetReadOnly { .. } => true,
             Self::PutConfig { write, .. } => is_layered(write),
@@ -63,7 +67,6 @@ impl Command {
             | Self::HoldSchema { .. }
             | Self::DeleteSchema { .. }
             | Self::PruneHistory { .. }
-            | Self::CreateApiKey { .. }
             | Self::RevokeApiKey { .. }
             | Self::RotateApiKey(_)
             | Self::RaiseEpochs { .. }
@@ -72,6 +75,34 @@ impl Command {
             | Self::UpdateMember { .. } => false,
         };
         if is_of_version_2 { 2 } else { FORMAT_VERSION_MIN }
+    }
+}
+
+impl Permission {
+    /// The oldest format version that has all of these permissions.
+    pub fn format_version_of(permissions: &BTreeSet<Self>) -> u32 {
+        permissions.iter().map(|permission| permission.format_version()).max().unwrap_or(FORMAT_VERSION_MIN)
+    }
+}
+
+impl NewApiKey {
+    /// The key without the permissions that are newer than the format version. Only for a first administrator key,
+    /// which gains them when their version is activated.
+    #[must_use]
+    pub fn in_format(mut self, version: u32) -> Self {
+        self.permissions.retain(|permission| permission.format_version() <= version);
+        self
+    }
+}
+
+impl UserRights {
+    /// The rights without the permissions that are newer than the format version.
+    #[must_use]
+    pub fn in_format(mut self, version: u32) -> Self {
+        for grant in &mut self.grants {
+            grant.permissions.retain(|permission| permission.format_version() <= version);
+        }
+        self
     }
 }
 

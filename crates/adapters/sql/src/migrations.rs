@@ -36,6 +36,14 @@ const MIGRATIONS: &[(i64, &str, Statement)] = &[
             sqlite: include_str!("../../../../migrations/sqlite/0003_api_key_uses.sql"),
         },
     ),
+    (
+        4,
+        "format_3",
+        Statement {
+            postgres: include_str!("../../../../migrations/postgres/0004_format_3.sql"),
+            sqlite: include_str!("../../../../migrations/sqlite/0004_format_3.sql"),
+        },
+    ),
 ];
 
 /// Retries, and the pause between them, for opening a SQLite file that another process is creating.

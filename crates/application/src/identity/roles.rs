@@ -35,6 +35,16 @@ pub struct PutRole {
 }
 
 impl Roles {
+    /// The built-in roles, the weakest first, with their permissions in the active format version.
+    pub async fn built_in(
+        &self,
+        ctx: &RequestContext,
+    ) -> Result<Vec<(BuiltInRole, BTreeSet<Permission>)>, Error> {
+        let caller = self.callers.require(ctx, Permission::RoleRead, Resource::Platform).await?;
+        let active = caller.view.state.header().active_version;
+        Ok(BuiltInRole::ALL.map(|role| (role, role.permissions_in(active))).into())
+    }
+
     /// The custom roles, sorted by name.
     pub async fn list(&self, ctx: &RequestContext) -> Result<Vec<CustomRole>, Error> {
         self.callers.require(ctx, Permission::RoleRead, Resource::Platform).await?;
@@ -60,6 +70,7 @@ impl Roles {
             let message = format!("must be at most {DESCRIPTION_BYTES_MAX} bytes without control characters");
             return invalid("description", message);
         }
+        self.callers.core.require_version(Permission::format_version_of(&request.permissions)).await?;
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
         // The caller must also have the role's old permissions, because the change may revoke them from all holders of
         // the role.

@@ -61,7 +61,8 @@ impl LayerChecks {
         let command = Command::Layered { checked: view.state.revision(), command: Box::new(command) };
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let mut state = State::clone(&view.state);
-        let applied = state.apply(&self.core.env.proposal(&alone, command.clone()));
+        let active = state.header().active_version;
+        let applied = state.apply(&self.core.env.proposal_in(active, &alone, command.clone()));
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.core.refusal(ctx, rejection).await);
         }

@@ -34,7 +34,7 @@ fn fold(state: &mut State, committed: &Commit, event: &Event) {
         }
         Event::AuditAnchored { anchor } => state.header.audit_anchor = Some(*anchor),
         Event::ReadOnlySet { on } => state.header.read_only = *on,
-        Event::VersionActivated { version } => state.header.active_version = *version,
+        Event::VersionActivated { version } => state.activate(*version),
         Event::ProjectCreated { name, display_name } => create_project(state, committed, name, display_name),
         Event::ProjectUpdated { name, display_name } => {
             if let Some(project) = state.projects.get_mut(name) {

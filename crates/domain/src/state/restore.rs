@@ -49,7 +49,8 @@ impl State {
         let revision = self.revision_after_loss(at);
         let mut events = vec![Event::ClusterRestored { cluster_id: restore.cluster_id.clone(), from }];
         if self.api_key_by_hash(&restore.admin_key.hash).is_none() {
-            events.push(Event::ApiKeyCreated { key: admin_key(&restore.admin_key, revision, at) });
+            let new = restore.admin_key.clone().in_format(self.header.active_version);
+            events.push(Event::ApiKeyCreated { key: admin_key(&new, revision, at) });
         }
         let message = Message::parse("The document broke its schema when a backup was restored");
         let message = message.expect("the constant is valid");

@@ -3,7 +3,9 @@
 use super::State;
 use super::share::share_names;
 use super::usage::ConfigUsage;
-use crate::{ApiKey, Config, ConfigId, DeletedConfig, Digest, KeyRef, Schema, SchemaName, StoredReceipt};
+use crate::{
+    ApiKey, Config, ConfigId, DeletedConfig, Digest, KeyRef, Permission, Schema, SchemaName, StoredReceipt,
+};
 use std::sync::Arc;
 
 impl State {
@@ -73,6 +75,19 @@ impl State {
             self.keys_by_hash.insert(previous.hash, key.key.clone());
         }
         self.api_keys.insert(key.key.clone(), key);
+    }
+
+    /// Raises the active format version. First administrator keys gain the permissions that it adds.
+    pub(super) fn activate(&mut self, version: u32) {
+        let added = self.header.active_version + 1..=version;
+        let gained = Permission::ALL.iter().filter(|permission| added.contains(&permission.format_version()));
+        let first: Vec<ApiKey> =
+            self.api_keys(None).filter(|key| key.is_first_administrator()).cloned().collect();
+        for mut key in first {
+            key.permissions.extend(gained.clone());
+            self.insert_api_key(key);
+        }
+        self.header.active_version = version;
     }
 
     pub(super) fn insert_receipt(&mut self, key: Digest, answer: StoredReceipt) {

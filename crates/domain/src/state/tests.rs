@@ -7,6 +7,7 @@ mod first_release;
 mod layers;
 mod members;
 mod memory;
+mod new_permissions;
 mod properties;
 mod recreated;
 mod references;

@@ -5,8 +5,10 @@ use crate::problem::Problem;
 use crate::times::rfc3339;
 use application::identity::PutRole;
 use application::ports::identity::CustomRole;
+use domain::Permission;
 use domain::{BuiltInRole, RoleName};
 use guardian_api::{AccessRoleBody, AccessRolePut};
+use std::collections::BTreeSet;
 
 pub(crate) fn put_role_request(body: AccessRolePut, name: RoleName) -> Result<PutRole, Problem> {
     Ok(PutRole { name, description: body.description, permissions: permissions(&body.permissions)? })
@@ -22,7 +24,7 @@ pub(crate) fn custom_role_body(role: &CustomRole) -> AccessRoleBody {
     }
 }
 
-pub(crate) fn built_in_role_body(role: BuiltInRole) -> AccessRoleBody {
+pub(crate) fn built_in_role_body((role, permissions): (BuiltInRole, BTreeSet<Permission>)) -> AccessRoleBody {
     let description = match role {
         BuiltInRole::Viewer => "Reads a project",
         BuiltInRole::Editor => "Also changes its documents and schemas",
@@ -32,7 +34,7 @@ pub(crate) fn built_in_role_body(role: BuiltInRole) -> AccessRoleBody {
     AccessRoleBody {
         name: role.as_str().to_owned(),
         description: description.to_owned(),
-        permissions: role.permissions().iter().map(|permission| permission.as_str().to_owned()).collect(),
+        permissions: permissions.iter().map(|permission| permission.as_str().to_owned()).collect(),
         built_in: true,
         updated_at: None,
     }

@@ -221,7 +221,7 @@ fn bootstrap(shared: &NodeState, admin_key: NewApiKey, active_version: u32) -> i
     let command = Proposal {
         command: Command::Bootstrap(ClusterBootstrap {
             cluster_id: shared.cluster_id.clone(),
-            admin_key,
+            admin_key: admin_key.in_format(active_version),
             active_version,
         }),
         actor: Actor::System,

@@ -1,7 +1,7 @@
 //! Decisions on API keys.
 
 use super::Decision;
-use crate::access::{Permission, Resource, may_grant};
+use crate::access::{Permission, Resource, holds, may_grant};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
 use crate::{
     Actor, ApiKey, Event, KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, ProjectName, Rejection,
@@ -78,7 +78,13 @@ impl Decision<'_> {
     }
 
     fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
-        let may = may_grant(self.state, self.proposal.principal(), key, self.proposal.at);
+        let (state, who, at) = (self.state, self.proposal.principal(), self.proposal.at);
+        // The first administrator key grows like a built-in role. Whoever could revoke or rotate it still can.
+        let may = if key.is_first_administrator() && key.expires_at.is_none() {
+            holds(state, who, &key.permissions, key.scope(), at)
+        } else {
+            may_grant(state, who, key, at)
+        };
         if may.map_err(Rejection::Denied)? { Ok(()) } else { Err(Rejection::GrantExceedsOwn) }
     }
 

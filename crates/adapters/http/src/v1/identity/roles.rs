@@ -8,7 +8,6 @@ use crate::reply::Reply;
 use crate::state::Api;
 use axum::extract::State;
 use axum::response::Response;
-use domain::BuiltInRole;
 use guardian_api::{AccessRoleBody, AccessRolePut, List};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -32,8 +31,9 @@ refusals! {
 #[utoipa::path(get, path = "/api/v1/roles", tag = "users",
     responses((status = 200, description = "The roles", body = List<AccessRoleBody>), ListRefusals))]
 async fn list_roles(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
-    let custom = api.app.identity()?.roles.list(&ctx).await?;
-    let built_in = BuiltInRole::ALL.into_iter().map(built_in_role_body);
+    let roles = &api.app.identity()?.roles;
+    let built_in = roles.built_in(&ctx).await?.into_iter().map(built_in_role_body);
+    let custom = roles.list(&ctx).await?;
     let items = built_in.chain(custom.iter().map(custom_role_body)).collect();
     Ok(Reply::json(StatusCode::OK, &List::<AccessRoleBody>::whole(items))?.done())
 }

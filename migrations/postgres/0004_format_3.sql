@@ -1,0 +1,2 @@
+-- All tables and columns of format version 3. Release 0.1.0 accepts a database that is only one migration newer, so
+-- this file is extended until the format is released.
