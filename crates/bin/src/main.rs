@@ -14,10 +14,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     guardian_cli::complete(program);
-    guardian_cli::use_small_heap();
-    if let Some(command) = guardian_cli::parse_long_running(std::env::args_os()) {
-        return command.run();
-    }
     let arguments = program().get_matches();
     let done = match Cli::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit()).command {
         ProgramCommand::Dev(args) => dev::run(&args),

@@ -227,6 +227,7 @@ impl ClientCommand {
 
     /// Runs the command and prints its failure.
     pub fn run(self) -> ExitCode {
+        crate::memory::use_small_pages();
         let mut runtime = tokio::runtime::Builder::new_current_thread();
         let runtime = runtime.max_blocking_threads(BLOCKING_THREADS_MAX).enable_all().build();
         let done = match runtime {
