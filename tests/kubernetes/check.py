@@ -1,6 +1,7 @@
 """Checks the chart with a real control plane and simulated hosts. See `scripts/kubernetes check`.
 
-check.py TOOLS WORK GUARDIAN: the folder with the programs, an empty folder, and the program under test
+check.py WORK GUARDIAN DEFINITIONS: an empty folder, the program under test, and the third-party
+CustomResourceDefinitions
 """
 
 import os
@@ -24,8 +25,8 @@ STRICT = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enfor
 class Check:
     """One run of all checks."""
 
-    def __init__(self, cluster, program):
-        self.cluster, self.program = cluster, program
+    def __init__(self, cluster, program, definitions):
+        self.cluster, self.program, self.definitions = cluster, program, definitions
         self.hosts = SimulatedHosts(cluster)
 
     def run(self):
@@ -43,8 +44,6 @@ class Check:
         self.update()
         step("scaling restarts no other node, and keeps the volumes")
         self.scale()
-        step("`guardian rollout` updates one pod after the other")
-        self.rollout()
         step("the service accounts have no other rights")
         self.rights()
         step("everything holds")
@@ -62,9 +61,8 @@ class Check:
             call("POST", "/api/v1/persistentvolumes", {"metadata": {"name": f"volume-{number}"}, "spec": {
                 "capacity": {"storage": "10Gi"}, "accessModes": ["ReadWriteOnce"], "storageClassName": "test",
                 "hostPath": {"path": "/tmp"}}})
-        types = f"{self.cluster.tools}/crds"
-        output("kubectl", "create", "-f", types)
-        output("kubectl", "wait", "--for=condition=Established", "--timeout=30s", "-f", types)
+        output("kubectl", "create", "-f", self.definitions)
+        output("kubectl", "wait", "--for=condition=Established", "--timeout=30s", "-f", self.definitions)
 
     def value_sets(self):
         """The API server accepts all objects of the chart, without a warning."""
@@ -114,30 +112,50 @@ class Check:
         self.settled(3)
 
     def update(self):
-        """An update replaces a broken pod first, and stops at a pod that does not become ready. The next update begins
-        with that pod."""
-        self.available(3)
+        """An update replaces a broken pod first, and stops there if the new pod does not become ready. The next update
+        replaces all pods, one after the other."""
+        self.act_as_job()
+        self.hosts.fewest = 3
+        # The rollout would otherwise begin with guardian-2.
         self.hosts.unready = {"guardian-0"}
         self.healthy(2)
-        self.hosts.fewest = 3
-        self.updates_only("guardian-0", "one")
-        self.hosts.unready = {"guardian-2"}
-        within(10, "the update continues with guardian-2", lambda: self.annotation("guardian-2") == "one")
-        self.updates_only("guardian-2", "two")
+        before = self.pods()
+        try:
+            self.rollout("broken", seconds=5)
+        except Failure as failure:
+            if "guardian-0 did not become ready" not in str(failure):
+                raise
+        else:
+            raise Failure("the update succeeded although guardian-0 was not ready")
+        within(20, "the update reaches guardian-0", lambda: self.annotation("guardian-0") == "broken")
+        after = self.pods()
+        if {name for name in before if after.get(name) != before[name]} != {"guardian-0"}:
+            raise Failure("other nodes were stopped while guardian-0 was not ready")
         self.hosts.unready = set()
-        within(60, "every pod is updated", lambda: {self.annotation(name) for name in self.pods()} == {"two"})
+        self.rollout("corrected", seconds=60)
+        if {self.annotation(name) for name in before} != {"corrected"}:
+            raise Failure("not every pod is updated")
         self.settled(3)
         if self.hosts.fewest != 2:
-            raise Failure(f"during an update, only {self.hosts.fewest} nodes were ready")
+            raise Failure(f"during an update, {self.hosts.fewest} nodes were ready at the lowest, instead of 2")
 
-    def updates_only(self, broken, text):
-        """Updates the release. Only the broken pod may be replaced."""
+    def act_as_job(self):
+        """Gives later commands the service account of the Job that updates the pods."""
+        ACCOUNT.mkdir(parents=True)
+        token = output("kubectl", "create", "token", "guardian-rollout", "--namespace", NAMESPACE)
+        certificate = Path(self.cluster.work, "certificates", "apiserver.crt").read_text(encoding="ascii")
+        for name, text in (("namespace", NAMESPACE), ("token", token), ("ca.crt", certificate)):
+            (ACCOUNT / name).write_text(text, encoding="ascii")
+        os.environ |= {"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT)}
+
+    def rollout(self, text, seconds):
+        """Changes an annotation of the pods, then runs the command of the Job, which the simulated hosts cannot run."""
         before = self.pods()
         self.upgrade(f"podAnnotations.try={text}")
-        within(10, f"the update reaches {broken}", lambda: self.annotation(broken) == text)
-        after = self.pods()
-        if {name for name in before if after.get(name) != before[name]} != {broken}:
-            raise Failure(f"other nodes were stopped while {broken} was not ready")
+        within(20, "the controller has seen the update", self.observed)
+        if self.pods() != before:
+            raise Failure("the upgrade itself replaced pods")
+        output(self.program, "rollout", "--name=guardian", f"--timeout={seconds}")
 
     def scale(self):
         before = self.pods()
@@ -150,26 +168,6 @@ class Check:
         claims = self.cluster.call("GET", f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims")["items"]
         if len(claims) != 5:
             raise Failure(f"scaling down deleted volumes: {len(claims)} are left")
-
-    def rollout(self):
-        """With the strategy for older Kubernetes versions, a Job updates the pods. Here the Job runs outside a pod."""
-        self.available(3)
-        before = self.pods()
-        self.upgrade("updateStrategy=OnDelete,podAnnotations.try=three")
-        if self.pods() != before:
-            raise Failure("the upgrade itself replaced pods")
-        ACCOUNT.mkdir(parents=True)
-        token = output("kubectl", "create", "token", "guardian-rollout", "--namespace", NAMESPACE)
-        certificate = Path(self.cluster.work, "certificates", "apiserver.crt").read_text(encoding="ascii")
-        for name, text in (("namespace", NAMESPACE), ("token", token), ("ca.crt", certificate)):
-            (ACCOUNT / name).write_text(text, encoding="ascii")
-        os.environ |= {"KUBERNETES_SERVICE_HOST": ADDRESS, "KUBERNETES_SERVICE_PORT": str(PORT)}
-        # A lower `minReadySeconds` than the chart's, to save time.
-        self.cluster.call("PATCH", SET, {"spec": {"minReadySeconds": 1}}, "application/merge-patch+json")
-        self.hosts.fewest = 3
-        output(self.program, "rollout", "--name=guardian", "--timeout=30")
-        if {self.annotation(name) for name in before} != {"three"} or self.hosts.fewest != 2:
-            raise Failure(f"not every pod is updated, or only {self.hosts.fewest} were ready meanwhile")
 
     def rights(self):
         """The Job may change its own Secrets and no others. The nodes have no rights."""
@@ -209,10 +207,9 @@ class Check:
         within(40, f"{number} pods are ready", lambda: self.budget()["currentHealthy"] == number
                and self.budget()["disruptionsAllowed"] == 1)
 
-    def available(self, number):
-        """Waits until all pods have been ready for `minReadySeconds`. Before that, an update may stop any of them."""
-        within(40, f"{number} pods are available", lambda: (
-            self.cluster.call("GET", SET)["status"]["availableReplicas"] == number))
+    def observed(self):
+        found = self.cluster.call("GET", SET)
+        return found["status"]["observedGeneration"] == found["metadata"]["generation"]
 
     def evict(self, name):
         self.cluster.call("POST", f"{PODS}/{name}/eviction", {
@@ -230,10 +227,10 @@ class Check:
 
 
 def main():
-    tools, work, program = sys.argv[1:4]
-    cluster = Cluster(tools, work)
+    work, program, definitions = sys.argv[1:4]
+    cluster = Cluster(work)
     try:
-        Check(cluster, program).run()
+        Check(cluster, program, definitions).run()
     except Failure as failure:
         cluster.last_words()
         sys.exit(f"scripts/kubernetes: {failure}")

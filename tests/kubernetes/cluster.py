@@ -50,12 +50,12 @@ def within(seconds, what, condition):
 
 
 class Cluster:
-    """The control plane. Its programs are in the folder `tools`, and its files and logs in `work`."""
+    """The control plane. Its programs are on PATH, and its files and logs in the folder `work`."""
 
-    def __init__(self, tools, work):
-        self.tools, self.work = tools, work
+    def __init__(self, work):
+        self.work = work
         self.processes = {}
-        os.environ["PATH"] = f"{tools}/bin:{os.environ['PATH']}:/usr/sbin"
+        os.environ["PATH"] += ":/usr/sbin"
         os.environ["KUBECONFIG"] = self.access("admin")
         # The programs also write to fixed paths in /run. A private mount keeps these files off the real machine.
         subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)

@@ -17,22 +17,23 @@ CGROUP = "guardian-kubernetes"
 PAUSE = "localhost/pause:1"
 # The command for the images and containers of pods.
 CONTAINERS = ["ctr", "--namespace", "k8s.io"]
-CONTAINERD = """version = 3
+CONTAINERD = """version = 2
 root = "{work}/containerd"
 state = "{work}/run"
 [grpc]
 address = "{work}/containerd.sock"
-[plugins.'io.containerd.cri.v1.images'.pinned_images]
-sandbox = "{pause}"
-[plugins.'io.containerd.cri.v1.runtime']
+[plugins.'io.containerd.internal.v1.opt']
+path = "{work}/opt"
+[plugins.'io.containerd.grpc.v1.cri']
+sandbox_image = "{pause}"
 disable_apparmor = true
 restrict_oom_score_adj = true
-[plugins.'io.containerd.cri.v1.runtime'.cni]
-bin_dirs = ["/usr/lib/cni"]
+[plugins.'io.containerd.grpc.v1.cri'.cni]
+bin_dir = "/usr/lib/cni"
 conf_dir = "{work}/cni"
-[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+[plugins.'io.containerd.grpc.v1.cri'.containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
-[plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
+[plugins.'io.containerd.grpc.v1.cri'.containerd.runtimes.runc.options]
 SystemdCgroup = false
 """
 # Every pod has its own route, so requests from one pod to another through a Service pass the rules of the host.

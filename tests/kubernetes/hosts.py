@@ -2,7 +2,7 @@
 
 import threading
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 
 from cluster import Failure, Refused
 
@@ -12,17 +12,12 @@ PATCH = "application/strategic-merge-patch+json"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
 
-# Reported age of every status condition, in seconds. It exceeds the chart's `minReadySeconds`, so that updates do not
-# wait.
-AGE = 10
-
-
-def now(age=0):
-    return (datetime.now(timezone.utc) - timedelta(seconds=age)).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+def now():
+    return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
 def condition(kind, holds):
-    return {"type": kind, "status": str(holds), "lastTransitionTime": now(AGE)[:19] + "Z"}
+    return {"type": kind, "status": str(holds), "lastTransitionTime": now()[:19] + "Z"}
 
 
 class SimulatedHosts(threading.Thread):

@@ -1,6 +1,6 @@
 """Runs the chart on a real host while clients write through its Service. See `scripts/kubernetes test`.
 
-trial.py TOOLS WORK GUARDIAN: the folder with the programs, an empty folder, and the program under test
+trial.py WORK GUARDIAN: an empty folder, and the program under test
 """
 
 import json
@@ -60,9 +60,8 @@ class Trial:
         self.measured("no fault", lambda: time.sleep(5))
         self.measured("kill the leader's process", self.crash)
         self.measured("delete the leader's pod", self.delete)
-        self.measured("update all pods", lambda: self.upgrade("image.tag=new"))
-        # The update strategy for Kubernetes before 1.37: a Job restarts the pods.
-        self.measured("update with a Job", lambda: self.upgrade("image.tag=old,updateStrategy=OnDelete"))
+        # Before Kubernetes 1.37, the chart's default is a Job that restarts the pods.
+        self.measured("update with a Job", lambda: self.upgrade("image.tag=new"))
         self.measured("lose a volume", lambda: output(MEMBERS, "replace", "guardian-1"))
         self.measured("scale from 3 to 5", lambda: output(MEMBERS, "scale", "5"))
         self.measured("scale from 5 to 3", lambda: output(MEMBERS, "scale", "3"))
@@ -73,6 +72,8 @@ class Trial:
     def install(self, name, *values):
         """Installs a release. Later `guardian` commands connect to this release's Service."""
         output("helm", "install", name, CHART, *VALUES, *values, "--wait", "--timeout=3m")
+        # Helm does not wait for the pods of a StatefulSet with the strategy OnDelete.
+        output("kubectl", "wait", "--for=jsonpath={.status.readyReplicas}=3", f"statefulset/{name}", "--timeout=3m")
         output("helm", "test", name)
         os.environ["GUARDIAN_SERVER"] = f"http://{self.address(name)}:8080"
         # The status would be `degraded` without the database.
@@ -162,11 +163,12 @@ class Trial:
 
 
 def main():
-    tools, work, program = sys.argv[1:4]
-    host = Host(tools, work)
+    work, program = sys.argv[1:3]
+    host = Host(work)
     # The scripts of the chart find the program under this name.
-    os.symlink(program, f"{work}/guardian")
-    os.environ["PATH"] += f":{work}"
+    os.mkdir(f"{work}/bin")
+    os.symlink(program, f"{work}/bin/guardian")
+    os.environ["PATH"] = f"{work}/bin:{os.environ['PATH']}"
     trial = Trial(host, program)
     try:
         trial.run()
