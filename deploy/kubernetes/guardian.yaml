@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -33,6 +33,7 @@ spec:
         - port: peer
     - ports:
         - port: http
+
 ---
 # Source: guardian/templates/policies.yaml
 apiVersion: policy/v1
@@ -42,7 +43,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -62,7 +63,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
 ---
@@ -74,7 +75,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: guardian/templates/settings.yaml
@@ -85,7 +86,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 data:
   guardian.toml: |
@@ -118,6 +119,8 @@ data:
     name = "guardian-2"
     peer_addr = "guardian-2.guardian-peers.guardian.svc.cluster.local:9080"
     api_url = "http://guardian-2.guardian-peers.guardian.svc.cluster.local:8080"
+
+
 ---
 # Source: guardian/templates/secrets-job.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -127,7 +130,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 rules:
   - apiGroups: [""]
@@ -150,7 +153,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -169,7 +172,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   type: ClusterIP
@@ -191,7 +194,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: peers
 spec:
@@ -208,6 +211,7 @@ spec:
     - name: http
       port: 8080
       targetPort: http
+
 ---
 # Source: guardian/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -217,7 +221,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   serviceName: guardian-peers
@@ -278,7 +282,7 @@ spec:
               app.kubernetes.io/component: server
       containers:
         - name: guardian
-          image: guardian:0.1.0
+          image: guardian:0.2.0
           imagePullPolicy: IfNotPresent
           args: [server, --config, /etc/guardian/settings/guardian.toml]
           ports:
@@ -375,17 +379,18 @@ spec:
         resources:
           requests:
             storage: 10Gi
+
 ---
 # Source: guardian/templates/secrets-job.yaml
 # Jobs are immutable, so the name contains a hash of the pod: a changed pod creates a new Job.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-05b415c3
+  name: guardian-pki-5b89faa9
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   backoffLimit: 10
@@ -408,7 +413,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: pki
-          image: guardian:0.1.0
+          image: guardian:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - pki
@@ -435,7 +440,7 @@ metadata:
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   schedule: "17 3 * * *"
@@ -464,7 +469,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: pki
-              image: guardian:0.1.0
+              image: guardian:0.2.0
               imagePullPolicy: IfNotPresent
               args:
                 - pki
