@@ -20,6 +20,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
 
+/// The name under which nodes of all releases connect to a server.
+pub(crate) const APPLICATION_NAME: &str = "guardian";
 /// Maximum number of retries of a read on another connection. Changes are never retried.
 const READ_RETRIES: u32 = 2;
 /// Maximum lifetime of a connection to a server, so that a changed address is picked up.
@@ -245,7 +247,7 @@ pub(crate) fn postgres_options(settings: &DatabaseSettings) -> Result<PgConnectO
     let options = PgConnectOptions::from_str(settings.url.expose_secret())
         .map_err(|_| OpenError::Settings("the PostgreSQL URL cannot be parsed"))?;
     Ok(options
-        .application_name("guardian")
+        .application_name(APPLICATION_NAME)
         .log_statements(log::LevelFilter::Trace)
         .log_slow_statements(log::LevelFilter::Warn, settings.slow_statement))
 }

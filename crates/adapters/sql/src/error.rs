@@ -136,6 +136,15 @@ pub enum OpenError {
         /// The schema version of this release.
         known: i64,
     },
+    /// The database needs a repair that would break the nodes that use it.
+    #[error(
+        "the database was created by the release of format 1, and nodes still have {connections} connections to it: \
+         stop all nodes of that release"
+    )]
+    InUse {
+        /// The number of connections of nodes.
+        connections: i64,
+    },
     /// A migration failed, or an applied migration differs from that of this release.
     #[error("the database migration failed")]
     Failed(#[source] Box<dyn std::error::Error + Send + Sync>),
@@ -144,7 +153,7 @@ pub enum OpenError {
 impl OpenError {
     /// Whether the database is unavailable, so that a retry may succeed.
     pub fn is_unavailable(&self) -> bool {
-        matches!(self, Self::Unavailable(_))
+        matches!(self, Self::Unavailable(_) | Self::InUse { .. })
     }
 }
 

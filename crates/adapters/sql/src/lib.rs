@@ -22,6 +22,7 @@ mod key_uses;
 mod migrations;
 mod organisations;
 mod query_observer;
+mod repair;
 mod role_columns;
 mod roles;
 mod rotation;

@@ -3,10 +3,11 @@
 use crate::connection::PooledConnection;
 use crate::database::{postgres_options, sqlite_options};
 use crate::error::{OpenError, SqlError};
+use crate::repair::{self, Checksums};
 use crate::settings::{DatabaseSettings, DatabaseTarget};
 use crate::statement::Statement;
 use sqlx::migrate::{Migrate, MigrateError, Migration, MigrationType, Migrator};
-use sqlx::{ConnectOptions, Connection as _, SqlSafeStr};
+use sqlx::{ConnectOptions, Connection as _, PgConnection, SqlSafeStr};
 use std::path::Path;
 use std::time::Duration;
 
@@ -46,6 +47,8 @@ const MIGRATIONS: &[(i64, &str, Statement)] = &[
     ),
 ];
 
+/// The application name of the connection that migrates a server.
+const MIGRATION_NAME: &str = "guardian migrate";
 /// Retries, and the pause between them, for opening a SQLite file that another process is creating.
 const NEW_FILE_TRIES: u32 = 40;
 const NEW_FILE_PAUSE: Duration = Duration::from_millis(50);
@@ -55,11 +58,18 @@ pub fn schema_version() -> i64 {
     MIGRATIONS.last().map_or(0, |(version, _, _)| *version)
 }
 
+fn migration(version: i64, name: &'static str, sql: &'static str) -> Migration {
+    Migration::new(version, name.into(), MigrationType::Simple, sql.into_sql_str(), false)
+}
+
+fn first_checksums(text: fn(&Statement) -> &'static str) -> Checksums {
+    let (version, name, current) = &MIGRATIONS[0];
+    let checksum = |statement| migration(*version, name, text(statement)).checksum.into_owned();
+    Checksums { original: checksum(&repair::ORIGINAL), current: checksum(current) }
+}
+
 fn migrator(text: fn(&Statement) -> &'static str) -> Migrator {
-    let all = MIGRATIONS.iter().map(|(version, name, statement)| {
-        let sql = text(statement).into_sql_str();
-        Migration::new(*version, (*name).into(), MigrationType::Simple, sql, false)
-    });
+    let all = MIGRATIONS.iter().map(|(version, name, statement)| migration(*version, name, text(statement)));
     let mut migrator = Migrator::with_migrations(all.collect());
     // `check` decides whether a newer schema is acceptable.
     migrator.set_ignore_missing(true);
@@ -75,18 +85,26 @@ pub async fn migrate(settings: &DatabaseSettings) -> Result<(), OpenError> {
             // an advisory lock.
             let mut connection = tokio::time::timeout(
                 settings.acquire_timeout.max(Duration::from_secs(1)),
-                postgres_options(settings)?.connect(),
+                postgres_options(settings)?.application_name(MIGRATION_NAME).connect(),
             )
             .await
             .map_err(|_| SqlError::Unavailable("the database did not respond in time".into()))?
             .map_err(SqlError::from)?;
-            let done = migrator(|one| one.postgres).run_direct(None, &mut connection, false).await;
+            let done = migrate_server(&mut connection).await;
             // Closing the connection releases the lock, even after a failure.
             connection.close().await.ok();
-            done.map_err(meaning)
+            done
         }
         DatabaseTarget::Sqlite(path) => migrate_file(settings, &path).await,
     }
+}
+
+async fn migrate_server(connection: &mut PgConnection) -> Result<(), OpenError> {
+    let table = sqlx::query(HAS_TABLE.postgres).fetch_optional(&mut *connection).await;
+    if table.map_err(SqlError::from)?.is_some() {
+        repair::postgres(connection, first_checksums(|one| one.postgres)).await?;
+    }
+    migrator(|one| one.postgres).run_direct(None, connection, false).await.map_err(meaning)
 }
 
 /// Migrates a SQLite file in one transaction. SQLite allows one writer, so concurrent migrations wait and then find
@@ -106,6 +124,10 @@ async fn migrate_file(settings: &DatabaseSettings, path: &Path) -> Result<(), Op
         }
     };
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await.map_err(SqlError::from)?;
+    let table = sqlx::query(HAS_TABLE.sqlite).fetch_optional(&mut *transaction).await;
+    if table.map_err(SqlError::from)?.is_some() {
+        repair::sqlite(&mut transaction, first_checksums(|one| one.sqlite)).await?;
+    }
     run_within(&mut *transaction).await?;
     transaction.commit().await.map_err(SqlError::from)?;
     connection.close().await.map_err(SqlError::from)?;

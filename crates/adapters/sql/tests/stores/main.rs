@@ -6,5 +6,6 @@ mod databases;
 mod dumps;
 mod opening;
 mod outage;
+mod repair;
 mod sharing;
 mod tampering;

@@ -145,10 +145,8 @@ pub async fn check_earlier_versions_are_upgraded(kind: DatabaseKind<'_>) {
     }
 }
 
-/// The newest schema equals the committed snapshot. The diff of that snapshot shows what a migration changes.
-async fn check_schema_is_committed(kind: DatabaseKind<'_>) {
-    let databases = TestDatabases::new(kind);
-    let settings = databases.migrated().await;
+/// The name of the schema's snapshot, and the schema as SQL statements.
+pub async fn schema(kind: DatabaseKind<'_>, settings: &DatabaseSettings) -> (&'static str, String) {
     let url = secrecy::ExposeSecret::expose_secret(&settings.url);
     let (name, statements) = match kind {
         DatabaseKind::Postgres(_) => {
@@ -162,7 +160,13 @@ async fn check_schema_is_committed(kind: DatabaseKind<'_>) {
             ("schema-sqlite.sql", all.expect("the schema"))
         }
     };
-    let schema = statements.join("\n") + "\n";
+    (name, statements.join("\n") + "\n")
+}
+
+/// The newest schema equals the committed snapshot. The diff of that snapshot shows what a migration changes.
+async fn check_schema_is_committed(kind: DatabaseKind<'_>) {
+    let databases = TestDatabases::new(kind);
+    let (name, schema) = schema(kind, &databases.migrated().await).await;
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/snapshots").join(name);
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(&path, &schema).expect("the file is writable");
