@@ -5,10 +5,12 @@ use super::callers::{AuthorizedCaller, Callers, newest_view};
 use super::epochs::Epochs;
 use super::role_checks::{RoleChecks, grant_permission};
 use super::{RegistrationMode, debug_by_name};
-use crate::ports::identity::{AdmissionStore, IdentityError, Invitation, NewUser, RegisterBy, User};
+use crate::ports::identity::{
+    AdmissionStore, IdentityError, Invitation, NewUser, RegisterBy, RoleScope, User,
+};
 use crate::{Error, RequestContext};
 use crate::{ResourceKind, UniqueField};
-use domain::{Actor, Permission, Resource};
+use domain::{Actor, KeyRef, Permission, Resource};
 use std::sync::Arc;
 
 /// Checks the current rights of issuers.
@@ -31,7 +33,7 @@ impl IssuerRights {
     }
 
     async fn check_could_invite(&self, invitation: &Invitation) -> Result<(), Error> {
-        let issuer = self.issuer(invitation.invited_by.clone()).await?;
+        let issuer = self.issuer(self.inviter(invitation).await?).await?;
         let scope = invitation.role.as_ref().map(|(_, scope)| scope);
         let (permission, resource) =
             scope.map_or((Permission::UserWrite, Resource::Platform), grant_permission);
@@ -40,6 +42,18 @@ impl IssuerRights {
             Some((role, scope)) => self.roles.check_may_grant(&issuer, role, scope, None, None).await,
             None => Ok(()),
         }
+    }
+
+    /// The actor that created an invitation. The release of format 1 stored API keys without their project, like
+    /// platform keys. If there is no such platform key, the key belongs to the project of the invitation.
+    async fn inviter(&self, invitation: &Invitation) -> Result<Actor, Error> {
+        if let Actor::ApiKey(key @ KeyRef { project: None, id }) = &invitation.invited_by
+            && let Some((_, RoleScope::Project(project))) = &invitation.role
+            && newest_view(&self.callers.core).await?.0.state.api_key(key).is_none()
+        {
+            return Ok(Actor::ApiKey(KeyRef { project: Some(project.clone()), id: id.clone() }));
+        }
+        Ok(invitation.invited_by.clone())
     }
 
     /// The issuer with its current rights. Fails if the issuer is an API key that no longer exists.

@@ -73,7 +73,7 @@ pub use roles::{PutRole, Roles};
 pub use rules::{IdentityRules, RegistrationMode};
 pub use sign_in::{
     AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, Login, PendingLogin, Refresh,
-    Register, SessionTokens, SignIn, SignInResult,
+    Register, SessionTokens, SignIn, SignInEmail, SignInResult,
 };
 pub use users::{ChangedUser, CreateUser, PasswordReset, Users};
 

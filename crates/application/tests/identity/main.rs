@@ -15,6 +15,7 @@ mod projector;
 mod recreated;
 mod rights;
 mod sessions;
+mod spellings;
 mod world;
 
 use application::testing::identity::MemoryIdentityStore;

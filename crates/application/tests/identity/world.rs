@@ -65,7 +65,8 @@ pub fn caller() -> AnonymousCaller {
 }
 
 pub fn login(name: &str, password: &str) -> Login {
-    Login { email: email(name), password: password.into(), device: "laptop".to_owned() }
+    let email = SignInEmail::parse(&format!("{name}@example.org")).expect("an address");
+    Login { email, password: password.into(), device: "laptop".to_owned() }
 }
 
 pub fn refresh(token: &secrecy::SecretString) -> Refresh {

@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use crate::request_info::printable;
 use application::identity::{
     AnswerChallenge, Bootstrap, Challenge, Enrolment, FactorAnswer, Login, RecoveryCodes, Register,
-    SessionTokens, SignInResult,
+    SessionTokens, SignInEmail, SignInResult,
 };
 use guardian_api::{
     BootstrapBody, EnrolmentBody, LoginBody, RecoveryCodesBody, RegisterBody, SecondFactorBody,
@@ -26,8 +26,8 @@ pub(crate) fn register_request(body: RegisterBody) -> Result<Register, Problem> 
 }
 
 pub(crate) fn login_request(body: LoginBody) -> Result<Login, Problem> {
-    let (email, device) = (email(&body.email)?, printable(&body.device));
-    Ok(Login { email, password: body.password.into(), device })
+    let email = SignInEmail::parse(&body.email).map_err(|error| invalid("email", &error.to_string()))?;
+    Ok(Login { email, password: body.password.into(), device: printable(&body.device) })
 }
 
 pub(crate) fn answer_challenge_request(body: SecondFactorBody) -> Result<AnswerChallenge, Problem> {

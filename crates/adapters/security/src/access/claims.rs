@@ -7,7 +7,7 @@ use super::JwtRules;
 use super::roles::{Role, read_roles, write_roles};
 use application::ports::identity::{AccessClaims, TokenFault};
 use domain::{Epoch, Revision, SessionId, Timestamp, UserId, UserRights};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use std::sync::Arc;
 
 /// The prefix of `sub`.
@@ -27,7 +27,9 @@ pub(super) struct Claims {
     roles: Vec<Role>,
     roles_refreshed_at: i64,
     /// The revision at which `roles` was resolved. Projects and environments deleted by then are not in `roles`.
-    roles_revision: u64,
+    /// Tokens of the release of format 1 lack this claim.
+    #[serde(default, deserialize_with = "not_null")]
+    roles_revision: Option<u64>,
     trace_id: String,
     exp: i64,
     nbf: i64,
@@ -46,7 +48,7 @@ impl Claims {
             epoch: claims.user_rights.epoch.0,
             roles: write_roles(&claims.user_rights.grants),
             roles_refreshed_at: claims.roles_refreshed_at.0,
-            roles_revision: claims.user_rights.as_of.unwrap_or_default().0,
+            roles_revision: Some(claims.user_rights.as_of.unwrap_or_default().0),
             trace_id: claims.trace_id.clone(),
             exp: claims.expires_at.0.div_euclid(1000),
             nbf: issued_at,
@@ -68,19 +70,29 @@ impl Claims {
             return Err(TokenFault::Invalid("ids"));
         }
         let grants = read_roles(self.roles).ok_or(TokenFault::Invalid("roles"))?;
+        // Without the revision, the roles could apply to a later project of the same name. Drop them and mark them as
+        // outdated, so that they are looked up again.
+        let (grants, roles_refreshed_at) = match self.roles_revision {
+            Some(_) => (grants, Timestamp(self.roles_refreshed_at)),
+            None => (Vec::new(), Timestamp(0)),
+        };
         Ok(AccessClaims {
             user: user.ok_or(TokenFault::Invalid("subject"))?,
             session: self.sid,
             user_rights: Arc::new(UserRights {
                 epoch: Epoch(self.epoch),
                 grants,
-                as_of: Some(Revision(self.roles_revision)),
+                as_of: Some(Revision(self.roles_revision.unwrap_or(0))),
             }),
-            roles_refreshed_at: Timestamp(self.roles_refreshed_at),
+            roles_refreshed_at,
             trace_id: self.trace_id,
             issued_at,
             expires_at,
             id: self.jti,
         })
     }
+}
+
+fn not_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+    u64::deserialize(deserializer).map(Some)
 }

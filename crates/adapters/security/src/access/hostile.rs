@@ -137,6 +137,15 @@ fn tokens_with_unexpected_headers_are_refused() {
 }
 
 #[test]
+fn a_token_without_the_revision_of_its_roles_is_valid_but_grants_nothing_by_itself() {
+    let mut forge = Forge::new();
+    forge.claims.remove("roles_revision");
+    let read = forge.jwt.verify(&forge.signed(), NOW).expect("valid");
+    assert_eq!((&read.user, read.user_rights.epoch), (&claims(2).user, claims(2).user_rights.epoch));
+    assert_eq!((read.user_rights.grants.len(), read.roles_refreshed_at), (0, Timestamp(0)));
+}
+
+#[test]
 fn tokens_with_missing_or_mistyped_claims_are_refused() {
     let mut forge = Forge::new();
     let good = forge.claims.clone();
@@ -145,7 +154,9 @@ fn tokens_with_missing_or_mistyped_claims_are_refused() {
     for name in &names {
         forge.claims = good.clone();
         forge.claims.remove(name);
-        forge.assert_refused(&format!("no {name}"));
+        if name != "roles_revision" {
+            forge.assert_refused(&format!("no {name}"));
+        }
         forge.claims.insert(name.clone(), Value::Null);
         forge.assert_refused(&format!("{name} is null"));
         forge.claims.insert(name.clone(), json!({"a": 1}));

@@ -36,7 +36,11 @@ impl SignIn {
 
     /// Looks up the account and the networks that it has recently signed in from. Does not count as an attempt.
     pub async fn look_up(&self, caller: &AnonymousCaller, request: Login) -> Result<PendingLogin, Error> {
-        let found = self.passwords.users.by_email(&request.email).await?;
+        let mut found = None;
+        // Looks up every form, so that the duration does not reveal which of them exists.
+        for form in request.email.forms() {
+            found = found.or(self.passwords.users.by_email(form).await?);
+        }
         let user = found.as_ref().map(|(user, _)| &user.id);
         let recent_network = self.guard.throttling.recent_network(user, &caller.origin.address).await?;
         Ok(PendingLogin { request, found, recent_network })
@@ -51,11 +55,10 @@ impl SignIn {
     ) -> Result<SignInResult, Error> {
         let PendingLogin { request, found, recent_network } = pending;
         let throttling = &self.guard.throttling;
-        let attempt = throttling.sign_in_attempt(
-            request.email.as_str(),
-            recent_network.as_deref(),
-            &caller.origin.address,
-        );
+        // All spellings that lead to an account share its throttle, and no two accounts share one.
+        let account = found.as_ref().map_or(request.email.most_folded(), |(user, _)| &user.email);
+        let attempt =
+            throttling.sign_in_attempt(account.as_str(), recent_network.as_deref(), &caller.origin.address);
         throttling.begin_attempt(&attempt).await?;
         let stored_hash = found.as_ref().and_then(|(_, stored_hash)| stored_hash.as_ref());
         let verdict = match self.passwords.check(&request.password, stored_hash).await {

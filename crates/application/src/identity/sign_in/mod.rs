@@ -1,11 +1,13 @@
 //! Sign-in, refresh, logout, registration and authentication of access tokens.
 
+mod email;
 mod login;
 mod refresh;
 mod registration;
 mod requests;
 mod sessions;
 
+pub use email::SignInEmail;
 pub use login::PendingLogin;
 pub use requests::{
     AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, Login, Refresh, Register,

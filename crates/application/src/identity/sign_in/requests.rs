@@ -1,5 +1,6 @@
 //! Requests and results of authentication.
 
+use super::SignInEmail;
 use crate::ports::identity::{Session, User};
 use crate::{Origin, RequestContext};
 use domain::{Actor, Email, KeyLabel, RequestId, SessionId, Timestamp, UserId, UserRights};
@@ -30,7 +31,7 @@ pub struct Register {
 /// The first step of a sign-in: the password.
 #[derive(Clone, Debug)]
 pub struct Login {
-    pub email: Email,
+    pub email: SignInEmail,
     pub password: SecretString,
     /// The device name given by the user; may be empty, truncated at 256 bytes.
     pub device: String,
