@@ -91,6 +91,7 @@ class Client(threading.Thread):
     def __init__(self, number, cluster, retried):
         super().__init__(daemon=True)
         self.number, self.cluster, self.retried = number, cluster, retried
+        self.key = cluster.key
         self.rounds, self.longest, self.failure, self.idle = 0, 0.0, None, False
         self.connections = [connect(node.url) for node in cluster.nodes]
 
@@ -100,7 +101,7 @@ class Client(threading.Thread):
         while True:
             at += 1
             connection = self.connections[at % NODES]
-            status, answer_headers, answer = exchange(connection, method, path, self.cluster.key, body, headers)
+            status, answer_headers, answer = exchange(connection, method, path, self.key, body, headers)
             took = time.monotonic() - began
             if status not in (0, *self.retried):
                 self.longest = max(self.longest, took)
@@ -108,6 +109,9 @@ class Client(threading.Thread):
             if took > REQUEST_WITHIN_S:
                 raise RuntimeError(f"{method} {path}: no response in {took:.0f} s, last status {status}")
             time.sleep(0.01)
+
+    def before_round(self):
+        """Called before each write."""
 
     def run(self):
         path = f"/api/v1/projects/{PROJECT}/environments/default/configs/client-{self.number}"
@@ -118,6 +122,7 @@ class Client(threading.Thread):
                 if self.idle:
                     time.sleep(0.01)
                     continue
+                self.before_round()
                 headers = {**precondition, "Idempotency-Key": f"{self.number}-{self.rounds}"}
                 content = self.cluster.content(self.rounds)
                 status, answer_headers, answer = self.send("PUT", path, {"content": content}, headers)
@@ -133,9 +138,9 @@ class Client(threading.Thread):
 
 
 class Cluster:
-    """Three nodes in `home`, created and started with `program`."""
+    """Three nodes in `home`, created and started with `program` and these further settings."""
 
-    def __init__(self, program, home, port):
+    def __init__(self, program, home, port, settings=None):
         shutil.rmtree(home / "cluster", ignore_errors=True)
         home.mkdir(parents=True, exist_ok=True)
         ports = free_ports(port)
@@ -144,6 +149,7 @@ class Cluster:
         command = [program, "init", "--out", home / "cluster"]
         for node in self.nodes:
             command += ["--member", node.member]
+            node.settings.update(settings or {})
             node.log.unlink(missing_ok=True)
         printed = subprocess.run(command, capture_output=True, text=True, check=True).stdout
         self.key = next(line.strip() for line in printed.splitlines() if line.strip().startswith("gdn_"))
@@ -159,6 +165,7 @@ class Cluster:
         found, _, answer = self.ask(method, path, body)
         if found != status:
             raise SystemExit(f"{method} {path}: {found} {answer.decode()}, expected {status}")
+        return json.loads(answer) if answer else None
 
     def view(self):
         return json.loads(self.ask("GET", "/api/v1/cluster")[2])
