@@ -1,4 +1,6 @@
-//! The server ends with the process that started it, however that process exits.
+//! The server ends with the process that started it, however that process exits. These tests are for the installed
+//! server: they use its `psql` and look at its folder.
+#![cfg(not(feature = "container"))]
 
 use postgres_fixture::Server;
 use std::path::{Path, PathBuf};
