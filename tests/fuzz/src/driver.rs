@@ -1,4 +1,5 @@
-//! Runs one target: first its corpus, then new inputs until the time is up.
+//! Runs one target: first its corpus, then new inputs. Their number does not depend on the machine, unless a
+//! duration is set.
 
 use crate::files::{save, trace};
 use crate::inputs::inputs;
@@ -12,6 +13,8 @@ use std::time::Instant;
 
 /// Default maximum size of an input, in bytes.
 const BYTES_MAX: usize = 4096;
+/// Default number of new inputs.
+const ROUNDS: u64 = 15_000;
 /// Time limit for shrinking a failing input, in milliseconds.
 const SHRINK_MS_MAX: u32 = 10_000;
 
@@ -20,6 +23,7 @@ const SHRINK_MS_MAX: u32 = 10_000;
 pub struct Target {
     name: &'static str,
     bytes_max: usize,
+    rounds: u64,
     folders: Vec<PathBuf>,
 }
 
@@ -31,13 +35,19 @@ fn corpus_folder(target: &str) -> PathBuf {
 impl Target {
     /// A target; its test and its folder in `corpus/` have the same name.
     pub fn new(name: &'static str) -> Self {
-        Self { name, bytes_max: BYTES_MAX, folders: vec![corpus_folder(name)] }
+        Self { name, bytes_max: BYTES_MAX, rounds: ROUNDS, folders: vec![corpus_folder(name)] }
     }
 
     /// Sets the maximum size of an input.
     #[must_use]
     pub fn bytes_max(self, bytes_max: usize) -> Self {
         Self { bytes_max, ..self }
+    }
+
+    /// Sets the number of new inputs. They should take a second or two.
+    #[must_use]
+    pub fn rounds(self, rounds: u64) -> Self {
+        Self { rounds, ..self }
     }
 
     /// Adds the files of another folder to the corpus.
@@ -85,8 +95,8 @@ impl Target {
             }
         }
         let inputs = inputs(files.iter().map(|(_, input)| input.as_slice().into()).collect(), self.bytes_max);
-        let (deadline, mut round) = (Instant::now() + settings.time, 0);
-        while Instant::now() < deadline {
+        let (began, mut round) = (Instant::now(), 0);
+        while settings.time.map_or(round < self.rounds, |time| began.elapsed() < time) {
             let case = inputs.new_tree(&mut runner).expect("the strategy rejects no input");
             if let Err(TestError::Fail(why, input)) = runner.run_one(case, test) {
                 panic!(
@@ -113,14 +123,18 @@ impl Target {
 mod tests {
     use super::*;
     use std::panic::catch_unwind;
-    use std::time::Duration;
 
     /// The message of a run that finds a bug. Only a mutation of the corpus file can trigger the bug.
     fn failure(seed: u64) -> String {
         let folder = tempfile::tempdir().expect("a folder");
         std::fs::write(folder.path().join("valid"), "header length=7 body").expect("a file");
-        let target = Target { name: "driver", bytes_max: 64, folders: vec![folder.path().to_owned()] };
-        let settings = Settings { time: Duration::from_mins(1), seed, replay: None, trace: false };
+        let target = Target {
+            name: "driver",
+            bytes_max: 64,
+            rounds: 10_000_000,
+            folders: vec![folder.path().to_owned()],
+        };
+        let settings = Settings { time: None, seed, replay: None, trace: false };
         let property = |input: &[u8]| assert!(!input.starts_with(b"header length=0"), "the bug");
         let panic = catch_unwind(|| target.check_with(&settings, &property)).expect_err("the bug is found");
         *panic.downcast().expect("a message")

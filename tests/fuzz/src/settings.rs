@@ -6,7 +6,7 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// How long each target gets random inputs, in seconds.
+/// How long each target gets new inputs, in seconds. Without it, each target gets a fixed number of them.
 const SECONDS: &str = "GUARDIAN_FUZZ_SECONDS";
 /// The seed of the random inputs, a whole number.
 const SEED: &str = "GUARDIAN_FUZZ_SEED";
@@ -14,12 +14,11 @@ const SEED: &str = "GUARDIAN_FUZZ_SEED";
 const REPLAY: &str = "GUARDIAN_FUZZ_REPLAY";
 /// If set, each input is written to a file before it runs, for failures that end the process.
 const TRACE: &str = "GUARDIAN_FUZZ_TRACE";
-const SECONDS_DEFAULT: f64 = 3.0;
 
 /// The settings of a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
-    pub(crate) time: Duration,
+    pub(crate) time: Option<Duration>,
     pub(crate) seed: u64,
     pub(crate) replay: Option<PathBuf>,
     pub(crate) trace: bool,
@@ -35,7 +34,7 @@ impl Settings {
             text.parse().unwrap_or_else(|_| panic!("{SEED} must be a whole number, not {text:?}"))
         });
         Self {
-            time: Duration::from_secs_f64(number(SECONDS).unwrap_or(SECONDS_DEFAULT)),
+            time: number(SECONDS).map(Duration::from_secs_f64),
             seed: seed.unwrap_or_else(|| {
                 // Short enough to type.
                 u64::from(OsRng.try_next_u32().expect("the operating system provides random numbers"))

@@ -73,7 +73,7 @@ fn identity() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let dir = scratch::folder();
     let (config, file) = (config(dir.path()), dir.path().join("identity.json"));
-    Target::new("identity").bytes_max(400).check(|bytes| {
+    Target::new("identity").rounds(3000).bytes_max(400).check(|bytes| {
         scratch::write(&file, bytes);
         match runtime.block_on(RaftNode::start(config.clone())) {
             Err(NodeError::DataFolder(error)) => {

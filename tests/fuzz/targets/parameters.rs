@@ -201,7 +201,7 @@ fn check(world: &World, bytes: &[u8]) {
 #[test]
 fn parameters() {
     let world = World::new();
-    Target::new("parameters").bytes_max(512).check(|bytes| check(&world, bytes));
+    Target::new("parameters").rounds(1000).bytes_max(512).check(|bytes| check(&world, bytes));
 }
 
 /// Following the server's page tokens reaches the last page.

@@ -100,5 +100,5 @@ fn check(runtime: &Runtime, bytes: &[u8]) {
 #[test]
 fn patches() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-    Target::new("patches").check(|bytes| check(&runtime, bytes));
+    Target::new("patches").rounds(10_000).check(|bytes| check(&runtime, bytes));
 }

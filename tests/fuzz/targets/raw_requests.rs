@@ -35,7 +35,7 @@ fn read(bytes: &[u8]) -> Request {
 #[test]
 fn raw_requests() {
     let world = World::new();
-    Target::new("raw_requests").bytes_max(20_000).check(|bytes| {
+    Target::new("raw_requests").rounds(100).bytes_max(20_000).check(|bytes| {
         let mut rest = bytes;
         world.renew();
         for _ in 0..REQUESTS_MAX {

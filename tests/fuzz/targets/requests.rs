@@ -209,7 +209,7 @@ fn request(source: &mut Source<'_>, operations: &[(String, String)]) -> Request 
 fn requests() {
     let operations: Vec<_> = contract().operations().into_iter().collect();
     let world = World::new();
-    Target::new("requests").bytes_max(600).check(|bytes| {
+    Target::new("requests").rounds(100).bytes_max(600).check(|bytes| {
         let mut source = Source::new(bytes);
         world.renew();
         for _ in 0..REQUESTS_MAX {

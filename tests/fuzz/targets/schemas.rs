@@ -174,7 +174,7 @@ async fn check(schema: &str, document: &str) {
 #[test]
 fn schemas() {
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
-    Target::new("schemas").check(|bytes| {
+    Target::new("schemas").rounds(1500).check(|bytes| {
         // The input is either a schema and a document with an empty line between them, or a sequence of choices for
         // generating them.
         if bytes.starts_with(b"{") {

@@ -30,7 +30,7 @@ fn settings() {
         fs::write(dir.path().join(format!("tls/{name}.pem")), text).expect("a writable folder");
     }
     let file = dir.path().join("guardian.toml");
-    Target::new("settings").check(|bytes| {
+    Target::new("settings").rounds(1200).check(|bytes| {
         // The input is the settings file, followed by environment variables and arguments. Zero bytes separate the
         // parts.
         let mut parts = bytes.split(|byte| *byte == 0);

@@ -91,7 +91,7 @@ fn every_damage_is_refused_and_changes_nothing() {
 fn snapshot() {
     let place = StoreFixture::new();
     let (sound, before) = (place.sound(), place.hash());
-    Target::new("snapshot").bytes_max(64 * 1024).check(|bytes| {
+    Target::new("snapshot").rounds(1500).bytes_max(64 * 1024).check(|bytes| {
         // An input of the corpus is a list of corruptions, or a whole file.
         let file = if bytes.starts_with(b"GDNSNAP1") { bytes.to_vec() } else { damaged(&sound, bytes) };
         if place.install(&file) {
@@ -173,7 +173,7 @@ fn snapshot_records() {
     let place = StoreFixture::new();
     let (sound, before) = (place.sound(), place.hash());
     let rows: Vec<Row> = place.store.published().state.rows().collect();
-    Target::new("snapshot_records").bytes_max(512).check(|bytes| {
+    Target::new("snapshot_records").rounds(400).bytes_max(512).check(|bytes| {
         let file = composed(&mut Source::new(bytes), &rows);
         place.install(&file);
         // Rows that this program cannot decode are detected only after they are on disk, so the refusal of such a file

@@ -199,7 +199,7 @@ fn wal() {
     let runtime = runtime();
     let written = LogFixture::new(&runtime);
     let entries: Vec<_> = written.states.iter().flat_map(|state| &state.entries).collect();
-    Target::new("wal").bytes_max(256).check(|bytes| {
+    Target::new("wal").rounds(800).bytes_max(256).check(|bytes| {
         let mut source = Source::new(bytes);
         match source.below(4) {
             // Arbitrary bytes are refused, or result in an empty log.
