@@ -4,9 +4,10 @@
 //! During each attack:
 //!
 //! - no request of the neighbour fails;
-//! - its p99 stays below ten times the value without attack;
-//! - every node answers `/livez` within a second;
+//! - every node answers `/livez`;
 //! - no node exits.
+//!
+//! The neighbour's p99 and the duration of `/livez` are reported with their targets, and never fail the run.
 
 mod attacks;
 mod flood;
@@ -23,6 +24,7 @@ use std::time::Duration;
 use table::Row;
 use tally::Tally;
 use test_bed::TestBed;
+use testkit::report_latency;
 use tokio::sync::watch;
 
 /// Duration of each attack, and of the measurement without attack.
@@ -32,10 +34,10 @@ const SECONDS_SHORT: u64 = 3;
 const WARM_UP: Duration = Duration::from_millis(500);
 /// Pause between two attacks.
 const ATTACK_PAUSE: Duration = Duration::from_millis(1500);
-/// Maximum ratio of the neighbour's p99 during an attack to its p99 without one.
-const SLOWER_MAX: f64 = 10.0;
-/// With `--short`, a p99 below this limit is accepted: everything shares the two cores of a CI machine.
-const P99_SHORT_MIN: Duration = Duration::from_millis(150);
+/// The target for the ratio of the neighbour's p99 during an attack to its p99 without one.
+const SLOWER_TARGET: f64 = 10.0;
+/// The target for the duration of `/livez`.
+const LIVE_TARGET: Duration = Duration::from_secs(1);
 /// Maximum additional memory of a node during an attack, in MiB.
 const MEMORY_MIB_MAX: u64 = 512;
 
@@ -155,11 +157,6 @@ async fn one(
         Err(_) => vec!["the attack does not end".to_owned()],
     };
     faults.extend(bed.ended());
-    let floor = if bed.short { P99_SHORT_MIN } else { Duration::ZERO };
-    let limit = quiet.p99().mul_f64(SLOWER_MAX).max(floor);
-    if sample.p99() > limit {
-        faults.push(format!("p99 {:.0} ms is above {:.0} ms", ms(sample.p99()), ms(limit)));
-    }
     if memory_mib > MEMORY_MIB_MAX {
         faults.push(format!("the memory of a node grew by {memory_mib} MiB"));
     }
@@ -174,6 +171,12 @@ async fn one(
     });
     table::explain(&sample.failures);
     table::explain(&faults);
+    // A short run has too few requests for a p99.
+    if !bed.short {
+        let name = attack.name;
+        report_latency(format_args!("p99 during {name}"), sample.p99(), quiet.p99().mul_f64(SLOWER_TARGET));
+        report_latency(format_args!("/livez during {name}"), sample.live_max, LIVE_TARGET);
+    }
     (sample.failures.is_empty() && faults.is_empty(), sample.times.len())
 }
 

@@ -15,8 +15,6 @@ const PACE: Duration = Duration::from_millis(12);
 const EXPENSIVE_PAUSE: Duration = Duration::from_millis(900);
 /// Maximum duration of a request.
 const REQUEST_WITHIN: Duration = Duration::from_secs(12);
-/// Maximum duration of `/livez`.
-const LIVE_WITHIN: Duration = Duration::from_secs(1);
 /// Number of configs.
 const KEYS: u64 = 20;
 
@@ -25,6 +23,8 @@ const KEYS: u64 = 20;
 pub struct Sample {
     /// The durations of the workers' successful requests (config reads, writes and lists), sorted.
     pub times: Vec<Duration>,
+    /// The longest duration of `/livez`.
+    pub live_max: Duration,
     pub failures: Vec<String>,
 }
 
@@ -124,8 +124,12 @@ impl Neighbour {
     /// Checks that the node is live and accepts new connections and watches.
     async fn looks(self, node: String, until: Instant, noted: SharedSample) {
         while Instant::now() < until {
-            let fresh = client();
-            let live = fresh.get(format!("{node}/livez")).timeout(LIVE_WITHIN).send().await;
+            let (fresh, began) = (client(), Instant::now());
+            let live = fresh.get(format!("{node}/livez")).timeout(REQUEST_WITHIN).send().await;
+            {
+                let mut sample = noted.lock().unwrap_or_else(PoisonError::into_inner);
+                sample.live_max = sample.live_max.max(began.elapsed());
+            }
             if !matches!(&live, Ok(answer) if answer.status() == 200) {
                 fail(&noted, format!("{node}/livez: {live:?}"));
             }

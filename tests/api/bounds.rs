@@ -3,7 +3,7 @@
 use crate::fixture::{everywhere, project};
 use serde_json::{Value, json};
 use std::time::Duration;
-use testkit::{Project, until};
+use testkit::{EVENTUALLY, Project, until};
 
 /// Housekeeping runs every five seconds.
 const PRUNED_WITHIN: Duration = Duration::from_mins(1);
@@ -109,7 +109,7 @@ async fn watchers_beyond_the_quota_are_refused() {
     let _elsewhere = watch(&project.through(clients[1].clone())).watch().await;
     let _other = watch(&other.through(clients[0].clone())).watch().await;
     drop(first);
-    until("the slot to be free", Duration::from_secs(10), async || watch(&own).try_watch().await.ok()).await;
+    until("the slot to be free", EVENTUALLY, async || watch(&own).try_watch().await.ok()).await;
 }
 
 #[tokio::test]

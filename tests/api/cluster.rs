@@ -4,7 +4,7 @@ use crate::fixture::{cluster, everywhere, project};
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::time::Duration;
-use testkit::{Metrics, Signal, until};
+use testkit::{EVENTUALLY, Metrics, Signal, until};
 
 #[tokio::test]
 async fn every_node_shows_the_same_cluster() {
@@ -14,7 +14,7 @@ async fn every_node_shows_the_same_cluster() {
     let mut views = Vec::new();
     for client in everywhere().await {
         // A busy member may miss the deadline of a probe.
-        let answer = until("all members are reachable", Duration::from_secs(20), async || {
+        let answer = until("all members are reachable", EVENTUALLY, async || {
             let answer = client.get("/api/v1/cluster").send().await.is(200);
             let all = answer.json()["members"].as_array()?.iter().all(|one| one["reachable"] == true);
             all.then_some(answer)
@@ -108,10 +108,8 @@ async fn the_log_filter_changes_while_the_node_runs() {
     node.put(path).json(&json!({ "filter": other })).send().await.is(200);
     assert_eq!(filter().await, other);
     cluster.node(1).signal(Signal::HUP).expect("the node runs");
-    until("the settings apply again", Duration::from_secs(10), async || {
-        (filter().await == in_settings).then_some(())
-    })
-    .await;
+    until("the settings apply again", EVENTUALLY, async || (filter().await == in_settings).then_some(()))
+        .await;
 }
 
 #[tokio::test]

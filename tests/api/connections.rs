@@ -1,8 +1,7 @@
 //! Behaviour at the connection level: host header, early refusal of bodies, access log.
 
 use crate::fixture::cluster;
-use std::time::Duration;
-use testkit::until;
+use testkit::{EVENTUALLY, until};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
@@ -17,11 +16,20 @@ async fn exchange(text: &str) -> String {
     connection.write_all(text.as_bytes()).await.expect("sent");
     let mut answer = Vec::new();
     let mut buffer = [0; 4096];
-    let patience = Duration::from_secs(5);
-    while let Ok(Ok(read @ 1..)) = tokio::time::timeout(patience, connection.read(&mut buffer)).await {
-        answer.extend_from_slice(&buffer[..read]);
+    while !is_complete(&String::from_utf8_lossy(&answer)) {
+        match tokio::time::timeout(EVENTUALLY, connection.read(&mut buffer)).await.expect("a response") {
+            Ok(read @ 1..) => answer.extend_from_slice(&buffer[..read]),
+            Ok(0) | Err(_) => break,
+        }
     }
     String::from_utf8_lossy(&answer).into_owned()
+}
+
+/// Whether the text is an interim response, or has a head and as much body as the head announces.
+fn is_complete(answer: &str) -> bool {
+    let Some((head, body)) = answer.split_once("\r\n\r\n") else { return false };
+    let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    head.starts_with("HTTP/1.1 100") || length.is_some_and(|length: usize| body.len() >= length)
 }
 
 #[tokio::test]
@@ -61,7 +69,7 @@ async fn each_request_has_a_line_in_the_access_log() {
     );
     assert!(exchange(&request).await.starts_with("HTTP/1.1 400"), "the parameter is unknown");
     let is_it = |line: &&str| line.contains(id) && line.contains("\"target\":\"access\"");
-    let line = until("the line is written", Duration::from_secs(10), async || {
+    let line = until("the line is written", EVENTUALLY, async || {
         node.log_text().lines().find(is_it).map(str::to_owned)
     })
     .await;

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use std::fs;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
-use testkit::{free_ports, print, within, workspace};
+use testkit::{free_ports, skip_without, within, workspace};
 
 const DASHBOARD: &str = "deploy/grafana/guardian.json";
 /// Longer than the startup time of Prometheus plus the range of the queries.
@@ -66,7 +66,7 @@ async fn every_query_of_the_dashboard_has_a_result() {
         .stderr(Stdio::null())
         .spawn();
     let Ok(child) = started else {
-        print("dashboard: NOT CHECKED, there is no prometheus; scripts/test installs it");
+        skip_without("the queries of the dashboard", "prometheus");
         return;
     };
     let _prometheus = Prometheus(child);

@@ -3,12 +3,10 @@
 use crate::fixture::cluster;
 use std::path::Path;
 use std::process::Command;
-use testkit::print;
+use testkit::skip_without;
 
 /// Program names of Chromium.
 const PROGRAMS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
-/// If set to 1, the test fails without a browser.
-const REQUIRED: &str = "GUARDIAN_REQUIRE_CHROMIUM";
 /// An anchor far down the page.
 const TARGET: &str = "schema-Violation";
 
@@ -37,8 +35,7 @@ fn run(program: &str, folder: &Path, more: &str, url: &str) -> Vec<u8> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_page_shows_the_document_and_opens_linked_parts() {
     let Some(program) = browser() else {
-        assert!(std::env::var_os(REQUIRED).is_none_or(|set| set != "1"), "there is no Chromium");
-        print("docs_page: NOT CHECKED, there is no Chromium; scripts/test installs it");
+        skip_without("the page at /docs", "Chromium");
         return;
     };
     let url = format!("{}/docs", cluster().await.node(0).url());

@@ -15,6 +15,7 @@ mod docs_page;
 mod documents;
 mod dry_run;
 mod environments;
+mod expiry;
 mod fixture;
 mod history;
 mod idempotency;

@@ -3,8 +3,7 @@
 use crate::fixture::{admin, everywhere, project};
 use reqwest::Method;
 use serde_json::json;
-use std::time::Duration;
-use testkit::{Metrics, TestClient, contract, until, workspace};
+use testkit::{EVENTUALLY, Metrics, TestClient, contract, until, workspace};
 
 async fn metrics(client: &TestClient) -> Metrics {
     let answer = client.anonymous().get("/metrics").send().await.is(200);
@@ -45,7 +44,7 @@ async fn requests_are_counted_by_route_template() {
     for name in ["guardian_raft_applied_index", "guardian_raft_commits_total"] {
         let grown =
             async || (metrics(&project.client).await.sum(name, &[]) > before.sum(name, &[])).then_some(());
-        until(&format!("{name} grows"), Duration::from_secs(20), grown).await;
+        until(&format!("{name} grows"), EVENTUALLY, grown).await;
     }
     for series in after.series() {
         assert!(series.starts_with("guardian_") || series.starts_with("process_"), "{series}");

@@ -2,8 +2,7 @@
 
 use crate::fixture::{BOOTSTRAP_TOKEN, admin, cluster, everywhere, project};
 use serde_json::{Value, json};
-use std::time::Duration;
-use testkit::{Answer, Project, TestClient, until};
+use testkit::{Answer, EVENTUALLY, Project, TestClient, until, wait_applied};
 use tokio::sync::OnceCell;
 
 const PASSWORD: &str = "seven quiet otters by the river";
@@ -63,14 +62,11 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
     let path = project.path(&format!("/members/{id}"));
     root.put(&path).json(&json!({ "role": "viewer" })).send().await.is(200);
     // The role change is committed, so each node refuses the old token as soon as it has applied the change.
+    let revision = project.client.get(&project.config("a")).send().await.is(200).revision();
     for node in everywhere().await {
+        wait_applied(&node, revision).await;
         let old = node.with_key(ed.key().expect("a token"));
-        let read = || old.get(&project.config("a")).send();
-        until("the node to apply the change", Duration::from_secs(5), async || {
-            (read().await.status == 401).then_some(())
-        })
-        .await;
-        read().await.refused(401, "unauthenticated");
+        old.get(&project.config("a?consistency=stale")).send().await.refused(401, "unauthenticated");
     }
     let (_, vi) = sign_in(&everywhere().await[2], "ed@example.org").await;
     let own = project.through(vi.clone());
@@ -81,7 +77,7 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
     // Sign-ins, changes and refusals are in one audit chain.
     let wanted = ["auth.login", "auth.register", "config.put"];
     let mine = format!("/api/v1/audit?actor=user:{id}&page_size=1000");
-    until("the audit to contain the changes", Duration::from_secs(20), async || {
+    until("the audit to contain the changes", EVENTUALLY, async || {
         let records = root.get(&mine).send().await.is(200).json();
         let actions: Vec<_> =
             records["items"].as_array()?.iter().filter_map(|one| one["action"].as_str()).collect();
@@ -122,7 +118,7 @@ async fn concurrent_refreshes_share_a_successor_and_reuse_ends_the_session() {
     refresh(nodes[2].clone(), first).await.refused(401, "session_over");
     refresh(nodes[0].clone(), second["refresh_token"].clone()).await.refused(401, "session_over");
     let old = nodes[1].with_key(second["access_token"].as_str().expect("a token"));
-    until("the node to apply the change", Duration::from_secs(5), async || {
+    until("the node to apply the change", EVENTUALLY, async || {
         (old.get("/api/v1/auth/me").send().await.status == 401).then_some(())
     })
     .await;

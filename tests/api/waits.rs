@@ -5,8 +5,8 @@ use serde_json::json;
 use std::time::{Duration, Instant};
 use testkit::Answer;
 
-/// Much shorter than the wait, and much longer than a write.
-const SOON: Duration = Duration::from_secs(10);
+/// Longer than the test client waits for a response, so only a change can end the wait in time.
+const WAIT: &str = "60s";
 
 #[tokio::test]
 async fn a_waiting_read_on_any_node_returns_after_a_write_on_any_other() {
@@ -14,14 +14,12 @@ async fn a_waiting_read_on_any_node_returns_after_a_write_on_any_other() {
     let mut version = project.create_config("a", &json!(0)).await.etag();
     for client in everywhere().await {
         for path in [project.config("a"), format!("{}/content", project.config("a"))] {
-            let path = format!("{path}?wait=15s");
+            let path = format!("{path}?wait={WAIT}");
             let known = format!("\"{version}\"");
             let waiting = client.get(&path).header("If-None-Match", &known).send();
-            let began = Instant::now();
             let change = async { project.write("a", &json!(version)).await.etag() };
             let (answer, written): (Answer, u64) = tokio::join!(waiting, change);
             assert_eq!(answer.is(200).etag(), written);
-            assert!(began.elapsed() < SOON, "{:?}", began.elapsed());
             version = written;
         }
     }
@@ -42,7 +40,7 @@ async fn a_waiting_read_without_a_change_returns_304() {
 async fn a_waiting_read_returns_after_a_deletion_or_a_creation() {
     let project = project().await;
     project.create_config("a", &json!(0)).await;
-    let path = format!("{}?wait=15s", project.config("a"));
+    let path = format!("{}?wait={WAIT}", project.config("a"));
     let waiting = project.client.get(&path).header("If-None-Match", "\"1\"").send();
     let deleting = async { project.client.delete(&project.config("a")).if_any().send().await.is(204) };
     let (answer, _) = tokio::join!(waiting, deleting);

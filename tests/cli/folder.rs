@@ -5,7 +5,7 @@ use crate::terminal::confirm_after;
 use std::fs;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
-use testkit::{guardian, until};
+use testkit::{guardian, report_latency, until};
 
 /// Writes `guardian.yaml` for the project of the shell, with two environments.
 fn manifest(shell: &Shell, more: &str) {
@@ -222,15 +222,10 @@ async fn interrupted_apply() -> Option<Shell> {
 async fn an_interrupted_apply_can_be_resumed() {
     let shell = until("an apply is interrupted", Duration::from_mins(2), interrupted_apply).await;
     shell.run(&["apply", "-f", "f", "--yes"]).ok();
+    let began = Instant::now();
     assert_eq!(shell.run(&["plan", "-f", "f", "--exit-code"]).ok(), "No changes.");
+    report_latency("a plan of 1,000 files", began.elapsed(), Duration::from_secs(2));
     assert_eq!(shell.run(&["list", "-e", "prod", "-o", "name"]).ok().lines().count(), 1000);
-    // Other tests share the CPUs, so only one of several plans has to be fast.
-    let is_fast = || {
-        let began = Instant::now();
-        shell.run(&["plan", "-f", "f"]).ok();
-        began.elapsed() <= Duration::from_secs(2)
-    };
-    assert!((0..5).any(|_| is_fast()), "a plan of 1,000 files takes more than 2 s");
 }
 
 #[tokio::test]

@@ -1,12 +1,12 @@
 //! Every program in `docs/languages.md` reads a config, through the agent's file and directly. A language whose tools
-//! are not installed is skipped with a message.
+//! are not installed is reported as skipped.
 
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use std::fs::{self, File};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
-use testkit::{free_ports, print, until, workspace};
+use testkit::{free_ports, skip_without, until, workspace};
 
 #[path = "../../crates/client/examples/agent_file.rs"]
 #[expect(dead_code, reason = "its main function is not used here")]
@@ -22,9 +22,6 @@ const LANGUAGES: [(&str, &str, &[&str]); 4] = [
     ("go", "program.go", &["go", "run"]),
     ("java", "program.java", &["java"]),
 ];
-/// The environment variable that enables the Go programs. They are optional, because Go first compiles its standard
-/// library for more than a minute.
-const WITH_GO: &str = "GUARDIAN_TEST_GO";
 const SOON: Duration = Duration::from_mins(3);
 
 /// The code block with this language label in `docs/languages.md`.
@@ -66,9 +63,8 @@ async fn every_program_reads_a_config() {
     shell.run(&["set", "limits", r#"{"max_items": 20}"#]).ok();
     let mut running = Vec::new();
     for (label, file, command) in LANGUAGES {
-        let skipped = label == "go" && std::env::var_os(WITH_GO).is_none();
-        if skipped || !exists(command[0]) {
-            print(format_args!("{label} is missing, or only run by scripts/clients: NOT CHECKED"));
+        if !exists(command[0]) {
+            skip_without(format_args!("the {label} programs of docs/languages.md"), command[0]);
             continue;
         }
         for kind in ["agent", "direct"] {

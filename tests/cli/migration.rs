@@ -6,7 +6,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
-use testkit::{free_ports, print, until};
+use testkit::{free_ports, skip_without, until};
 
 const SOON: Duration = Duration::from_secs(20);
 
@@ -44,7 +44,7 @@ async fn configs_are_imported_from_etcd() {
         .stdout(Stdio::null())
         .stderr(Stdio::null());
     let Ok(child) = command.spawn() else {
-        print("etcd is missing: importing from etcd is NOT CHECKED");
+        skip_without("the import from etcd", "etcd");
         return;
     };
     let _etcd = Etcd(child);

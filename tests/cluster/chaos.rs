@@ -1,6 +1,6 @@
 //! Random kills and restarts of nodes while clients write and read.
 //!
-//! `GUARDIAN_SEED` repeats a sequence of kills; `GUARDIAN_CHAOS_SECONDS` sets the duration.
+//! `GUARDIAN_SEED` repeats a sequence of kills; `GUARDIAN_CHAOS_SECONDS` sets the minimum duration.
 
 use crate::load::Load;
 use rand::rngs::StdRng;
@@ -11,9 +11,11 @@ use std::time::{Duration, Instant};
 use testkit::{Project, TestCluster, print};
 
 /// The default duration.
-const SECONDS: u64 = 60;
-/// The minimum number of acknowledged writes per writer per second.
-const ACKED_PER_SECOND_MIN: usize = 1;
+const SECONDS: u64 = 20;
+/// The kills continue until each writer has this many acknowledged writes, so that a slow machine tests enough.
+const ACKED_MIN: usize = 20;
+/// How much longer than planned the kills may continue for that.
+const OVERTIME_MAX: Duration = Duration::from_mins(3);
 
 fn setting(name: &str) -> Option<u64> {
     let text = std::env::var(name).ok()?;
@@ -39,8 +41,6 @@ async fn under_random_kills_no_acknowledged_write_is_lost() {
     let (ledgers, project) = load.finish().await;
     for ledger in &ledgers {
         print(format_args!("chaos: {kills} kills; {}", ledger.summary()));
-        let least = usize::try_from(seconds).expect("it fits") * ACKED_PER_SECOND_MIN;
-        assert!(ledger.acked_count() >= least, "too few writes for a valid test: {}", ledger.summary());
         for client in cluster.clients() {
             ledger.check(&project.through(client)).await;
         }
@@ -52,7 +52,8 @@ async fn under_random_kills_no_acknowledged_write_is_lost() {
 async fn torment(cluster: &TestCluster, load: &mut Load, seed: u64, time: Duration) -> usize {
     let mut random = StdRng::seed_from_u64(seed);
     let (since, mut kills) = (Instant::now(), 0);
-    while since.elapsed() < time {
+    while since.elapsed() < time || load.acked() < ACKED_MIN {
+        assert!(since.elapsed() < time + OVERTIME_MAX, "only {} writes between {kills} kills", load.acked());
         pause(&mut random, 300..2500).await;
         let mut places: Vec<usize> = (0..cluster.size()).collect();
         places.shuffle(&mut random);

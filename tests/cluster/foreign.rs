@@ -5,11 +5,9 @@ use guardian::pki::ClusterCa;
 use serde_json::json;
 use std::fs;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-use testkit::{Node, Options, Project, TestCluster, free_ports, until};
+use testkit::{EVENTUALLY, Node, Options, Project, TestCluster, free_ports, until};
 
 const REFUSED_WITHIN: Duration = Duration::from_secs(40);
-/// Maximum time for a node to report that it has no leader.
-const NOTICED_WITHIN: Duration = Duration::from_secs(15);
 
 /// Asserts that the node exits with an error and logs this reason.
 async fn check_refused(node: &Node, why: &str) {
@@ -48,10 +46,7 @@ async fn the_disk_of_another_node_is_refused() {
     check_refused(cluster.node(0), "belongs to node").await;
     check_refused(cluster.node(1), "belongs to node").await;
     swap();
-    cluster.spawn(0);
-    cluster.spawn(1);
-    cluster.ready(0).await;
-    cluster.ready(1).await;
+    cluster.restart_together([0, 1]).await;
     assert_eq!(project.through(cluster.client(0)).read("before").await["version"], 1);
     works(&project, "after").await;
 }
@@ -120,7 +115,7 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     let members = majority.get("/api/v1/cluster").send().await.is(200).json()["members"].clone();
     let seen = members.as_array().expect("members").iter().find(|one| one["id"] == own_id);
     assert_eq!(seen.expect("the outsider is a member")["reachable"], false);
-    until("the outsider reports that it is not ready", NOTICED_WITHIN, async || {
+    until("the outsider reports that it is not ready", EVENTUALLY, async || {
         (outsider.get("/readyz").send().await.status == 503).then_some(())
     })
     .await;

@@ -1,4 +1,6 @@
 //! Three nodes store their users in one real `PostgreSQL` database, and keep working while it is down.
+//!
+//! `GUARDIAN_OUTAGE_SECONDS` sets the minimum duration of the outage.
 
 use domain::Digest;
 use postgres_fixture::Server;
@@ -8,12 +10,21 @@ use testkit::{Metrics, Options, Project, TestClient, TestCluster, print, until};
 
 const TOKEN: &str = "once-and-never-again-0123456789";
 const PASSWORD: &str = "seven quiet otters by the river";
-/// Duration of the database outage.
-const OUTAGE: Duration = Duration::from_mins(1);
+/// The default minimum duration of the outage, in seconds.
+const OUTAGE_SECONDS: u64 = 5;
+/// The minimum number of writes during the outage.
+const WRITES_MIN: u64 = 20;
 /// Pause between two writes, so that the audit can catch up, and other clusters can run meanwhile.
 const PACE: Duration = Duration::from_millis(100);
 /// Maximum time for the nodes to notice an outage or its end.
 const NOTICED_WITHIN: Duration = Duration::from_secs(30);
+
+fn outage() -> Duration {
+    let set = std::env::var("GUARDIAN_OUTAGE_SECONDS");
+    Duration::from_secs(
+        set.map_or(OUTAGE_SECONDS, |text| text.parse().expect("GUARDIAN_OUTAGE_SECONDS is a number")),
+    )
+}
 
 /// A metric of a node as an integer.
 async fn metric(node: &TestClient, name: &str) -> i64 {
@@ -58,7 +69,7 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
     // contains all that a node needs to authorize them.
     database.stop();
     let (began, mut written) = (Instant::now(), 0_u64);
-    while began.elapsed() < OUTAGE {
+    while written < WRITES_MIN || began.elapsed() < outage() {
         written += 1;
         let node = &nodes[usize::try_from(written).expect("few") % nodes.len()];
         project.through(node.clone()).write("a", &json!(written)).await;

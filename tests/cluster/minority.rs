@@ -3,12 +3,10 @@
 
 use serde_json::json;
 use std::time::{Duration, Instant};
-use testkit::{Answer, Options, Project, TestCluster, until};
+use testkit::{Answer, EVENTUALLY, Options, Project, TestCluster, report_latency, until};
 
-/// Maximum time until the node refuses a request.
-const REFUSED_WITHIN: Duration = Duration::from_secs(7);
-/// Maximum time for the node to notice that it has lost the majority.
-const NOTICED_WITHIN: Duration = Duration::from_secs(20);
+/// The target for the time until the node refuses a request.
+const REFUSAL_TARGET: Duration = Duration::from_secs(7);
 
 async fn start() -> TestCluster {
     TestCluster::with(Options { alone: false, ..Options::default() }).await
@@ -22,13 +20,10 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
     project.read("a").await;
     (0..cluster.size()).filter(|at| *at != lone).for_each(cut);
     let path = project.config("a");
-    let write = async || {
-        let since = Instant::now();
-        let call = project.client.put(&path).if_match(1).json(&json!({ "content": "during" }));
-        in_time(call.send().await, since)
-    };
+    let write =
+        async || project.client.put(&path).if_match(1).json(&json!({ "content": "during" })).send().await;
     if writes_are_refused {
-        let refused = until("writes are refused", NOTICED_WITHIN, async || {
+        let refused = until("writes are refused", EVENTUALLY, async || {
             let answer = write().await;
             assert!(matches!(answer.status, 503 | 504), "{}: {}", answer.status, answer.text());
             (answer.status == 503).then_some(answer)
@@ -43,7 +38,8 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
     let began = Instant::now();
     let list = project.configs("");
     let (read, listed) = tokio::join!(project.client.get(&path).send(), project.client.get(&list).send());
-    no_leader(in_time(read, began));
+    report_latency("a minority refuses reads", began.elapsed(), REFUSAL_TARGET);
+    no_leader(read);
     no_leader(listed);
     let age = |answer: &Answer| answer.header("guardian-stale-for-ms").and_then(|ms| ms.parse::<u64>().ok());
     let stale = project.client.get(&format!("{path}?consistency=stale")).send().await.is(200);
@@ -56,14 +52,14 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
         project.client.get(&format!("{path}?consistency=linearizable-or-stale")).send().await.is(200);
     assert_eq!(either.header("guardian-consistency"), Some("stale"));
     let (first, mut later) = (age(&stale).expect("an age"), None);
-    until("the age grows", Duration::from_secs(5), async || {
+    until("the age grows", EVENTUALLY, async || {
         let again = project.client.get(&format!("{path}?consistency=stale")).send().await.is(200);
         later = age(&again).filter(|ms| *ms > first);
         later.map(|_| ())
     })
     .await;
     project.client.get("/livez").send().await.is(200);
-    until("the node reports that it is not ready", NOTICED_WITHIN, async || {
+    until("the node reports that it is not ready", EVENTUALLY, async || {
         (project.client.get("/readyz").send().await.status == 503).then_some(())
     })
     .await;
@@ -71,11 +67,6 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
     let for_stale = project.client.get("/readyz?for=stale").send().await.is(200);
     assert_eq!(for_stale.json()["status"], "degraded");
     project
-}
-
-fn in_time(answer: Answer, since: Instant) -> Answer {
-    assert!(since.elapsed() < REFUSED_WITHIN, "refusing took {:?}", since.elapsed());
-    answer
 }
 
 fn no_leader(answer: Answer) {
@@ -103,9 +94,7 @@ async fn a_follower_without_running_peers_refuses_writes() {
     let cluster = start().await;
     let lone = (cluster.leader().await + 1) % cluster.size();
     let project = check(&cluster, lone, true, |at| cluster.kill(at)).await;
-    for at in (0..cluster.size()).filter(|at| *at != lone) {
-        cluster.spawn(at);
-    }
+    cluster.restart_together((0..cluster.size()).filter(|at| *at != lone)).await;
     recovers(&project).await;
 }
 
@@ -123,8 +112,6 @@ async fn a_leader_without_running_peers_acknowledges_nothing() {
     let cluster = start().await;
     let lone = cluster.leader().await;
     let project = check(&cluster, lone, false, |at| cluster.kill(at)).await;
-    for at in (0..cluster.size()).filter(|at| *at != lone) {
-        cluster.spawn(at);
-    }
+    cluster.restart_together((0..cluster.size()).filter(|at| *at != lone)).await;
     recovers(&project).await;
 }

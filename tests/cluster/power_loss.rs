@@ -16,12 +16,7 @@ async fn acknowledged_writes_survive_a_power_loss_of_all_nodes() {
             cluster.kill(at);
         }
         print(format_args!("power loss {round}"));
-        for at in 0..cluster.size() {
-            cluster.spawn(at);
-        }
-        for at in 0..cluster.size() {
-            cluster.ready(at).await;
-        }
+        cluster.restart_together(0..cluster.size()).await;
     }
     let (ledgers, project) = load.finish().await;
     for ledger in &ledgers {

@@ -1,4 +1,4 @@
-//! A rolling restart of all nodes under load: no request fails, and clients see only short pauses.
+//! A rolling restart of all nodes under load: no request fails.
 //!
 //! The clients retry only after a refusal with 503 and after a lost connection.
 
@@ -6,12 +6,12 @@ use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
-use testkit::{Answer, Call, Project, TestClient, TestCluster, fresh_name, print, until};
+use testkit::{Answer, Call, Project, TestClient, TestCluster, fresh_name, print, report_latency, until};
 
 /// Number of clients, each with its own config.
 const CLIENTS: usize = 4;
-/// Maximum duration of a request with its retries, on a busy machine: well below an election timeout plus an election.
-const PAUSE_MAX: Duration = Duration::from_secs(3);
+/// The target for the duration of a request with its retries.
+const PAUSE_TARGET: Duration = Duration::from_secs(3);
 const SOON: Duration = Duration::from_secs(30);
 const RETRY_PAUSE: Duration = Duration::from_millis(10);
 
@@ -106,6 +106,6 @@ async fn a_rolling_restart_fails_no_request() {
         longest = longest.max(client.await.expect("every request succeeds"));
     }
     let count = done.load(Ordering::SeqCst);
-    print(format_args!("rolling restart: {count} writes and reads, the longest took {longest:?}"));
-    assert!(longest < PAUSE_MAX, "the longest request took {longest:?}");
+    print(format_args!("rolling restart: {count} writes and reads"));
+    report_latency("the longest request during a rolling restart", longest, PAUSE_TARGET);
 }

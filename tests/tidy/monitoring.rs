@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
-use testkit::{print, workspace};
+use testkit::{skip_without, workspace};
 
 const RULES: &str = "deploy/prometheus/rules.yaml";
 const TESTS: &str = "deploy/prometheus/rules.test.yaml";
@@ -178,7 +178,7 @@ fn the_tests_of_the_rules_pass() {
     let run =
         |arguments: [&str; 3]| Command::new("promtool").args(arguments).current_dir(workspace()).output();
     if run(["check", "rules", RULES]).is_err() {
-        print("monitoring: NOT CHECKED, there is no promtool; scripts/test installs it");
+        skip_without("the alert rules", "promtool");
         return;
     }
     for arguments in [["check", "rules", RULES], ["test", "rules", TESTS]] {

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 use std::time::Duration;
-use testkit::until;
+use testkit::{ProcessClock, until};
 
 const SETTINGS: &str = "configs = [\"web\"]\n[[file]]\nkey = \"web\"\npath = \"web.json\"\n";
 
@@ -117,20 +117,16 @@ async fn a_running_agent_gets_the_change_that_a_black_hole_dropped() {
 
 #[tokio::test]
 async fn a_jump_of_the_clock_does_not_affect_a_running_agent() {
-    let libraries = fs::read_dir("/usr/lib").into_iter().flatten().flatten();
-    let mut libraries = libraries.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
-    let Some(library) = libraries.find(|library| library.exists()) else {
-        return testkit::print("libfaketime is missing: a jump of the agent's clock is NOT CHECKED");
-    };
+    let Some(clock) = ProcessClock::new("a jump of the agent's clock") else { return };
     let mut machine = Machine::new(SETTINGS).await;
     machine.shell.write("agent.toml", format!("max_stale_seconds = 3600\n{}", machine.text("agent.toml")));
-    let clock = format!("FAKETIME_TIMESTAMP_FILE={}", machine.shell.write("clock", "+0").display());
-    let preload = format!("LD_PRELOAD={}", library.display());
+    let variables: Vec<_> = clock.variables().iter().map(|(name, value)| format!("{name}={value}")).collect();
     machine.shell.run(&["set", "web", "0"]).ok();
-    machine.start_with(&["env", &preload, &clock, "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1"]);
+    let prefix: Vec<_> = std::iter::once("env").chain(variables.iter().map(String::as_str)).collect();
+    machine.start_with(&prefix);
     machine.has("web.json", "0\n").await;
     for (value, jump) in [("1", "+3y"), ("2", "-3y")] {
-        fs::rename(machine.shell.write("next", jump), machine.shell.path("clock")).expect("a new time");
+        clock.set(jump);
         assert_eq!(machine.config("/web").await.expect("an answer").0, 200, "after {jump}");
         machine.shell.run(&["set", "web", value]).ok();
         machine.has("web.json", &format!("{value}\n")).await;

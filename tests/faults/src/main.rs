@@ -65,7 +65,7 @@ struct Cli {
     /// The folder for the files of runs.
     #[arg(long, default_value = "target/faults")]
     out: PathBuf,
-    /// Fail if a scenario cannot run on this machine.
+    /// Fail if a scenario cannot run on this machine. `CI=true` implies this. A run in which none can run always fails.
     #[arg(long)]
     require_all: bool,
 }
@@ -171,7 +171,8 @@ async fn play(cli: &Cli, chosen: &[&Scenario]) -> anyhow::Result<ExitCode> {
     let left = rows.iter().filter(|row| row.verdict == Verdict::NotRun).count();
     print(format_args!("faults: {} run, {left} not run, {bad} bad", rows.len() - left));
     print(sums(&rows));
-    let good = bad == 0 && (left == 0 || !cli.require_all);
+    let may_skip = !cli.require_all && !testkit::skips_fail();
+    let good = bad == 0 && left < rows.len() && (left == 0 || may_skip);
     Ok(if good { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -189,6 +190,10 @@ fn sums(rows: &[Row]) -> String {
 async fn one(scenario: &Scenario, conditions: &Conditions, unusable: &BTreeMap<Tool, String>) -> Row {
     let missing = scenario.needs.iter().find_map(|tool| unusable.get(tool));
     if let Some(why) = missing {
+        // Where a skip fails, the run fails at its end, after the other scenarios.
+        if !testkit::skips_fail() {
+            testkit::skip(format_args!("the fault scenario {}", scenario.id), why);
+        }
         return Row::not_run(scenario.id, scenario.what, conditions.seed, why.clone());
     }
     let row = run::run(scenario, conditions).await;

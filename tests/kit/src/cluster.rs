@@ -2,6 +2,7 @@
 //! server`.
 
 use crate::binary::guardian;
+use crate::conditions::{self, EVENTUALLY, is_ready};
 use crate::folder::RunFolder;
 use crate::{ClusterFiles, MemberAddress, Node, NodeConfig, TestClient, agreed_leader, free_ports, wait};
 use rustix::process::Signal;
@@ -14,10 +15,6 @@ use std::process::ExitStatus;
 use std::time::Duration;
 use tokio::sync::{Mutex, MutexGuard};
 
-/// Maximum time until a node is ready, on a busy machine.
-const READY_WITHIN: Duration = Duration::from_secs(45);
-/// Maximum time until a majority agrees on a leader.
-const LEADER_WITHIN: Duration = Duration::from_secs(20);
 /// Maximum number of attempts to create a cluster. An attempt fails when another process takes one of its
 /// ports.
 const ATTEMPTS_MAX: usize = 4;
@@ -166,7 +163,7 @@ impl TestCluster {
         for at in 0..self.nodes.len() {
             let client = self.client(at);
             let what = format!("{} is ready", self.nodes[at].name());
-            let ready = wait::until(&what, READY_WITHIN, async || {
+            let ready = wait::until(&what, EVENTUALLY, async || {
                 if !self.nodes.iter().all(Node::is_up) {
                     return Some(false);
                 }
@@ -247,10 +244,27 @@ impl TestCluster {
         self.ready(at).await;
     }
 
+    /// Starts several nodes that are down, and waits until each is ready. A node is ready only with a majority, so
+    /// [`Self::restart`] cannot start the first node of one.
+    pub async fn restart_together(&self, nodes: impl IntoIterator<Item = usize>) {
+        let nodes: Vec<usize> = nodes.into_iter().collect();
+        for at in &nodes {
+            self.spawn(*at);
+        }
+        for at in nodes {
+            self.ready(at).await;
+        }
+    }
+
+    /// Waits until a node has applied `revision` or a later one.
+    pub async fn wait_applied(&self, at: usize, revision: u64) {
+        conditions::wait_applied(&self.client(at), revision).await;
+    }
+
     /// Waits until a node is ready.
     pub async fn ready(&self, at: usize) {
         let client = self.client(at);
-        wait::until(&format!("{} is ready", self.nodes[at].name()), READY_WITHIN, async || {
+        wait::until(&format!("{} is ready", self.nodes[at].name()), EVENTUALLY, async || {
             assert!(self.nodes[at].is_up(), "{} exited before it became ready", self.nodes[at].name());
             is_ready(&client).await.then_some(())
         })
@@ -259,7 +273,7 @@ impl TestCluster {
 
     /// The leader according to a majority.
     pub async fn leader(&self) -> usize {
-        wait::until("a majority has one leader", LEADER_WITHIN, async || {
+        wait::until("a majority has one leader", EVENTUALLY, async || {
             let mut views = Vec::new();
             for at in 0..self.nodes.len() {
                 views.push(self.view(at).await);
@@ -273,29 +287,17 @@ impl TestCluster {
         if !self.nodes[at].is_up() {
             return None;
         }
-        let answer = self.client(at).timeout(Duration::from_secs(2)).get("/api/v1/cluster").try_send().await;
-        answer.ok().filter(|answer| answer.status == 200).map(|answer| answer.json())
+        conditions::view(&self.client(at)).await
     }
 
     /// Waits until every node has applied `revision` and asserts that their audit chains have the same head. Returns
     /// that head.
     pub async fn agreed_audit_head(&self, revision: u64) -> String {
         let mut heads = Vec::new();
-        for (at, client) in self.clients().iter().enumerate() {
-            let what = format!("{} reaches revision {revision}", self.nodes[at].name());
-            heads.push(
-                wait::until(&what, READY_WITHIN, async || {
-                    let view = client.get("/api/v1/cluster").try_send().await.ok()?;
-                    let view = if view.status == 200 { view.json() } else { return None };
-                    let reached = view["revision"].as_u64()?;
-                    assert!(
-                        reached <= revision,
-                        "{what}: already at revision {reached}: a client still writes"
-                    );
-                    (reached == revision).then(|| view["audit_head"].as_str().expect("a head").to_owned())
-                })
-                .await,
-            );
+        for client in self.clients() {
+            let view = conditions::wait_applied(&client, revision).await;
+            assert_eq!(view["revision"], revision, "{} is ahead: a client still writes", client.url());
+            heads.push(view["audit_head"].as_str().expect("a head").to_owned());
         }
         assert!(heads.iter().all(|head| *head == heads[0]), "the replicas differ at {revision}: {heads:?}");
         heads.swap_remove(0)
@@ -308,11 +310,6 @@ impl Drop for TestCluster {
             self.nodes.iter().for_each(Node::print_log);
         }
     }
-}
-
-async fn is_ready(client: &TestClient) -> bool {
-    let asked = client.clone().timeout(Duration::from_secs(2));
-    asked.get("/readyz").try_send().await.is_ok_and(|answer| answer.status == 200)
 }
 
 fn files(home: &Path) -> ClusterFiles<'_> {

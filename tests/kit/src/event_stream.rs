@@ -78,8 +78,10 @@ impl EventStream {
 
     /// Waits for the clean end of the stream; panics on a change before it.
     pub async fn ended(&mut self) {
+        let since = std::time::Instant::now();
         while let Some(event) = self.try_next().await.unwrap_or_else(|error| panic!("{}", error.message)) {
             assert_eq!(event.event, "bookmark", "only heartbeats before the end: {}", event.text);
+            assert!(since.elapsed() < crate::EVENTUALLY, "the stream does not end");
         }
     }
 }

@@ -1,15 +1,11 @@
 //! A real identity provider: the npm package `oidc-provider`, with one client and one user.
 
-use crate::{print, workspace};
+use crate::{skip_without, workspace};
 use reqwest::Url;
 use std::collections::BTreeMap;
 use std::io::{BufRead as _, BufReader};
-use std::path::PathBuf;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
-
-/// The tested version.
-const PACKAGE: &str = "oidc-provider@9.13.3";
 
 /// A running provider. It ends on drop.
 #[derive(Debug)]
@@ -22,14 +18,14 @@ pub struct RealProvider {
 }
 
 impl RealProvider {
-    /// Starts a provider that redirects users to `redirect`. Without `node` and `npm`, prints a message and returns
-    /// `None`, or panics if `GUARDIAN_REQUIRE_OIDC_PROVIDER` is set.
+    /// Starts a provider that redirects users to `redirect`. Without the package, reports a skip and returns
+    /// `None`.
     pub fn start(redirect: &str) -> Option<Self> {
-        let Some(folder) = installed() else {
-            assert!(std::env::var_os("GUARDIAN_REQUIRE_OIDC_PROVIDER").is_none(), "node and npm are needed");
-            print("no node, no npm or no network: the test with a real provider is skipped");
+        let folder = workspace().join("target/oidc-provider");
+        if !folder.join("node_modules/oidc-provider").exists() {
+            skip_without("the sign-in with a real identity provider", "the npm package oidc-provider");
             return None;
-        };
+        }
         let mut node = Command::new("node");
         node.arg(workspace().join("tests/kit/src/provider.mjs")).arg(folder).arg(redirect);
         let mut process = node.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("node runs");
@@ -95,26 +91,4 @@ impl Drop for RealProvider {
         drop(self.process.kill());
         drop(self.process.wait());
     }
-}
-
-/// The folder with the package; `None` if it cannot be installed.
-fn installed() -> Option<PathBuf> {
-    let target = workspace().join("target/tmp/oidc-provider");
-    let there = target.join("node_modules/oidc-provider/package.json");
-    let works = |program| Command::new(program).arg("--version").output().is_ok_and(|o| o.status.success());
-    if !works("node") || (!there.exists() && !works("npm")) {
-        return None;
-    }
-    if !there.exists() {
-        std::fs::create_dir_all(&target).expect("a folder");
-        std::fs::write(target.join("package.json"), r#"{"private":true}"#).expect("a file");
-        let mut npm = Command::new("npm");
-        npm.args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--silent", PACKAGE]);
-        let output = npm.current_dir(&target).output().expect("npm runs");
-        if !output.status.success() {
-            print(format!("npm could not install {PACKAGE}: {}", String::from_utf8_lossy(&output.stderr)));
-            return None;
-        }
-    }
-    Some(target)
 }

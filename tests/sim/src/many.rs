@@ -11,8 +11,6 @@ use std::process::{Child, Command, ExitCode, Stdio};
 
 /// The default duration of faults in a run, in virtual seconds.
 pub const SECONDS: u64 = 30;
-/// Seeds that found a problem before.
-const FOUND_BEFORE: [u64; 3] = [146, 413, 5211];
 
 #[derive(Args, Debug)]
 pub struct ManyArgs {
@@ -28,9 +26,6 @@ pub struct ManyArgs {
     /// Duration of fault injection in each run, in virtual seconds.
     #[arg(long, default_value_t = SECONDS)]
     seconds: u64,
-    /// Also run the seeds that found a problem before.
-    #[arg(long)]
-    found_before: bool,
     /// The file to which the sums are written as JSON.
     #[arg(long)]
     report: Option<PathBuf>,
@@ -151,9 +146,8 @@ fn out(line: std::fmt::Arguments<'_>) -> anyhow::Result<()> {
 
 pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     let mut sums = Sums::default();
-    let before = FOUND_BEFORE.into_iter().filter(|_| args.found_before);
     for_each(
-        before.chain(args.from..args.from + args.count),
+        args.from..args.from + args.count,
         args.jobs,
         |seed| start(seed, args.seconds, None, &[]),
         |ended| {

@@ -223,7 +223,6 @@ impl PoolState {
 mod tests {
     use super::*;
     use std::sync::mpsc;
-    use tokio::time::Instant;
 
     fn project(name: &str) -> ProjectName {
         ProjectName::parse(name).expect("a name")
@@ -253,11 +252,9 @@ mod tests {
                 let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });
                 held.push((keep, task));
             }
-            let start = Instant::now();
             for _ in 0..100 {
                 assert_eq!(pool.run(&project("b"), |_| 7).await.expect("a thread is free"), 7);
             }
-            assert!(start.elapsed() < Duration::from_secs(5), "took {:?}", start.elapsed());
         });
     }
 
@@ -295,16 +292,20 @@ mod tests {
         runtime().block_on(async {
             let pool = Arc::new(Pool::new());
             let (ended, end) = mpsc::sync_channel(1);
+            let (start, started) = tokio::sync::oneshot::channel();
             let work = move |cancelled: &AtomicBool| {
+                start.send(()).expect("the test waits");
                 while !cancelled.load(Ordering::Relaxed) {
                     std::thread::yield_now();
                 }
                 ended.send(()).expect("the test waits");
             };
             let name = project("a");
-            let waiting = tokio::time::timeout(Duration::from_millis(50), pool.run(&name, work));
-            assert!(waiting.await.is_err());
-            assert!(end.recv_timeout(Duration::from_secs(5)).is_ok());
+            tokio::select! {
+                ended = pool.run(&name, work) => panic!("the job ended by itself: {ended:?}"),
+                began = started => began.expect("the job begins"),
+            }
+            assert!(end.recv_timeout(Duration::from_mins(1)).is_ok());
         });
     }
 

@@ -5,6 +5,12 @@ use axum::extract::ConnectInfo;
 use axum::routing::get;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
+use tokio::sync::{Semaphore, mpsc};
+use tokio::time::{Instant, timeout};
+
+/// The deadline of every wait. It only ends a test that would hang.
+const DEADLINE: Duration = Duration::from_secs(30);
+const WRITE_TIMEOUT: Duration = Duration::from_millis(300);
 
 pub(super) fn rules() -> ConnectionRules {
     ConnectionRules {
@@ -17,17 +23,35 @@ pub(super) fn rules() -> ConnectionRules {
     }
 }
 
-async fn server() -> HttpServer {
-    let slow = get(async || {
-        tokio::time::sleep(Duration::from_millis(300)).await;
-        "slow"
-    });
-    let router = Router::new().route("/slow", slow).route("/never", get(std::future::pending::<()>));
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    HttpServer::start(listener, router, None, rules(), AccessLog::new(0, String::new())).expect("a server")
+/// Holds the requests to `/held` in their handler.
+struct Gate {
+    /// A permit for each request that has reached the handler.
+    arrived: Semaphore,
+    opened: CancellationToken,
 }
 
-/// Sends a request; returns the connection once the server has received the request.
+impl Gate {
+    fn router() -> (Router, Arc<Self>) {
+        let gate = Arc::new(Self { arrived: Semaphore::new(0), opened: CancellationToken::new() });
+        let own = gate.clone();
+        let held = get(async move || {
+            own.arrived.add_permits(1);
+            own.opened.cancelled().await;
+            "held"
+        });
+        (Router::new().route("/held", held), gate)
+    }
+
+    /// Sends a request; returns its connection once the handler holds the request.
+    async fn hold(&self, server: &HttpServer) -> TcpStream {
+        let client = asked(server, "GET /held HTTP/1.1\r\nHost: h\r\n\r\n").await;
+        let arrived = timeout(DEADLINE, self.arrived.acquire()).await.expect("the request arrives");
+        arrived.expect("the semaphore is open").forget();
+        client
+    }
+}
+
+/// Opens a connection and sends this text.
 async fn asked(server: &HttpServer, head: &str) -> TcpStream {
     let mut client = TcpStream::connect(server.addr()).await.expect("a connection");
     client.write_all(head.as_bytes()).await.expect("sent");
@@ -43,23 +67,27 @@ async fn answer(mut client: TcpStream) -> String {
 
 #[tokio::test]
 async fn requests_from_before_the_stop_are_completed() {
-    let server = server().await;
-    let client = asked(&server, "GET /slow HTTP/1.1\r\nHost: h\r\n\r\n").await;
-    tokio::time::sleep(Duration::from_millis(100)).await;
+    let (router, gate) = Gate::router();
+    let server = serving(router, rules()).await;
+    let client = gate.hold(&server).await;
     let addr = server.addr();
-    server.stop(Duration::from_secs(10)).await;
-    assert!(answer(client).await.ends_with("slow"));
-    assert!(TcpStream::connect(addr).await.is_err(), "the port is closed");
+    let stopping = tokio::spawn(server.stop(Duration::from_hours(1)));
+    let closed = async { while TcpStream::connect(addr).await.is_ok() {} };
+    timeout(DEADLINE, closed).await.expect("the port is closed");
+    assert!(!stopping.is_finished(), "the stop waits for the request");
+    gate.opened.cancel();
+    assert!(answer(client).await.ends_with("held"));
+    timeout(DEADLINE, stopping).await.expect("it stops").expect("no panic");
 }
 
 #[tokio::test]
 async fn a_stop_ends_after_the_drain_timeout() {
-    let server = server().await;
-    let never = asked(&server, "GET /never HTTP/1.1\r\nHost: h\r\n\r\n").await;
+    let (router, gate) = Gate::router();
+    let server = serving(router, rules()).await;
+    // Connections are accepted in order, so the server has this one when it holds the next.
     let silent = asked(&server, "").await;
-    tokio::time::sleep(Duration::from_millis(100)).await;
-    let stopping = server.stop(Duration::from_millis(100));
-    tokio::time::timeout(Duration::from_secs(5), stopping).await.expect("it stops");
+    let never = gate.hold(&server).await;
+    timeout(DEADLINE, server.stop(Duration::from_millis(100))).await.expect("it stops");
     assert_eq!(answer(never).await + &answer(silent).await, "");
 }
 
@@ -77,8 +105,8 @@ async fn the_router_receives_the_client_address() {
 
 #[tokio::test]
 async fn a_too_long_request_head_is_refused() {
-    let server = server().await;
-    let head = format!("GET /slow HTTP/1.1\r\nHost: h\r\nX-Long: {}", "x".repeat(HEAD_BYTES_MAX as usize));
+    let server = serving(Router::new(), rules()).await;
+    let head = format!("GET / HTTP/1.1\r\nHost: h\r\nX-Long: {}", "x".repeat(HEAD_BYTES_MAX as usize));
     let client = asked(&server, &head).await;
     let text = answer(client).await;
     assert!(text.starts_with("HTTP/1.1 431"), "{text}");
@@ -87,7 +115,7 @@ async fn a_too_long_request_head_is_refused() {
 /// Whether the server closes the connection within this time.
 async fn ended(client: &mut TcpStream, within: Duration) -> bool {
     let ended = async { while client.read_u8().await.is_ok() {} };
-    tokio::time::timeout(within, ended).await.is_ok()
+    timeout(within, ended).await.is_ok()
 }
 
 async fn serving(router: Router, rules: ConnectionRules) -> HttpServer {
@@ -115,22 +143,28 @@ async fn get_h2(
     client.send_request(request.expect("a request")).await
 }
 
+/// A connection whose first request has a response. On a slow machine, the short limits of a test can close a
+/// connection before its first request, so this tries several connections.
+async fn h2_after_request(server: &HttpServer, path: &str) -> (H2Client, tokio::task::JoinHandle<()>) {
+    for _ in 0..10 {
+        let (mut client, task) = h2(server, 65_535).await;
+        if let Ok(answer) = get_h2(&mut client, path).await {
+            assert_eq!(answer.status(), 200);
+            return (client, task);
+        }
+    }
+    panic!("no response to {path} on any connection");
+}
+
 #[tokio::test]
 async fn an_idle_http2_connection_is_closed() {
     let router = Router::new().route("/", get(async || "here"));
     let server =
         serving(router, ConnectionRules { idle_timeout: Duration::from_millis(200), ..rules() }).await;
-    let (mut client, task) = h2(&server, 65_535).await;
-    assert_eq!(get_h2(&mut client, "/").await.expect("a response").status(), 200);
-    tokio::time::timeout(Duration::from_secs(5), task)
-        .await
-        .expect("the connection is closed")
-        .expect("no panic");
+    let (_client, task) = h2_after_request(&server, "/").await;
+    timeout(DEADLINE, task).await.expect("the connection is closed").expect("no panic");
     let (_silent, task) = h2(&server, 65_535).await;
-    tokio::time::timeout(Duration::from_secs(5), task)
-        .await
-        .expect("a silent connection is closed")
-        .expect("no panic");
+    timeout(DEADLINE, task).await.expect("a silent connection is closed").expect("no panic");
 }
 
 #[tokio::test]
@@ -141,21 +175,16 @@ async fn an_old_connection_completes_its_requests_and_accepts_no_more() {
     });
     let router = Router::new().route("/slow", slow);
     let server = serving(router, ConnectionRules { age_max: Duration::from_millis(300), ..rules() }).await;
-    let (mut client, task) = h2(&server, 65_535).await;
-    let answer = get_h2(&mut client, "/slow").await.expect("a request from before the stop");
-    assert_eq!(answer.status(), 200);
+    let (mut client, task) = h2_after_request(&server, "/slow").await;
     assert!(get_h2(&mut client, "/slow").await.is_err(), "the connection accepts no more requests");
-    drop(answer);
-    tokio::time::timeout(Duration::from_secs(5), task)
-        .await
-        .expect("the connection is closed")
-        .expect("no panic");
+    timeout(DEADLINE, task).await.expect("the connection is closed").expect("no panic");
 }
 
 #[tokio::test]
 async fn idle_connections_are_evicted_and_probe_slots_stay_free() {
-    let router = Router::new()
-        .route(
+    let (router, gate) = Gate::router();
+    let router =
+        router.route(
             "/",
             get(async |request: axum::extract::Request| {
                 if request.extensions().get::<adapter_http::ProbesOnly>().is_some() {
@@ -164,8 +193,7 @@ async fn idle_connections_are_evicted_and_probe_slots_stay_free() {
                     "all"
                 }
             }),
-        )
-        .route("/never", get(std::future::pending::<()>));
+        );
     let server = serving(router, ConnectionRules { per_address_max: Some(4), ..rules() }).await;
     let mut idle = Vec::new();
     for _ in 0..20 {
@@ -173,85 +201,67 @@ async fn idle_connections_are_evicted_and_probe_slots_stay_free() {
     }
     let text = answer(asked(&server, "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n").await).await;
     assert!(text.ends_with("all"), "{text}");
-    assert!(ended(&mut idle[0], Duration::from_secs(2)).await, "the oldest connection was evicted");
+    assert!(ended(&mut idle[0], DEADLINE).await, "the oldest connection was evicted");
     let mut busy = Vec::new();
     for _ in 0..4 {
-        busy.push(asked(&server, "GET /never HTTP/1.1\r\nHost: h\r\n\r\n").await);
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        busy.push(gate.hold(&server).await);
     }
     let text = answer(asked(&server, "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n").await).await;
     assert!(text.ends_with("probes"), "{text}");
 }
 
-#[derive(Clone)]
-struct ResponseCounter(Arc<std::sync::atomic::AtomicUsize>);
-
-/// A router whose response has this many bytes, and a counter of unfinished responses.
-fn large(bytes: usize) -> (Router, Arc<std::sync::atomic::AtomicUsize>) {
-    use std::sync::atomic::Ordering;
-    struct Guard(ResponseCounter, Vec<u8>);
+/// A router whose response has this many bytes. For each response, the receiver gets how long the server kept it.
+fn large(bytes: usize) -> (Router, mpsc::Receiver<Duration>) {
+    struct Guard(mpsc::Sender<Duration>, Instant, Vec<u8>);
     impl AsRef<[u8]> for Guard {
         fn as_ref(&self) -> &[u8] {
-            &self.1
+            &self.2
         }
     }
     impl Drop for Guard {
         fn drop(&mut self) {
-            self.0.0.fetch_sub(1, Ordering::SeqCst);
+            // The test may have ended.
+            let _ = self.0.try_send(self.1.elapsed());
         }
     }
-    let counted = ResponseCounter(Arc::default());
-    let held = counted.0.clone();
-    let router = Router::new().route(
-        "/large",
-        get(async move || {
-            counted.0.fetch_add(1, Ordering::SeqCst);
-            axum::body::Bytes::from_owner(Guard(counted.clone(), vec![b'x'; bytes]))
-        }),
-    );
-    (router, held)
+    let (sender, kept) = mpsc::channel(100);
+    let large = async move || axum::body::Bytes::from_owner(Guard(sender, Instant::now(), vec![b'x'; bytes]));
+    (Router::new().route("/large", get(large)), kept)
 }
 
-async fn released(held: &std::sync::atomic::AtomicUsize) {
-    let none = async {
-        while held.load(std::sync::atomic::Ordering::SeqCst) > 0 {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(10), none).await.expect("unread responses are aborted");
+/// Waits until the server drops a response; returns how long it kept the response.
+async fn released(kept: &mut mpsc::Receiver<Duration>) -> Duration {
+    timeout(DEADLINE, kept.recv()).await.expect("the response is dropped").expect("the server runs")
 }
 
 #[tokio::test]
 async fn only_unread_streams_are_reset() {
-    let (router, held) = large(1_000_000);
+    let (router, mut kept) = large(1_000_000);
     let router = router.route("/", get(async || "here"));
-    let server =
-        serving(router, ConnectionRules { write_timeout: Duration::from_millis(300), ..rules() }).await;
+    let server = serving(router, ConnectionRules { write_timeout: WRITE_TIMEOUT, ..rules() }).await;
     let (mut client, _task) = h2(&server, 0).await;
     let mut unread = Vec::new();
     for _ in 0..20 {
         unread.push(get_h2(&mut client, "/large").await.expect("its head"));
     }
-    assert_eq!(held.load(std::sync::atomic::Ordering::SeqCst), 20);
-    released(&held).await;
+    for _ in &unread {
+        assert!(released(&mut kept).await >= WRITE_TIMEOUT);
+    }
     assert_eq!(get_h2(&mut client, "/").await.expect("the connection stays open").status(), 200);
 }
 
 #[tokio::test]
 async fn an_unread_connection_is_closed() {
-    let (router, held) = large(20_000_000);
-    let server =
-        serving(router, ConnectionRules { write_timeout: Duration::from_millis(300), ..rules() }).await;
+    let (router, mut kept) = large(20_000_000);
+    let server = serving(router, ConnectionRules { write_timeout: WRITE_TIMEOUT, ..rules() }).await;
     let client = asked(&server, "GET /large HTTP/1.1\r\nHost: h\r\n\r\n").await;
-    tokio::time::sleep(Duration::from_millis(100)).await;
-    assert_eq!(held.load(std::sync::atomic::Ordering::SeqCst), 1);
-    released(&held).await;
+    assert!(released(&mut kept).await >= WRITE_TIMEOUT);
     drop(client);
 }
 
 #[tokio::test]
 async fn a_slow_reader_receives_the_whole_response() {
-    let (router, held) = large(300_000);
+    let (router, mut kept) = large(300_000);
     let server = serving(router, ConnectionRules { write_timeout: Duration::from_secs(1), ..rules() }).await;
     let (mut client, _task) = h2(&server, 65_535).await;
     let mut body = get_h2(&mut client, "/large").await.expect("its head").into_body();
@@ -263,5 +273,5 @@ async fn a_slow_reader_receives_the_whole_response() {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert_eq!(bytes, 300_000);
-    released(&held).await;
+    released(&mut kept).await;
 }

@@ -11,8 +11,8 @@ use testkit::try_until;
 
 /// The exit code after a fatal error.
 const EXIT_FATAL: i32 = 70;
-/// Maximum time until a node exits after its disk failed: about a second, plus the overhead of strace.
-const ENDED_WITHIN: Duration = Duration::from_secs(3);
+/// The target for the exit of a node after its disk failed: about a second, plus the overhead of strace.
+const EXIT_TARGET: Duration = Duration::from_secs(3);
 const WRITTEN_WITHIN: Duration = Duration::from_secs(10);
 const SLOW: Duration = Duration::from_millis(200);
 /// Maximum time until a node notices that its disk is full.
@@ -43,7 +43,7 @@ pub async fn failing(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
         let node = stage.cluster.node(at);
         let attached = Instant::now();
         let failing = Trace::attach(Fault::Error, node.pid()?).await?;
-        let status = node.exited(ENDED_WITHIN).await.context("with a failing disk")?;
+        let status = node.exited(testkit::EVENTUALLY).await.context("with a failing disk")?;
         drop(failing);
         longest = longest.max(attached.elapsed());
         stage.injected += 1;
@@ -59,6 +59,7 @@ pub async fn failing(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
             break;
         }
     }
+    testkit::report_latency("a node exits after its disk failed", longest, EXIT_TARGET);
     stage.note(format!("exited at most {:.2} s after strace was started", longest.as_secs_f64()));
     Ok(())
 }

@@ -111,10 +111,7 @@ fn growing_commands_are_refused_only_below_the_limit() {
 fn the_reserve_is_released_when_needed_and_created_again() {
     let world = World::new();
     world.free(500 * MIB);
-    if !world.has_reserve() {
-        // This file system cannot allocate space.
-        return;
-    }
+    assert!(world.has_reserve(), "no reserve; TMPDIR must be on a file system that can allocate space");
     world.free(70 * MIB);
     assert!(world.has_reserve());
     // Another program used all space except the reserve of 16 MiB.

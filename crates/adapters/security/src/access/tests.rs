@@ -5,9 +5,6 @@ use crate::secrets::test_support::secrets;
 use crate::secrets::{SecretSources, Secrets, create_secrets};
 use domain::{BuiltInRole, Epoch, Grant, ProjectName, Revision, RoleName, SessionId, UserId, UserRights};
 use secrecy::ExposeSecret as _;
-use std::hint::black_box;
-use std::time::Duration;
-use tokio::time::Instant;
 
 pub(super) const NOW: Timestamp = Timestamp(1_800_000_000_000);
 
@@ -146,25 +143,11 @@ fn api_keys_are_not_taken_for_tokens() {
     }
 }
 
-/// A cached token costs one digest and one look-up; `--nocapture` prints the durations.
 #[test]
-fn a_cached_token_is_verified_faster() {
-    const ROUNDS: u32 = 2000;
+fn the_signature_of_a_token_is_verified_once() {
     let jwt = Jwt::new(secrets().signing, rules());
     let token = jwt.sign(&claims(8)).expect("short enough");
-    let time = |once: &dyn Fn()| -> Duration {
-        let begun = Instant::now();
-        (0..ROUNDS).for_each(|_| once());
-        begun.elapsed() / ROUNDS
-    };
-    let unknown = time(&|| drop(black_box(jwt.read(token.expose_secret()).expect("valid"))));
-    let known = time(&|| drop(black_box(jwt.verify(token.expose_secret(), NOW).expect("valid"))));
-    let ratio = unknown.as_secs_f64() / known.as_secs_f64();
-    eprintln_figures(unknown, known, ratio);
-    assert!(known * 4 < unknown, "{known:?} cached, {unknown:?} not cached");
-}
-
-#[expect(clippy::print_stderr, reason = "the test prints figures")]
-fn eprintln_figures(unknown: Duration, known: Duration, ratio: f64) {
-    eprintln!("access token: {unknown:?} to verify, {known:?} if cached, {ratio:.0} times faster");
+    let first = jwt.verify(token.expose_secret(), NOW).expect("valid");
+    let second = jwt.verify(token.expose_secret(), NOW).expect("valid");
+    assert!(Arc::ptr_eq(&first, &second), "the token was read again");
 }

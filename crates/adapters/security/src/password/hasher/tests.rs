@@ -98,6 +98,7 @@ async fn an_unknown_user_takes_as_many_rounds_as_a_known_one() {
 
 /// Measures wall time, which other load disturbs. The test passes if any one attempt shows equal times.
 #[tokio::test]
+#[ignore = "measures time; scripts/prove runs it"]
 async fn an_unknown_user_takes_as_long_as_a_known_one() {
     let hasher = hasher(11, &["a"]);
     let kept = hasher.hash(&"correct horse".into()).await.expect("a free permit");
@@ -117,26 +118,29 @@ async fn an_unknown_user_takes_as_long_as_a_known_one() {
     panic!("an unknown user took {ratios:?} of the time of a known one");
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test]
 async fn excess_requests_are_refused_at_once() {
-    let hasher = BcryptHasher::new(12, peppers(&["a"]), 1);
+    let hasher = BcryptHasher::new(10, peppers(&["a"]), 1);
+    // No hash can end, and make room for another, before all requests have arrived.
+    let held = hasher.running.acquire().await.expect("a free permit");
     let storm: Vec<_> = (0..100)
         .map(|_| {
             let hasher = hasher.clone();
             tokio::spawn(async move { hasher.check(&"x".into(), None).await })
         })
         .collect();
-    let begun = Instant::now();
-    while hasher.room.available_permits() > 0 || hasher.running.available_permits() > 0 {
-        assert!(begun.elapsed() < Duration::from_secs(20), "{:?}", hasher.load());
+    let deadline = Instant::now() + Duration::from_mins(1);
+    while storm.iter().filter(|one| one.is_finished()).count() < storm.len() - 1 - WAITING_MAX {
+        assert!(Instant::now() < deadline, "{:?}", hasher.load());
         tokio::task::yield_now().await;
     }
     assert_eq!(hasher.load(), HashingLoad { running: 1, waiting: WAITING_MAX });
+    drop(held);
     let mut answered = 0;
     for one in storm {
         answered += usize::from(one.await.expect("no panic").is_ok());
     }
-    assert_eq!(answered, 1 + WAITING_MAX, "in {:?}", begun.elapsed());
+    assert_eq!(answered, 1 + WAITING_MAX);
     assert!(hasher.check(&"x".into(), None).await.is_ok(), "there is room again");
     assert_eq!(hasher.load(), HashingLoad { running: 0, waiting: 0 });
 }
@@ -145,16 +149,21 @@ async fn excess_requests_are_refused_at_once() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_disconnected_client_frees_no_permit_early() {
     let hasher = BcryptHasher::new(12, peppers(&["a"]), 1);
+    let ((release, released), (start, started)) =
+        (std::sync::mpsc::sync_channel(1), tokio::sync::oneshot::channel());
     let begun = {
         let hasher = hasher.clone();
-        tokio::spawn(async move { hasher.hash(&"x".into()).await })
+        let work = move || {
+            start.send(()).expect("the test waits");
+            released.recv().expect("the test ends the work");
+        };
+        tokio::spawn(async move { hasher.run(work).await })
     };
-    while hasher.running.available_permits() > 0 {
-        tokio::task::yield_now().await;
-    }
+    started.await.expect("the work begins");
     begun.abort();
     assert!(begun.await.expect_err("aborted").is_cancelled());
     assert_eq!(hasher.running.available_permits(), 0);
+    release.send(()).expect("the work still runs");
     let deadline = Instant::now() + Duration::from_secs(20);
     while hasher.running.available_permits() == 0 {
         assert!(Instant::now() < deadline, "the permit is released when the work is done");
