@@ -4,7 +4,7 @@ use crate::forwarded_for::ForwardedForWarning;
 use adapter_http::{FinishedRequest, HttpObserver, LogControl};
 use adapter_raft::observe::{AppendSize, Observer, TracedStep};
 use adapter_telemetry::{
-    Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_log_filter, traceparent,
+    Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_regular_log_filter, traceparent,
 };
 use std::sync::Arc;
 use tracing::Span;
@@ -107,7 +107,7 @@ impl LogControl for ProcessLog {
     }
 
     fn set(&self, filter: &str) -> Result<(), String> {
-        set_log_filter(filter).map_err(|error| error.to_string())?;
+        set_regular_log_filter(filter).map_err(|error| error.to_string())?;
         tracing::info!(filter, "log filter changed through the API");
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use crate::cli::ServerArgs;
 use crate::lifecycle::{StopSignals, exit_on_fatal, run_until_signal};
-use crate::{composition, parent_process, settings};
+use crate::{composition, parent_process, settings, terminal};
 use adapter_telemetry::init_tracing;
 use anyhow::Context as _;
 use rustix::process::{Resource, Rlimit};
@@ -13,6 +13,9 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     let mut settings = settings::load(&file, &overrides).with_context(|| file.display().to_string())?;
     if let Some(identity) = settings.identity.as_mut().filter(|_| args.no_migrate) {
         identity.migrate = false;
+    }
+    if let Some(warning) = settings.hidden_warning() {
+        terminal::print_error(format_args!("{}: warning: {warning}", file.display()));
     }
     if let Some(pid) = args.die_with_parent {
         parent_process::terminate_with(pid)?;

@@ -36,6 +36,22 @@ fn an_unknown_setting_is_named_and_exits_with_64() {
 }
 
 #[test]
+fn a_log_filter_with_a_bare_module_is_only_a_warning() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let out = folder.path().join("cluster");
+    let member = "a=127.0.0.1:9080=http://127.0.0.1:8080";
+    let made = guardian(&["init", "--out", out.to_str().expect("a path in UTF-8"), "--member", member]);
+    assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+    let file = out.join("a/guardian.toml");
+    let file = file.to_str().expect("a path in UTF-8");
+    for filter in ["log.filter=info,openraft", "log.filter="] {
+        let checked = guardian(&["check-config", "--config", file, "--set", filter]);
+        let text = String::from_utf8_lossy(&checked.stderr);
+        assert!(checked.status.success() && text.contains("log.filter: has a deprecated form"), "{text}");
+    }
+}
+
+#[test]
 fn a_damaged_backup_is_refused() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("prod.backup");

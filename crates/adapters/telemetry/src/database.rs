@@ -22,6 +22,8 @@ pub(crate) struct DatabaseMetrics {
     in_use: IntGaugeVec,
     idle: IntGaugeVec,
     max: IntGaugeVec,
+    /// The deprecated form of `in_use` and `idle`.
+    by_state: IntGaugeVec,
     queries: HistogramVec,
 }
 
@@ -39,6 +41,12 @@ impl DatabaseMetrics {
                 "guardian_db_connections_max",
                 "Maximum number of connections from this node to the identity database.",
             )?,
+            by_state: gauges(
+                registry,
+                "guardian_identity_connections",
+                "Deprecated: use `guardian_db_connections_in_use` and `guardian_db_connections_idle`.",
+                &[("state", &["busy", "idle"])],
+            )?,
             queries: histograms(
                 registry,
                 "guardian_db_query_duration_seconds",
@@ -50,11 +58,14 @@ impl DatabaseMetrics {
     }
 
     pub(crate) fn report(&self, gauges: DatabaseGauges) {
+        let in_use = gauges.open.saturating_sub(gauges.idle);
         let report = |gauge: &IntGaugeVec, value| set(&gauge.with_label_values::<&str>(&[]), value);
         report(&self.open, gauges.open);
-        report(&self.in_use, gauges.open.saturating_sub(gauges.idle));
+        report(&self.in_use, in_use);
         report(&self.idle, gauges.idle);
         report(&self.max, gauges.max);
+        set(&self.by_state.with_label_values(&["busy"]), in_use);
+        set(&self.by_state.with_label_values(&["idle"]), gauges.idle);
     }
 
     pub(crate) fn queried(&self, operation: &'static str, seconds: f64) {

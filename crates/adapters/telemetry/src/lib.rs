@@ -35,5 +35,6 @@ pub use traces::{
     SPANS, Traces, exports_traces, forwarded_span, proposal_step, request_answered, request_span, traceparent,
 };
 pub use tracing_lines::{
-    LogFormat, TracingError, UnknownLogFormat, check_log_filter, init_tracing, log_filter, set_log_filter,
+    LogFormat, TracingError, UnknownLogFormat, check_log_filter, init_tracing, log_filter,
+    log_filter_irregularity, set_log_filter, set_regular_log_filter,
 };

@@ -101,33 +101,42 @@ pub fn set_log_filter(filter: &str) -> Result<(), TracingError> {
     Ok(())
 }
 
-/// Checks a filter: a level, and optional levels of modules.
+/// Checks that a filter can be used. A bare word that is not a level counts as a module, with all its events.
 pub fn check_log_filter(filter: &str) -> Result<(), TracingError> {
     parse(filter).map(drop)
 }
 
-/// Maximum length of a filter, in bytes.
+/// Maximum length of a regular filter, in bytes.
 const FILTER_BYTES_MAX: usize = 1024;
 
-fn parse(filter: &str) -> Result<EnvFilter, TracingError> {
-    let refused = |fault: String| TracingError::Filter { filter: filter.chars().take(80).collect(), fault };
+/// Why a filter is not a list of levels and `module=level`; `None` if it is one. Other forms are deprecated, because a
+/// misspelt level is read as a module and turns the log off.
+pub fn log_filter_irregularity(filter: &str) -> Option<String> {
     if filter.len() > FILTER_BYTES_MAX {
-        return Err(refused(format!("it has more than {FILTER_BYTES_MAX} bytes")));
+        return Some(format!("it has more than {FILTER_BYTES_MAX} bytes"));
     }
-    for directive in filter.split(',').map(str::trim) {
-        // Directives with spans and fields are checked by the parser below.
-        let (module, level) = match directive.rsplit_once('=') {
-            Some((module, level)) => (module, level),
-            None => ("any", directive),
-        };
-        if !directive.contains('[')
-            && (module.is_empty() || level.is_empty() || level.parse::<LevelFilter>().is_err())
-        {
-            let rule = "a level (off, error, warn, info, debug, trace) nor module=level";
-            return Err(refused(format!("{directive:?} is neither {rule}")));
-        }
-    }
-    EnvFilter::try_new(filter).map_err(|error| refused(error.to_string()))
+    // Directives with spans and fields are checked by `parse`.
+    let irregular = filter.split(',').map(str::trim).filter(|one| !one.contains('[')).find(|directive| {
+        let (module, level) = directive.rsplit_once('=').unwrap_or(("any", directive));
+        module.is_empty() || level.is_empty() || level.parse::<LevelFilter>().is_err()
+    })?;
+    Some(format!("{irregular:?} is neither a level (off, error, warn, info, debug, trace) nor module=level"))
+}
+
+/// Replaces the filter, unless it has a deprecated form.
+pub fn set_regular_log_filter(filter: &str) -> Result<(), TracingError> {
+    log_filter_irregularity(filter)
+        .map_or_else(|| set_log_filter(filter), |fault| Err(refused(filter, fault)))
+}
+
+fn parse(filter: &str) -> Result<EnvFilter, TracingError> {
+    EnvFilter::try_new(filter).map_err(|error| {
+        refused(filter, log_filter_irregularity(filter).unwrap_or_else(|| error.to_string()))
+    })
+}
+
+fn refused(filter: &str, fault: String) -> TracingError {
+    TracingError::Filter { filter: filter.chars().take(80).collect(), fault }
 }
 
 fn layer<S, W, F>(format: LogFormat, filter: F, writer: W) -> impl Layer<S>
@@ -200,11 +209,16 @@ mod tests {
             refused.starts_with("the log filter \"info,=,=\" is not valid: \"=\" is neither"),
             "{refused}"
         );
-        for bad in ["inof", "", "info,", "guardian=loud", "=debug", "debug=", "info;warn"] {
+        for bad in ["guardian=loud", "=debug"] {
             assert!(check_log_filter(bad).is_err(), "{bad:?}");
         }
+        for deprecated in ["inof", "", "info,", "info,openraft", "debug="] {
+            assert!(check_log_filter(deprecated).is_ok(), "{deprecated:?}");
+            let refused = set_regular_log_filter(deprecated);
+            assert!(matches!(refused, Err(TracingError::Filter { .. })), "{deprecated:?}");
+        }
         for good in ["info", "WARN", "off", "info,openraft=error", "a::b=trace, warn", "[span]=debug"] {
-            assert!(check_log_filter(good).is_ok(), "{good:?}");
+            assert!(check_log_filter(good).is_ok() && log_filter_irregularity(good).is_none(), "{good:?}");
         }
         assert_eq!("text".parse(), Ok(LogFormat::Text));
         assert!("yaml".parse::<LogFormat>().is_err());

@@ -269,7 +269,7 @@ fn errors_of_every_kind_are_reported_together_without_internal_names() {
         ("GUARDIAN__HTTP__REQUEST_TIMEOUT_MS", "5"),
         ("GUARDIAN__HTTP__LISTEN", "localhost"),
         ("GUARDIAN__CLUSTER__JOIN", "perhaps"),
-        ("GUARDIAN__LOG__FILTER", "inof"),
+        ("GUARDIAN__LOG__FILTER", "access=loud"),
         ("GUARDIAN__HTTP__CORS_ORIGINS", "https://a.example"),
     ];
     let error = load_with(&case.file, Some(environment(&pairs)), &[]).expect_err("invalid settings");
@@ -280,7 +280,7 @@ fn errors_of_every_kind_are_reported_together_without_internal_names() {
         "shutdown.nonsense: unknown setting",
         "http.watchers_max: must be an integer",
         "http.listen: must be an IP address and a port",
-        "log.filter: the log filter \"inof\" is not valid",
+        "log.filter: the log filter \"access=loud\" is not valid",
         "http.cors_origins: must be a list",
         "cluster.join: must be true or false",
     ] {

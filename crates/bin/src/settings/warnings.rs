@@ -2,6 +2,7 @@
 
 use super::{Fault, ServerSettings};
 use crate::forwarded_for;
+use adapter_telemetry::log_filter_irregularity;
 
 impl ServerSettings {
     /// The warnings that `check-config` and a starting node print.
@@ -28,6 +29,18 @@ impl ServerSettings {
         if let Some(weak) = self.identity.as_ref().and_then(|identity| identity.database.warning()) {
             warn("identity.database", weak.to_owned());
         }
+        warnings.extend(self.log_filter_warning());
         warnings
+    }
+
+    /// The warning about `log.filter`, if this filter has no level and so hides the warning in the log.
+    pub(crate) fn hidden_warning(&self) -> Option<Fault> {
+        let has_level = self.values.log.filter.split(',').any(|part| part.parse::<tracing::Level>().is_ok());
+        self.log_filter_warning().filter(|_| !has_level)
+    }
+
+    fn log_filter_warning(&self) -> Option<Fault> {
+        let fault = log_filter_irregularity(&self.values.log.filter)?;
+        Some(Fault { key: "log.filter".to_owned(), message: format!("has a deprecated form: {fault}") })
     }
 }
