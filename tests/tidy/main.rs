@@ -8,5 +8,6 @@ mod migrations;
 mod monitoring;
 mod names;
 mod promql;
+mod requests;
 mod sources;
 mod words;

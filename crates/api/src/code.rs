@@ -6,7 +6,7 @@ use std::borrow::Cow;
 
 macro_rules! codes {
     ($($name:ident = $status:literal $text:literal $title:literal $help:literal,)*) => {
-        /// The code of a refusal.
+        /// The code of a refusal. Later releases add codes, so give a `match` a last arm `_`.
         #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
         pub enum Code {
             $(#[doc = $title] $name,)*

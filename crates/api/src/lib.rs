@@ -2,6 +2,7 @@
 //!
 //! - Used by the server and by clients: every type can be serialized and deserialized.
 //! - An unknown JSON member is an error in a request body, and is ignored in a response body.
+//! - Later releases add fields and codes. Build a request with its `new`, and give a `match` on [`Code`] a last arm `_`.
 //! - Strings such as names and times are not validated here. The server validates them when it converts a body.
 //!
 //! This crate does no I/O and does not depend on the server. The feature `openapi` adds the schemas of `openapi.yaml`.
@@ -15,6 +16,7 @@ mod auth;
 mod cluster;
 mod code;
 mod config;
+mod constructors;
 mod document;
 mod dry_run;
 mod environment;

@@ -19,6 +19,18 @@
 //! ```no_run
 #![doc = include_str!("../examples/tour.rs")]
 //! ```
+//!
+//! # Code that compiles with later releases
+//!
+//! Later releases add fields to bodies, and add codes and other variants.
+//!
+//! - Build a request with its `new`, which takes the required fields. Assign the other fields, or use `..`.
+//! - End a pattern of a struct with `..`, and give a `match` a last arm `_`.
+//! - [`Error::code`] is `None` for a code that only a newer server knows. [`Error::problem`] has its text and status.
+//!
+//! ```no_run
+#![doc = include_str!("../examples/create_key.rs")]
+//! ```
 
 mod answer;
 mod attempt;

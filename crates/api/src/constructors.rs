@@ -1,0 +1,95 @@
+//! A constructor for every request body, so that programs still compile when a body gains a field.
+//!
+//! The parameters of a constructor never change. A new field is optional, and goes after the `;`.
+
+use crate::{
+    AccessRolePut, BindingBody, BindingField, BindingsBody, BootstrapBody, ConfigPut, Document,
+    EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback, ExpectedVersion, GroupPut, InvitationRole,
+    LogFilterChange, LoginBody, MemberChange, MemberPut, NewApiKeyBody, NewEnvironment, NewInvitationBody,
+    NewMemberBody, NewProject, NewSchema, NewUserBody, OrganisationPut, PasswordBody, PasswordProofBody,
+    PasswordResetBody, ProjectChange, PromotionBody, QuotasChange, ReadOnlyChange, RefreshBody, RegisterBody,
+    RetentionChange, RollbackBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret,
+    TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody,
+};
+
+/// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
+macro_rules! constructors {
+    ($($body:ident($($required:ident: $type:ty),*; $($optional:ident),*))*) => {$(
+        impl $body {
+            /// A body with the required fields. The other fields are not set.
+            pub fn new($($required: impl Into<$type>),*) -> Self {
+                Self { $($required: $required.into(),)* $($optional: Default::default(),)* }
+            }
+        }
+
+        constructors!(@default $body $($required)*);
+    )*};
+    (@default $body:ident) => {
+        impl Default for $body {
+            fn default() -> Self {
+                Self::new()
+            }
+        }
+    };
+    (@default $body:ident $($required:ident)+) => {};
+}
+
+constructors! {
+    AccessRolePut(permissions: Vec<String>; description)
+    BindingBody(name: String; version)
+    BindingsBody(schema: BindingField; keys, prefixes, message)
+    BootstrapBody(token: Secret, email: String, name: String, password: Secret;)
+    ConfigPut(content: Document; mode, schema, inherit_schema, message)
+    EnrolmentRequestBody(; password)
+    EnvironmentChange(; base, is_abstract, description)
+    GroupPut(display_name: String; parent)
+    InvitationRole(role: String; project, organisation)
+    LogFilterChange(filter: String;)
+    LoginBody(email: String, password: Secret; device)
+    MemberChange(; peer_addr, api_url)
+    MemberPut(role: String; environments, key_prefixes)
+    NewApiKeyBody(name: String, permissions: Vec<String>; environments, key_prefixes, expires_at)
+    NewEnvironment(name: String; base, is_abstract, description)
+    NewInvitationBody(email: String; role)
+    NewMemberBody(id: String, name: String, peer_addr: String, api_url: String; learner, replaces)
+    NewProject(name: String; display_name)
+    NewSchema(name: String, schema: Document; mode)
+    NewUserBody(email: String, name: String; password, second_factor_required)
+    OrganisationPut(display_name: String; second_factor_required)
+    PasswordBody(current_password: Secret, new_password: Secret;)
+    PasswordProofBody(password: Secret;)
+    PasswordResetBody(token: Secret, new_password: Secret;)
+    ProjectChange(; display_name, quotas, retention)
+    PromotionBody(from: String, to: String; keys, prefix, after_revision, strategy, exclude, deletes,
+        expected_revision, message)
+    QuotasChange(; documents, bytes, api_keys, watchers, history_bytes, history_versions, schema_versions,
+        schema_bytes, effective_documents)
+    ReadOnlyChange(read_only: bool;)
+    RefreshBody(; refresh_token)
+    RegisterBody(email: String, name: String, password: Secret; invitation)
+    RetentionChange(; versions, age_days)
+    SchemaChange(schema: Document; mode)
+    SecondFactorBody(challenge: Secret; code, recovery_code)
+    SecondFactorCodeBody(code: Secret;)
+    TransactionBody(operations: Vec<TransactionOperationBody>; message)
+    TransactionOperationBody(op: TransactionOperationKind, environment: String, key: String,
+        expected_version: ExpectedVersion; expected_etag, content, schema, mode, inherit_schema)
+    TransferBody(; to)
+    UserChangeBody(; email, name, status, second_factor_required, revoke_api_keys)
+}
+
+// These two take a plain `u64`, so that a literal needs no suffix.
+
+impl EnvironmentRollback {
+    /// A body with the required field. The other fields are not set.
+    pub fn new(to_revision: u64) -> Self {
+        Self { to_revision, message: None }
+    }
+}
+
+impl RollbackBody {
+    /// A body with the required field. The other fields are not set.
+    pub fn new(to_version: u64) -> Self {
+        Self { to_version, message: None }
+    }
+}
