@@ -6,6 +6,8 @@ info:
 
     Every error response is a problem document (RFC 9457, `application/problem+json`) with a stable `code`. Undocumented query parameters and body members are refused. Limits: 8 KiB for a URL, 16 KiB for headers, 2 MiB for a body.
 
+    Deprecated, but still supported: leading zeros in a version, in `If-Match` or in a path. The column `at` of the audit as CSV. Most operations ignore `Accept`; do not rely on this.
+
     Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,
     `RateLimit-Policy` and `traceresponse`.
     Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
@@ -310,6 +312,11 @@ paths:
         description: '`true`: keep the current session. Its access token becomes invalid, so refresh the session.'
         schema: {type: boolean}
         example: true
+      - name: keep_present
+        in: query
+        description: Use `except_current` instead.
+        deprecated: true
+        schema: {type: boolean}
       responses:
         '200': {$ref: '#/components/responses/RevokedSessionsResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '400 `invalid_name`; 404 `session_not_found`'}
@@ -547,9 +554,7 @@ paths:
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       responses:
-        '200':
-          description: A page of users
-          content: {application/json: {schema: {$ref: '#/components/schemas/GroupMemberList'}}}
+        '200': {$ref: '#/components/responses/GroupMemberListResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '404 `group_not_found`'}
   /api/v1/groups/{group}/members/{user}:
     put:
@@ -572,6 +577,45 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
+  /api/v1/groups/{group}/people:
+    get:
+      tags: [users]
+      summary: List the users of a group
+      description: Use `list_group_members` instead.
+      operationId: list_group_people
+      parameters:
+      - $ref: '#/components/parameters/GroupPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      responses:
+        '200': {$ref: '#/components/responses/GroupMemberListResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `group_not_found`'}
+      deprecated: true
+  /api/v1/groups/{group}/people/{user}:
+    put:
+      tags: [users]
+      summary: Add a user to a group
+      description: Use `add_group_member` instead.
+      operationId: add_group_person
+      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/UserPath'}]
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: Added}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
+      deprecated: true
+    delete:
+      tags: [users]
+      summary: Remove a user from a group
+      description: Use `remove_group_member` instead.
+      operationId: remove_group_person
+      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/UserPath'}]
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: Removed}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `group_not_found`, `user_not_found`; 409 `last_administrator`
+      deprecated: true
   /api/v1/invitations:
     get:
       tags: [users]
@@ -851,7 +895,9 @@ paths:
     patch:
       tags: [projects]
       summary: Update a project
-      description: Its display name, its quotas and the retention of its history.
+      description: |-
+        Its display name, its quotas and the retention of its history. Without the permission to read the project, the
+        response is reduced: see `withheld`.
       operationId: update_project
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -950,7 +996,8 @@ paths:
       description: |-
         The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
         leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
-        Also needs the permission to read API keys. A key may rotate itself.
+        A key may rotate itself. For another key, without the permission to read API keys, the response is reduced: see
+        `withheld`.
       operationId: rotate_api_key
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1138,7 +1185,7 @@ paths:
         in: header
         description: The expected version in quotes, or `*` for any version
         required: true
-        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -1394,6 +1441,16 @@ paths:
         example: 2
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
+      - name: from
+        in: query
+        description: Use `from_version` instead.
+        deprecated: true
+        schema: {type: integer, format: int64, minimum: 0}
+      - name: to
+        in: query
+        description: Use `to_version` instead.
+        deprecated: true
+        schema: {type: integer, format: int64, minimum: 1}
       responses:
         '200':
           description: The differences
@@ -1769,7 +1826,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected newest version in quotes, or `*` for any version
-        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -1796,7 +1853,7 @@ paths:
       - name: If-Match
         in: header
         description: The expected newest version in quotes, or `*` for any version
-        schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})")$'}
+        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
         example: '*'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -2318,6 +2375,10 @@ components:
           format: int64
           description: The revision that created the API key or last rotated its secret.
           minimum: 0
+        withheld:
+          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
+          items: {type: string}
+          type: array
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: system
@@ -2366,6 +2427,7 @@ components:
       - revision
       - detail
       - head
+      - at
       properties:
         action: {type: string, description: What was done., example: auth.login}
         actor: {type: string, description: 'The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'}
@@ -2386,6 +2448,7 @@ components:
           minimum: 0
         trace_id: {type: string, description: The id of the trace.}
         user_agent: {type: string}
+        at: {type: string, format: date-time, description: 'Use `created_at` instead.', deprecated: true}
       example:
         action: config.put
         actor: api-key:0198c0de
@@ -2401,6 +2464,7 @@ components:
         revision: 1042
         trace_id: 0af7651916cd43dd8448eb211c80319c
         user_agent: curl/8.5
+        at: 2026-11-21T09:30:00.125Z
     AuditRecordList:
       type: object
       description: A page of a list.
@@ -2815,7 +2879,7 @@ components:
     Diff:
       type: object
       description: The differences between two versions of a config.
-      required: [from_version, to_version, from_exists, to_exists, patch, text, text_truncated]
+      required: [from_version, to_version, from_exists, to_exists, patch, text, text_truncated, from, to]
       properties:
         from_exists:
           type: boolean
@@ -2838,6 +2902,8 @@ components:
         text_truncated: {type: boolean, description: Whether the text was truncated after 1 MiB.}
         to_exists: {type: boolean, description: Whether the second version has a document.}
         to_version: {type: integer, format: int64, description: The second version., minimum: 0}
+        from: {type: integer, format: int64, description: 'Use `from_version` instead.', minimum: 0, deprecated: true}
+        to: {type: integer, format: int64, description: 'Use `to_version` instead.', minimum: 0, deprecated: true}
       example:
         from_exists: true
         from_version: 3
@@ -2853,6 +2919,8 @@ components:
         text_truncated: false
         to_exists: true
         to_version: 4
+        from: 3
+        to: 4
     DiffOperation:
       type: object
       description: One operation of a difference.
@@ -3085,13 +3153,19 @@ components:
     Group:
       type: object
       description: A group.
-      required: [name, display_name, parent, created_at]
+      required: [name, display_name, parent, created_at, label]
       properties:
         created_at: {type: string, format: date-time, description: When the group was created.}
         display_name: {type: string}
         name: {type: string, description: The name in paths.}
         parent: {type: [string, 'null'], description: The parent group.}
-      example: {created_at: '2026-11-20T08:00:00.000Z', display_name: On call, name: on-call, parent: engineering}
+        label: {type: string, description: 'Use `display_name` instead.', deprecated: true}
+      example:
+        created_at: 2026-11-20T08:00:00.000Z
+        display_name: On call
+        name: on-call
+        parent: engineering
+        label: On call
     GroupList:
       type: object
       description: A page of a list.
@@ -3115,7 +3189,6 @@ components:
     GroupPut:
       type: object
       description: The new state of a group.
-      required: [display_name]
       properties:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
         parent:
@@ -3123,8 +3196,18 @@ components:
           description: The parent group. The users of this group also have the parent's roles.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        label:
+          type: string
+          maxLength: 100
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          description: Use `display_name` instead.
+          deprecated: true
       additionalProperties: false
       example: {display_name: On call, parent: engineering}
+      if: {required: [label]}
+      then: {not: {required: [display_name]}}
+      else: {required: [display_name]}
     HeaderLine:
       type: object
       description: The header of an export.
@@ -3282,7 +3365,7 @@ components:
     Invitation:
       type: object
       description: An invitation, without its token.
-      required: [id, email, role, created_by, created_at, expires_at]
+      required: [id, email, role, created_by, created_at, expires_at, invited_by]
       properties:
         created_at: {type: string, format: date-time, description: When the invitation was created.}
         created_by: {type: string, description: The actor that created the invitation.}
@@ -3290,6 +3373,7 @@ components:
         expires_at: {type: string, format: date-time, description: When the invitation expires.}
         id: {type: string}
         role: {oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]}
+        invited_by: {type: string, description: 'Use `created_by` instead.', deprecated: true}
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: user:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
@@ -3297,6 +3381,7 @@ components:
         expires_at: 2026-11-27T08:00:00.000Z
         id: 0198c0de
         role: {project: demo, role: editor}
+        invited_by: user:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
     InvitationList:
       type: object
       description: A page of a list.
@@ -3360,11 +3445,7 @@ components:
       required: [email, password]
       properties:
         device: {type: string, description: 'The name of the device; control characters are removed.', maxLength: 256}
-        email:
-          type: string
-          description: The email address.
-          maxLength: 254
-          pattern: ^[^\u0000-\u0020\u0040\u007f-\u00a0\u00ad\u034f\u061c\u115f-\u1160\u1680\u17b4-\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2100-\u214f\u2800\u3000\u3164\ue000-\uf8ff\ufdd0-\ufdef\ufe00-\ufe0f\ufeff\uffa0\ufff0-\uffff𛲠-𛲣𝅳-𝅺󠀀-􏿿]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,186}[A-Za-z0-9])?$
+        email: {type: string, description: The email address., maxLength: 254}
         password: {type: string, format: password, maxLength: 256}
       additionalProperties: false
       example: {email: 'ada@example.com', password: correct horse battery staple}
@@ -3658,7 +3739,7 @@ components:
     Organisation:
       type: object
       description: An organisation.
-      required: [name, display_name, second_factor_required, created_at]
+      required: [name, display_name, second_factor_required, created_at, label]
       properties:
         created_at: {type: string, format: date-time, description: When the organisation was created.}
         display_name: {type: string}
@@ -3666,7 +3747,13 @@ components:
         second_factor_required:
           type: boolean
           description: Whether users with a role in the organisation need a second factor.
-      example: {created_at: '2026-11-20T08:00:00.000Z', display_name: Acme, name: acme, second_factor_required: true}
+        label: {type: string, description: 'Use `display_name` instead.', deprecated: true}
+      example:
+        created_at: 2026-11-20T08:00:00.000Z
+        display_name: Acme
+        name: acme
+        second_factor_required: true
+        label: Acme
     OrganisationList:
       type: object
       description: A page of a list.
@@ -3677,14 +3764,23 @@ components:
     OrganisationPut:
       type: object
       description: The new state of an organisation.
-      required: [display_name]
       properties:
         display_name: {type: string, maxLength: 100, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
         second_factor_required:
           type: boolean
           description: Whether users with a role in the organisation need a second factor.
+        label:
+          type: string
+          maxLength: 100
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          description: Use `display_name` instead.
+          deprecated: true
       additionalProperties: false
       example: {display_name: Acme, second_factor_required: true}
+      if: {required: [label]}
+      then: {not: {required: [display_name]}}
+      else: {required: [display_name]}
     OwnedProject:
       type: object
       description: A project of an organisation.
@@ -3860,7 +3956,7 @@ components:
           description: The revision of a promotion's plan (`version_conflict`).
           minimum: 0
         expected_version:
-          type: integer
+          type: [integer, 'null']
           format: int64
           description: The version that the client expected (`version_conflict`, `schema_version_conflict`).
           minimum: 0
@@ -3946,8 +4042,11 @@ components:
             of lines that an import refused (`import_refused`), or of conflicts (`promotion_conflicts`).
           minimum: 0
         type: {type: string, description: 'A relative reference, `/problems/<code>`.'}
-        updated_at: {type: string, format: date-time, description: 'When the config last changed (`version_conflict`).'}
-        updated_by: {type: string, description: 'The actor of the last change (`version_conflict`).'}
+        updated_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the config last changed (`version_conflict`).
+        updated_by: {type: [string, 'null'], description: 'The actor of the last change (`version_conflict`).'}
         used: {type: integer, format: int64, description: 'The current usage (`quota_exceeded`).', minimum: 0}
         used_by:
           type: array
@@ -3980,6 +4079,10 @@ components:
         status: {type: string, description: '`active`; later releases may add states.'}
         updated_at: {type: string, format: date-time, description: When the project was last changed.}
         usage: {$ref: '#/components/schemas/Usage', description: 'The usage; only when one project is read.'}
+        withheld:
+          description: 'Only after a change by a caller without the permission to read: the members that have a placeholder (empty, 0, `null` or the year 1970) instead of their value.'
+          items: {type: string}
+          type: array
       example:
         created_at: 2026-11-20T08:00:00.000Z
         display_name: Demo
@@ -4293,13 +4396,15 @@ components:
     RevokedSessions:
       type: object
       description: The number of revoked sessions.
-      required: [revoked]
-      properties: {revoked: {type: integer, format: int64, description: The number of sessions., minimum: 0}}
-      example: {revoked: 2}
+      required: [revoked, ended]
+      properties:
+        revoked: {type: integer, format: int64, description: The number of sessions., minimum: 0}
+        ended: {type: integer, format: int64, description: 'Use `revoked` instead.', minimum: 0, deprecated: true}
+      example: {revoked: 2, ended: 2}
     RoleMember:
       type: object
       description: A granted role.
-      required: [subject, email, name, role, environments, key_prefixes, created_by, created_at]
+      required: [subject, email, name, role, environments, key_prefixes, created_by, created_at, given_by, given_at]
       properties:
         created_at: {type: string, format: date-time, description: When the role was granted.}
         created_by: {type: string, description: The actor that granted the role.}
@@ -4312,6 +4417,8 @@ components:
         name: {type: [string, 'null'], description: 'The display name of the user; `null` for a group.'}
         role: {type: string}
         subject: {type: string, description: 'The subject: the id of a user, or `group:` and the name of a group.'}
+        given_by: {type: string, description: 'Use `created_by` instead.', deprecated: true}
+        given_at: {type: string, format: date-time, description: 'Use `created_at` instead.', deprecated: true}
       example:
         created_at: 2026-11-20T08:00:00.000Z
         created_by: system
@@ -4321,6 +4428,8 @@ components:
         name: Ann
         role: editor
         subject: 0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
+        given_by: system
+        given_at: 2026-11-20T08:00:00.000Z
     RoleMemberList:
       type: object
       description: A page of a list.
@@ -4504,6 +4613,8 @@ components:
       - last_used_at
       - idle_expires_at
       - expires_at
+      - present
+      - used_at
       properties:
         address: {type: string, description: The client address at sign-in.}
         created_at: {type: string, format: date-time, description: When the session started.}
@@ -4515,6 +4626,8 @@ components:
         last_used_at: {type: string, format: date-time, description: When the session was last refreshed.}
         method: {type: string, description: 'The sign-in method: `password`, `password+totp`, `oidc:<provider>`.'}
         user_agent: {type: string, description: The user agent at sign-in.}
+        present: {type: boolean, description: 'Use `current` instead.', deprecated: true}
+        used_at: {type: string, format: date-time, description: 'Use `last_used_at` instead.', deprecated: true}
       example:
         address: 192.0.2.7
         created_at: 2026-11-20T08:00:00.000Z
@@ -4526,6 +4639,8 @@ components:
         last_used_at: 2026-11-21T09:30:00.125Z
         method: password
         user_agent: curl/8.5
+        present: true
+        used_at: 2026-11-21T09:30:00.125Z
     SessionList:
       type: object
       description: A page of a list.
@@ -4931,6 +5046,9 @@ components:
       description: The file
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
       content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/ExportLine'}}}
+    GroupMemberListResponse:
+      description: A page of users
+      content: {application/json: {schema: {$ref: '#/components/schemas/GroupMemberList'}}}
     HealthResponse:
       description: The process works
       content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}
@@ -4998,7 +5116,7 @@ components:
     ActionQuery:
       name: action
       in: query
-      description: The action; a `*` at the end matches any suffix.
+      description: The action; a `*` at the end matches any suffix. An unknown action matches no record.
       schema: {type: string, maxLength: 512, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
       example: auth.*
     ActorQuery:
@@ -5065,7 +5183,7 @@ components:
       name: If-Match
       in: header
       description: The expected version in quotes, or `*` for any version
-      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
+      schema: {type: string, pattern: '^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
       example: '*'
     IfNoneMatchHeader:
       name: If-None-Match
@@ -5175,7 +5293,7 @@ components:
       in: header
       description: The expected version in quotes, or `*` for any version
       required: true
-      schema: {type: string, pattern: '^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$'}
+      schema: {type: string, pattern: '^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$'}
       example: '*'
     ResourceQuery:
       name: resource

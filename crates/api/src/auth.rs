@@ -52,7 +52,7 @@ pub struct RegisterBody {
 #[serde(deny_unknown_fields)]
 pub struct LoginBody {
     /// The email address.
-    #[cfg_attr(feature = "openapi", schema(max_length = 254, pattern = "email"))]
+    #[cfg_attr(feature = "openapi", schema(max_length = 254))]
     pub email: String,
     /// The password.
     #[cfg_attr(feature = "openapi", schema(value_type = String, max_length = 256, format = Password))]

@@ -11,6 +11,7 @@ use utoipa::ToSchema;
 pub struct GroupPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
+    #[serde(alias = "label")]
     pub display_name: String,
     /// The parent group. The users of this group also have the parent's roles.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
@@ -48,6 +49,7 @@ pub struct GroupMemberBody {
 pub struct OrganisationPut {
     /// The display name.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
+    #[serde(alias = "label")]
     pub display_name: String,
     /// Whether users with a role in the organisation need a second factor.
     #[serde(default)]

@@ -45,6 +45,8 @@ pub struct CreatedApiKey {
     pub key: ApiKey,
     /// The secret, returned only once; empty in a dry run.
     pub secret: String,
+    /// Whether the caller may read the API key. If not, it may see only the values that a rotation has set.
+    pub is_readable: bool,
 }
 
 impl fmt::Debug for CreatedApiKey {
@@ -133,16 +135,15 @@ impl Access {
         overlap_ms: u64,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
         let key = KeyRef { project: Some(project), id };
-        // The response contains the whole API key, so the caller must be allowed to read it. Every key may read itself.
-        if ctx.actor != Actor::ApiKey(key.clone()) {
-            let resource = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
-            let freshness = Freshness::LINEARIZABLE;
-            self.core.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
-        }
+        let resource = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
+        // Every API key may read itself.
+        let is_readable = ctx.actor == Actor::ApiKey(key.clone())
+            || self.core.permits(ctx, Permission::KeyRead, resource).await?;
         let minted = self.mint.mint();
         let (hash, prefix) = (minted.hash, minted.prefix);
         let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
-        with_secret(self.commit(ctx, command).await?, minted.secret)
+        with_secret(self.commit(ctx, command).await?, minted.secret)?
+            .map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
     }
 
     /// Permanently revokes an API key.
@@ -226,8 +227,8 @@ fn with_secret(changed: ChangeResult<Receipt>, secret: String) -> Result<ChangeR
         (matches!(changed.mode, CommitMode::Replayed), matches!(changed.mode, CommitMode::DryRun(_)));
     changed.map(|receipt| match receipt {
         Receipt::ApiKey(key) if replayed => Err(Error::SecretShownOnce(key.key.id)),
-        Receipt::ApiKey(key) if tried => Ok(CreatedApiKey { key, secret: String::new() }),
-        Receipt::ApiKey(key) => Ok(CreatedApiKey { key, secret }),
+        Receipt::ApiKey(key) if tried => Ok(CreatedApiKey { key, secret: String::new(), is_readable: true }),
+        Receipt::ApiKey(key) => Ok(CreatedApiKey { key, secret, is_readable: true }),
         _ => Err(Error::unexpected_receipt()),
     })
 }

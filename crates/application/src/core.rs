@@ -66,6 +66,19 @@ impl Core {
         Ok(view)
     }
 
+    /// Whether the caller has `permission` on `resource`. Fails if its credential is no longer valid.
+    pub(crate) async fn permits(
+        &self,
+        ctx: &RequestContext,
+        permission: Permission,
+        resource: Resource<'_>,
+    ) -> Result<bool, Error> {
+        match self.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await {
+            Err(Error::Forbidden(_)) => Ok(false),
+            other => other.map(|_| true),
+        }
+    }
+
     /// Checks that the environment exists and that the caller may watch the keys of the filter.
     pub(crate) fn watchable(
         &self,

@@ -67,7 +67,7 @@ pub use kinds::{IdentityLimit, ResourceKind, UniqueField};
 pub use layers::{ConfigTag, EffectiveChange, LayerRef, ResolvedConfig};
 pub use paging::{Page, PageRequest};
 pub use projects::{
-    BaseChange, ChangeProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
+    BaseChange, ChangeProject, ChangedProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
 };
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 pub use transactions::{

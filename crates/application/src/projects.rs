@@ -32,6 +32,14 @@ pub struct ChangeProject {
     pub retention: Option<Retention>,
 }
 
+/// A project after a change.
+#[derive(Clone, Debug)]
+pub struct ChangedProject {
+    pub project: Project,
+    /// Whether the caller may read the project. If not, it may see only the values that it has set.
+    pub is_readable: bool,
+}
+
 /// A project with its usage.
 #[derive(Clone, Debug)]
 pub struct ProjectDetail {
@@ -65,14 +73,12 @@ impl Projects {
         &self,
         ctx: &RequestContext,
         request: ChangeProject,
-    ) -> Result<ChangeResult<Project>, Error> {
+    ) -> Result<ChangeResult<ChangedProject>, Error> {
         let ChangeProject { name, display_name, quotas, retention } = request;
-        // The response contains the whole project, so read permission is needed.
-        let (permission, resource) = (Permission::ProjectRead, Resource::Project(&name));
-        self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
+        let is_readable = self.core.permits(ctx, Permission::ProjectRead, Resource::Project(&name)).await?;
         let command = Command::ChangeProject(ProjectUpdate { name, display_name, quotas, retention });
         self.core.commit(ctx, command).await?.map(|receipt| match receipt {
-            Receipt::Project(project) => Ok(project),
+            Receipt::Project(project) => Ok(ChangedProject { project, is_readable }),
             _ => Err(Error::unexpected_receipt()),
         })
     }

@@ -3,6 +3,7 @@
 //! - A handler extracts its input, calls one use case, and builds the response.
 //! - `problem` maps every refusal to a problem document.
 //! - `edge` is the middleware of every response.
+//! - `deprecated` keeps the old forms of requests and responses working.
 //! - Every operation is registered together with its documentation.
 //!
 //! This crate does not depend on storage, consensus or TLS.
@@ -11,6 +12,7 @@ mod client_address;
 mod compress;
 mod convert;
 mod cookie;
+mod deprecated;
 mod docs;
 mod edge;
 mod export_stream;

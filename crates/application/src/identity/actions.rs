@@ -1,12 +1,11 @@
 //! The audited actions that are not changes to the replicated state.
 
 use crate::ports::identity::ActionName;
-use domain::ChangeAction;
 
 /// Declares the actions, sorted by their string form.
 macro_rules! audit_actions {
     ($($name:ident = $text:literal,)*) => {
-        /// An action that is not a change to the replicated state. For those changes, see [`ChangeAction`].
+        /// An action that is not a change to the replicated state. For those changes, see [`domain::ChangeAction`].
         #[derive(Clone, Copy, Debug, Eq, PartialEq)]
         #[expect(missing_docs, reason = "the string form of each action documents it")]
         pub enum AuditAction {
@@ -14,8 +13,6 @@ macro_rules! audit_actions {
         }
 
         impl AuditAction {
-            const ALL: &'static [Self] = &[$(Self::$name,)*];
-
             /// The stable string form of the action.
             pub const fn as_str(self) -> &'static str {
                 match self {
@@ -75,30 +72,5 @@ audit_actions! {
 impl From<AuditAction> for ActionName {
     fn from(action: AuditAction) -> Self {
         Self::stored(action.as_str())
-    }
-}
-
-/// Whether the text names an action that audit records can have. A trailing `*` matches any suffix.
-pub fn is_audit_action(text: &str) -> bool {
-    let changes = ChangeAction::ALL.iter().map(|action| action.as_str());
-    let mut all = AuditAction::ALL.iter().map(|action| action.as_str()).chain(changes);
-    match text.strip_suffix('*') {
-        Some(beginning) => all.any(|action| action.starts_with(beginning)),
-        None => all.any(|action| action == text),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn actions_and_their_beginnings_are_accepted() {
-        for good in ["auth.login", "auth.*", "*", "config.p*", "config.put"] {
-            assert!(is_audit_action(good), "{good}");
-        }
-        for bad in ["", "auth.logon", "auth", "login*", "auth.login*x"] {
-            assert!(!is_audit_action(bad), "{bad}");
-        }
     }
 }

@@ -50,7 +50,7 @@ mod users;
 use crate::debug::debug_by_name;
 
 pub use account::{Account, ChangePassword, Me, ResetPassword};
-pub use actions::{AuditAction, is_audit_action};
+pub use actions::AuditAction;
 pub use anonymous::AnonymousCaller;
 pub use audit::{Audit, BulkRead, RefusedRequest};
 pub use chain::{ChainVerification, next_head, verify_audit};

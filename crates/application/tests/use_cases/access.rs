@@ -118,11 +118,10 @@ async fn every_use_case_needs_its_permission() {
             Some(&missing),
             "use case {use_case} without {permission:?}: {without:?}"
         );
-        // These use cases also need read permission: a rollback returns the earlier document, a patch returns the
-        // unchanged parts, and a project change returns the whole project.
+        // These use cases also need read permission: a rollback returns the earlier document, and a patch returns
+        // the unchanged parts.
         let also = match use_case {
             17 | 21 => Permission::DocumentRead,
-            2 => Permission::ProjectRead,
             _ => permission,
         };
         let with = call(&world, &world.key(&[permission, also]).await, use_case).await;

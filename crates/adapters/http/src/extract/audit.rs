@@ -3,7 +3,6 @@
 use super::history::time;
 use super::query::parsed;
 use crate::problem::{Code, Problem};
-use application::identity::is_audit_action;
 use application::ports::identity::{AuditOutcome, AuditQuery};
 use axum::extract::FromRequestParts;
 use domain::{ProjectName, Timestamp};
@@ -24,9 +23,9 @@ pub(crate) struct AuditSearch {
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
     #[serde(deserialize_with = "filter")]
     actor: Option<String>,
-    /// The action; a `*` at the end matches any suffix.
+    /// The action; a `*` at the end matches any suffix. An unknown action matches no record.
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$", example = "auth.*")]
-    #[serde(deserialize_with = "action")]
+    #[serde(deserialize_with = "filter")]
     action: Option<String>,
     /// The resource; a `*` at the end matches any suffix.
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$")]
@@ -71,14 +70,6 @@ fn filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, 
             return Err(format!("must have at most {FILTER_BYTES_MAX} bytes"));
         }
         Ok(Some(text.to_owned()))
-    })
-}
-
-fn action<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
-    parsed(deserializer, |text| {
-        let refused =
-            || "must be an audit action such as auth.login, or an action prefix followed by *".to_owned();
-        is_audit_action(text).then(|| Some(text.to_owned())).ok_or_else(refused)
     })
 }
 

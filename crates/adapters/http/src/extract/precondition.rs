@@ -1,6 +1,6 @@
 //! Conditional requests (RFC 9110 section 13): preconditions of changes, and `If-None-Match` on reads.
 
-use super::query::{OverwriteQuery, Query};
+use super::query::{OverwriteQuery, Query, number};
 use crate::problem::{Code, Problem};
 use application::ConfigTag;
 use axum::extract::FromRequestParts;
@@ -178,7 +178,9 @@ fn if_match(headers: &HeaderMap) -> Result<Option<Match>, Problem> {
         return Err(invalid("If-Match", "must be a strong entity tag; a weak one never matches"));
     }
     let invalid = || invalid("If-Match", ONE_VERSION);
-    matched(text).map(Some).ok_or_else(invalid)
+    // Leading zeros are deprecated.
+    let padded = || number(text.strip_prefix('"')?.strip_suffix('"')?).map(Match::Version);
+    matched(text).or_else(padded).map(Some).ok_or_else(invalid)
 }
 
 /// Parses an entity tag of a config, such as `"7"` or `"7.1042"`.
@@ -267,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn a_precondition_must_be_one_canonical_version() {
+    fn a_tag_has_no_leading_zeros() {
         let tag = LayerTag { version: Version(0), revision: Revision(42) };
         assert_eq!((layer_tag("\"0.42\""), unquoted("\"0.42\"")), (Some(tag), None));
         for other in ["\"0.042\"", "\"0.\"", "\".42\"", "\"1.2.3\"", "0.42"] {

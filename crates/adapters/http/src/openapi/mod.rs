@@ -8,14 +8,16 @@ mod schemas;
 mod yaml;
 
 pub(crate) use compact::compact;
-pub(crate) use operation::{Handling, OperationInfo, Operations, remove_handling};
+pub(crate) use operation::{Handling, OperationInfo, Operations, operations, remove_handling};
 pub(crate) use refusals::*;
+pub(crate) use schemas::name as schema_name;
 
 use guardian_api::{
     DocumentFailureBody, DryRunBody, ImportReportBody, ProblemBody, RefusedLine, ViolationBody,
 };
-use operation::{handling, operations};
+use operation::handling;
 
+use crate::deprecated;
 use crate::extract::{DryRunQuery, MessageQuery};
 use crate::media_type::{JSON_PATCH, MERGE_PATCH};
 use crate::problem::Code;
@@ -76,8 +78,9 @@ pub(crate) fn base() -> Document {
     document
 }
 
-/// Adds the common headers, parameters and security of every operation.
+/// Adds the deprecated operations, and the common headers, parameters and security of every operation.
 pub(crate) fn complete(document: &mut Document) {
+    deprecated::add_operations(document);
     let mut results = BTreeMap::new();
     for (path, item) in &mut document.paths.paths {
         let api = path.starts_with("/api/");
@@ -179,6 +182,7 @@ pub(crate) fn to_json(document: &Document) -> String {
 fn rewritten(document: &Document) -> Result<yaml_serde::Value, yaml_serde::Error> {
     let mut document = yaml_serde::to_value(document)?;
     schemas::rewrite(&mut document);
+    deprecated::add_schema_members(&mut document["components"]["schemas"]);
     Ok(document)
 }
 

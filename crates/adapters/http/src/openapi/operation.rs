@@ -1,6 +1,7 @@
 //! Operation properties for the HTTP middleware (the edge). They are declared with each operation and read from the
 //! `OpenAPI` document.
 
+use crate::deprecated::OldForms;
 use http::Method;
 use serde::Deserialize;
 use std::collections::HashMap;
@@ -66,6 +67,8 @@ pub(crate) struct OperationInfo {
     pub(crate) parameters: Vec<(String, bool)>,
     /// How the edge handles the operation.
     pub(crate) handling: Handling,
+    /// Its deprecated forms.
+    pub(crate) old_forms: OldForms,
 }
 
 /// The properties of all operations, by route template and method.
@@ -101,6 +104,7 @@ impl OperationInfo {
             produces: produces(operation),
             parameters: query_parameters(operation),
             handling: handling(operation),
+            old_forms: OldForms::of(operation),
         }
     }
 }
@@ -148,7 +152,7 @@ fn produces(operation: &Operation) -> Vec<String> {
 }
 
 /// The operations of a path with their methods.
-pub(super) fn operations(item: &mut PathItem) -> impl Iterator<Item = (Method, &mut Operation)> {
+pub(crate) fn operations(item: &mut PathItem) -> impl Iterator<Item = (Method, &mut Operation)> {
     let all = [
         (Method::GET, &mut item.get),
         (Method::PUT, &mut item.put),

@@ -9,10 +9,10 @@ const PATTERNS: &[(&str, &str)] = &[
     ("config key", ConfigKey::PATTERN),
     ("email", Email::INPUT_PATTERN),
     // For `If-Match`. "layered entity tag" below also accepts the tag of an effective document, such as "7.1042".
-    ("entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})")$"#),
+    ("entity tag", r#"^([*]|"[0-9]{1,19}")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
     ("key prefix", ConfigKey::PREFIX_PATTERN),
-    ("layered entity tag", r#"^([*]|"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?")$"#),
+    ("layered entity tag", r#"^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$"#),
     ("member id", MemberId::PATTERN),
     ("name", ProjectName::PATTERN),
     ("one-time code", "^[0-9]{6}$"),

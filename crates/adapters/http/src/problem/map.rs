@@ -3,6 +3,7 @@
 use super::{Code, Problem};
 use crate::convert::promotion::conflict_bodies;
 use crate::convert::violation::{failure_bodies, step_violation_bodies, violation_bodies};
+use crate::deprecated::CONFLICT_NULLS;
 use crate::times::rfc3339;
 use application::ports::{MemberFault, MemberRefusal};
 use application::{DocumentFault, Error, PATCH_OPERATIONS_MAX, ResourceKind};
@@ -227,7 +228,8 @@ impl From<Rejection> for Problem {
                     .with("expected_version", expected.map(|version| version.0))
                     .with("current_version", current.0)
                     .with("updated_by", updated_by.map(|actor| actor.to_string()))
-                    .with("updated_at", updated_at.map(rfc3339));
+                    .with("updated_at", updated_at.map(rfc3339))
+                    .or_null(&CONFLICT_NULLS);
             }
             Rejection::Operation { operation, rejection } => {
                 return Self::from(*rejection).with("operation", operation);
@@ -262,6 +264,7 @@ fn withheld(rejection: &Rejection) -> Problem {
             let what = format!("config {id} does not meet the precondition");
             Problem::new(Code::VersionConflict, needs(&what, "config:document:read"))
                 .with("expected_version", expected.map(|version| version.0))
+                .or_null(&["expected_version"])
         }
         Rejection::SchemaVersionConflict { id, expected, .. } => {
             let what = format!("schema {} does not have the expected version", id.name);

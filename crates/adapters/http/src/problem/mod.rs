@@ -88,6 +88,15 @@ impl Problem {
         self
     }
 
+    /// Adds each of these members as `null`, unless it has a value.
+    #[must_use]
+    pub(crate) fn or_null(mut self, names: &[&str]) -> Self {
+        for name in names {
+            self.members.entry(*name).or_insert(Value::Null);
+        }
+        self
+    }
+
     /// The code, the detail and the members in `names`, for nesting in another problem.
     pub(crate) fn within(&self, names: &[&str]) -> Map<String, Value> {
         let mut members = self.members.clone();

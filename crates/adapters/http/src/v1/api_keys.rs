@@ -2,6 +2,7 @@
 
 use super::optional::optional;
 use crate::convert::api_key::{api_key_body, create_api_key_request, created_api_key_body, used};
+use crate::deprecated::reduced_api_key;
 use crate::extract::{
     ApiKeyPath, Caller, ChangeContext, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
@@ -120,7 +121,8 @@ async fn get_api_key(
 ///
 /// The previous secret stays valid for `overlap_seconds`, so that every program can switch in time. `0` revokes a
 /// leaked secret immediately, and ends the watches that use it. Only this response contains the new secret, as `key`.
-/// Also needs the permission to read API keys. A key may rotate itself.
+/// A key may rotate itself. For another key, without the permission to read API keys, the response is reduced: see
+/// `withheld`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/rotate", tag = "api-keys",
     params(ApiKeyPath, OverlapQuery),
     responses((status = 200, description = "The API key with its secret", body = CreatedApiKeyBody), RotateRefusals))]
@@ -132,7 +134,11 @@ async fn rotate_api_key(
 ) -> Result<Response, Problem> {
     let overlap_ms = overlap.overlap_ms();
     let changed = api.app.access.rotate(&change.alone(), path.project, path.api_key, overlap_ms).await?;
-    Ok(Reply::changed(StatusCode::OK, &created_api_key_body(&changed.item), &changed)?.done())
+    let key = created_api_key_body(&changed.item);
+    if !changed.item.is_readable {
+        return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());
+    }
+    Ok(Reply::changed(StatusCode::OK, &key, &changed)?.done())
 }
 
 /// Revoke an API key

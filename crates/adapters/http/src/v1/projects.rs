@@ -1,6 +1,7 @@
 //! Projects.
 
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
+use crate::deprecated::reduced_project;
 use crate::extract::{Caller, ChangeContext, JsonBody, PageQuery, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
@@ -93,7 +94,8 @@ async fn get_project(
 
 /// Update a project
 ///
-/// Its display name, its quotas and the retention of its history.
+/// Its display name, its quotas and the retention of its history. Without the permission to read the project, the
+/// response is reduced: see `withheld`.
 #[utoipa::path(patch, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath),
     request_body = ProjectChange,
     responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
@@ -104,9 +106,13 @@ async fn update_project(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let body: ProjectChange = bytes.parse()?;
-    let request = change_project_request(body, path.project)?;
+    let request = change_project_request(body.clone(), path.project)?;
     let changed = api.app.projects.change(&change.with(&bytes), request).await?;
-    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item), &changed)?.done())
+    let project = project_body(&changed.item.project);
+    if !changed.item.is_readable {
+        return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), &changed)?.done());
+    }
+    Ok(Reply::changed(StatusCode::OK, &project, &changed)?.done())
 }
 
 /// Delete a project

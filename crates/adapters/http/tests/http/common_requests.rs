@@ -40,16 +40,16 @@ async fn a_put_with_overwrite_accepts_any_state() {
 }
 
 #[tokio::test]
-async fn versions_have_one_canonical_form() {
+async fn versions_consist_of_digits() {
     let server = Server::new().await;
     server.create("a", "1").await;
-    for tag in ["\"01\"", "\"+1\"", "\" 1\"", "\"1 \"", "1"] {
+    for tag in ["\"+1\"", "\" 1\"", "\"1 \"", "1"] {
         server.put("a", ("if-match", tag), r#"{"content":2}"#).await.is_problem(400, "invalid_precondition");
     }
     for tag in ["\"01\"", "\"+1\"", "\" 1\""] {
         server.send("GET", &format!("{CONFIGS}/a"), &[("if-none-match", tag)], "").await.is(200);
     }
-    server.get(&format!("{CONFIGS}/a/history/01")).await.is_problem(400, "invalid_name");
+    server.get(&format!("{CONFIGS}/a/history/+1")).await.is_problem(400, "invalid_name");
 }
 
 /// `If-None-Match` may contain a weak tag, or several tags.

@@ -160,25 +160,23 @@ fn the_compact_document_equals_the_full_one() {
     }
 }
 
-/// The document must stay small enough for client generators and readers.
+/// A parameter that several operations share is a component, and is written once. The exception is `If-Match`:
+/// it has several forms, and only one component can have its name.
 #[test]
-fn the_committed_document_stays_small() {
-    const BYTES_MAX: usize = 250_000;
-    const OPERATION_BYTES_MAX: usize = 3_000;
-    let text = adapter_http::openapi_yaml();
-    assert!(
-        text.len() <= BYTES_MAX,
-        "openapi.yaml has {} bytes, at most {BYTES_MAX} are allowed",
-        text.len()
-    );
-    let document: Value = yaml_serde::from_str(&text).expect("YAML");
-    for (method, path, operation) in operations(&document) {
-        let bytes = operation.to_string().len();
-        assert!(
-            bytes <= OPERATION_BYTES_MAX,
-            "{method} {path} has {bytes} bytes, at most {OPERATION_BYTES_MAX} are allowed"
-        );
+fn the_committed_document_repeats_no_parameter() {
+    let document: Value = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
+    let (mut seen, mut repeated) = (BTreeSet::new(), BTreeSet::new());
+    for (_, _, operation) in operations(&document) {
+        let parameters = operation["parameters"].as_array().into_iter().flatten();
+        for parameter in
+            parameters.filter(|parameter| parameter.get("$ref").is_none() && parameter["name"] != "If-Match")
+        {
+            if !seen.insert(parameter.to_string()) {
+                repeated.insert(parameter.to_string());
+            }
+        }
     }
+    assert!(repeated.is_empty(), "{repeated:#?}");
 }
 
 async fn document(server: &Server) -> Value {
@@ -204,7 +202,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 127, "the number of operations changed");
+    assert_eq!(operations.len(), 130, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;

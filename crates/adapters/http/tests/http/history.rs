@@ -145,7 +145,7 @@ async fn two_versions_can_be_compared() {
     assert_eq!(
         found,
         json!({
-            "from_version": 1, "to_version": 2, "from_exists": true, "to_exists": true,
+            "from": 1, "to": 2, "from_version": 1, "to_version": 2, "from_exists": true, "to_exists": true,
             "patch": [{"op": "replace", "path": "/n", "value": 1.2}], "text": text, "text_truncated": false
         })
     );

@@ -5,18 +5,21 @@ use crate::support::{CONFIGS, PROJECT, Server};
 #[tokio::test]
 async fn a_request_with_an_unacceptable_response_is_refused() {
     let server = Server::new().await;
-    let refused = server.send("GET", CONFIGS, &[("accept", "text/html")], "").await;
+    server.post(&format!("{PROJECT}/schemas"), r#"{"name":"s","schema":{}}"#).await.is(201);
+    let versions = format!("{PROJECT}/schemas/s/versions");
+    let refused = server.send("GET", &versions, &[("accept", "text/html")], "").await;
     let problem = refused.is_problem(406, "not_acceptable");
     assert_eq!(
         (&problem["header"], &problem["available"][0]),
         (&"Accept".into(), &"application/json".into())
     );
-    let headers = [("accept", "image/png"), ("if-none-match", "*")];
-    let path = format!("{CONFIGS}/a");
-    server.send("PUT", &path, &headers, r#"{"content":{}}"#).await.is_problem(406, "not_acceptable");
-    server.get(&path).await.is_problem(404, "config_not_found");
+    server.create("a", "{}").await;
+    let (path, body) =
+        (format!("{PROJECT}/environments/default/bindings"), r#"{"keys":["a"],"schema":{"name":"s"}}"#);
+    server.send("POST", &path, &[("accept", "image/png")], body).await.is_problem(406, "not_acceptable");
+    assert_eq!(server.get(&format!("{CONFIGS}/a")).await.json()["version"], 1, "nothing was changed");
     for good in ["*/*", "application/*;q=0.2, text/html", "application/json; charset=utf-8"] {
-        server.send("GET", CONFIGS, &[("accept", good)], "").await.is(200);
+        server.send("GET", &versions, &[("accept", good)], "").await.is(200);
     }
     server.send("GET", "/livez", &[("accept", "text/html")], "").await.is(200);
 }
@@ -57,14 +60,4 @@ async fn a_request_needs_exactly_one_host() {
     let two = [("host", "a.example"), ("host", "b.example")];
     server.send("GET", PROJECT, &two, "").await.is_problem(400, "invalid_host");
     server.send("GET", PROJECT, &[("host", "a.example")], "").await.is(200);
-}
-
-#[tokio::test]
-async fn searches_for_unknown_actions_are_refused() {
-    let server = Server::with_users().await;
-    let refused = server.get("/api/v1/audit?action=auth.logon").await;
-    assert_eq!(refused.is_problem(400, "invalid_parameter")["parameter"], "action");
-    for known in ["auth.login", "auth.*", "config.put"] {
-        server.get(&format!("/api/v1/audit?action={known}")).await.is(200);
-    }
 }

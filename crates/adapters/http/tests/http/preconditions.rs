@@ -28,7 +28,6 @@ async fn malformed_preconditions_are_refused() {
         ("if-match", "\"1\", \"2\""),
         ("if-match", "\"x\""),
         ("if-match", "\"+1\""),
-        ("if-match", "\"01\""),
         ("if-match", "\"\""),
         ("if-match", "\"99999999999999999999\""),
         ("if-none-match", "\"1\""),

@@ -1,0 +1,127 @@
+//! Translates deprecated names at the edge, so that handlers know only the current ones.
+//!
+//! Values are copied as text and never parsed, so numbers in documents keep their form.
+
+use super::{AUDIT_RECORD, IGNORING_ACCEPT, PARAMETERS, RESPONSE_MEMBERS, Renaming};
+use crate::openapi::schema_name;
+use crate::problem::Problem;
+use axum::body::{Body, to_bytes};
+use axum::response::Response;
+use guardian_api::AuditRecordBody;
+use http::Uri;
+use http::header::CONTENT_TYPE;
+use percent_encoding::percent_decode_str;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+use utoipa::openapi::RefOr;
+use utoipa::openapi::path::Operation;
+
+/// Responses larger than this many bytes are rewritten on a blocking thread.
+const INLINE_BYTES_MAX: usize = 64 * 1024;
+const JSON: &str = "application/json";
+
+/// The deprecated forms of one operation.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct OldForms {
+    parameters: &'static [Renaming],
+    /// The renamed members of the response, or of its items.
+    members: &'static [Renaming],
+    is_list: bool,
+    /// Whether the operation responds whatever `Accept` says.
+    pub(crate) ignores_accept: bool,
+}
+
+impl OldForms {
+    /// Looks up the forms of an operation, by its id and by the schema of its response.
+    pub(crate) fn of(operation: &Operation) -> Self {
+        let id = operation.operation_id.as_deref().unwrap_or_default();
+        let schema = response_schema(operation).unwrap_or_default();
+        let item = schema.strip_suffix("List");
+        let find = |table: &[(&str, &'static [Renaming])], name: &str| {
+            table.iter().find(|(known, _)| *known == name).map(|(_, names)| *names).unwrap_or_default()
+        };
+        Self {
+            parameters: find(&PARAMETERS, id),
+            members: find(&RESPONSE_MEMBERS, item.unwrap_or(&schema)),
+            is_list: item.is_some(),
+            ignores_accept: IGNORING_ACCEPT.split_whitespace().any(|known| known == id),
+        }
+    }
+
+    /// Gives deprecated query parameters their current names. A request with both names then repeats a parameter, and
+    /// is refused.
+    pub(crate) fn rename_parameters(&self, uri: &mut Uri) -> Result<(), Problem> {
+        let Some(query) = uri.query().filter(|_| !self.parameters.is_empty()) else { return Ok(()) };
+        let renamed = query.split('&').map(|pair| {
+            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+            let name = percent_decode_str(name).decode_utf8_lossy();
+            let found = self.parameters.iter().find(|(old, _)| *old == name);
+            found.map_or_else(|| pair.to_owned(), |(_, new)| format!("{new}={value}"))
+        });
+        let target = format!("{}?{}", uri.path(), renamed.collect::<Vec<_>>().join("&"));
+        let mut parts = uri.clone().into_parts();
+        parts.path_and_query = Some(target.parse().map_err(Problem::internal)?);
+        *uri = Uri::from_parts(parts).map_err(Problem::internal)?;
+        Ok(())
+    }
+
+    /// Whether the response needs [`Self::add_members`].
+    pub(crate) fn extends(&self, response: &Response) -> bool {
+        !self.members.is_empty()
+            && response.status().is_success()
+            && response.headers().get(CONTENT_TYPE).is_some_and(|kind| kind == JSON)
+    }
+
+    /// Adds the deprecated members to a response whose body is in memory.
+    pub(crate) async fn add_members(self, response: Response) -> Result<Response, Problem> {
+        let (parts, body) = response.into_parts();
+        let body = to_bytes(body, usize::MAX).await.map_err(Problem::internal)?;
+        let is_large = body.len() > INLINE_BYTES_MAX;
+        let extend = move || {
+            let text = serde_json::from_slice::<&RawValue>(&body)?.get();
+            if self.is_list { extend_items(text, self.members) } else { extend_object(text, self.members) }
+        };
+        let extended = if is_large {
+            tokio::task::spawn_blocking(extend).await.map_err(Problem::internal)?
+        } else {
+            extend()
+        };
+        Ok(Response::from_parts(parts, Body::from(extended.map_err(Problem::internal)?)))
+    }
+}
+
+/// An audit record as a line of a file, without the line break. Files are streamed, so the edge cannot extend them.
+pub(crate) fn audit_line(record: &AuditRecordBody) -> serde_json::Result<String> {
+    extend_object(&serde_json::to_string(record)?, AUDIT_RECORD)
+}
+
+/// The published name of the schema of an operation's successful JSON response.
+fn response_schema(operation: &Operation) -> Option<String> {
+    let mut successes = operation.responses.responses.iter().filter(|(status, _)| status.starts_with('2'));
+    successes.find_map(|(_, response)| {
+        let RefOr::T(response) = response else { return None };
+        let RefOr::T(content) = response.content.get(JSON)? else { return None };
+        let RefOr::Ref(schema) = content.schema.as_ref()? else { return None };
+        schema.ref_location.rsplit('/').next().map(schema_name)
+    })
+}
+
+/// Appends a copy of each renamed member to the text of an object.
+fn extend_object(text: &str, names: &[Renaming]) -> serde_json::Result<String> {
+    let members: BTreeMap<&str, &RawValue> = serde_json::from_str(text)?;
+    let mut parts = vec![text.strip_suffix('}').unwrap_or(text)];
+    for (old, new) in names {
+        let value = members.get(new).ok_or_else(|| serde::de::Error::missing_field(new))?;
+        parts.extend([",\"", old, "\":", value.get()]);
+    }
+    parts.push("}");
+    Ok(parts.concat())
+}
+
+/// Extends each item in the text of a list.
+fn extend_items(text: &str, names: &[Renaming]) -> serde_json::Result<String> {
+    let list: guardian_api::List<&RawValue> = serde_json::from_str(text)?;
+    let items = list.items.iter().map(|item| RawValue::from_string(extend_object(item.get(), names)?));
+    let items = items.collect::<Result<_, _>>()?;
+    serde_json::to_string(&guardian_api::List { items, next_page_token: list.next_page_token })
+}
