@@ -1,0 +1,126 @@
+"""The projects of the released data: what is written, and which responses are recorded."""
+import json
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import quote
+
+from released_api import Api, bearer, wait
+
+CREATE, ANY = {"If-None-Match": "*"}, {"If-Match": "*"}
+# More versions than a project without a retention keeps since format 2.
+LEDGER_VERSIONS = 1030
+LEDGER = "/projects/ledger/environments/default/configs/counter"
+RETRIED = '{"content":{"attempt":1}}'
+
+SERVICE = {
+    "type": "object",
+    "required": ["port"],
+    "properties": {"port": {"$ref": "schema:port"}, "hosts": {"type": "array", "items": {"$ref": "#/$defs/host"}}},
+    "$defs": {"host": {"type": "string", "minLength": 1}},
+}
+# Only format 1 accepted these patterns and this number in a schema.
+LAX = r"""{"type": "object", "properties": {"name": {"pattern": "(?i)\\A[a-z\\-]+$"},
+    "letter": {"pattern": "^(?P<n>\\p{Greek})$"}, "bracket": {"pattern": "^[[:alpha:]]+$"},
+    "ratio": {"minimum": 1e-2000}}}"""
+
+
+@dataclass
+class Keys:
+    """The secrets of a project's API keys."""
+
+    scoped: str
+    before_rotation: str
+    after_rotation: str
+    revoked: str
+
+
+def fill_ledger(api: Api, format_version: int) -> None:
+    api.send("POST", "/projects", {"name": "ledger"})
+    for number in range(1, LEDGER_VERSIONS + 1):
+        api.send("PUT", LEDGER, {"content": number}, ANY if number > 1 else CREATE)
+    if format_version > 1:
+        wait("the oldest versions are pruned", lambda: api.status(f"{LEDGER}/history/30") != 200)
+
+
+def record_ledger(api: Api, format_version: int) -> None:
+    api.record("/projects/ledger")
+    versions = api.record_list(f"{LEDGER}/history")
+    if len(versions) != (LEDGER_VERSIONS if format_version == 1 else 1000):
+        raise SystemExit(f"the history has {len(versions)} versions")
+    for version in (versions[0], versions[-1]):
+        api.record(f"{LEDGER}/history/{version['version']}")
+
+
+def fill_project(api: Api, name: str, format_version: int) -> Keys:
+    """Creates a project with each kind of change."""
+    project = f"/projects/{name}"
+    configs = f"{project}/environments/default/configs"
+    api.send("POST", "/projects", {"name": name, "display_name": f"Projekt {name} \u00fc"})
+    api.send("PATCH", project, {"quotas": {"documents": 500}})
+    api.send("POST", f"{project}/environments", {"name": "prod"})
+    api.send("POST", f"{project}/schemas", {"name": "port", "schema": {"type": "integer", "maximum": 65535}})
+    api.send("POST", f"{project}/schemas", {"name": "service", "schema": SERVICE})
+    api.send("PUT", f"{configs}/web", {"content": {"port": 80}, "schema": {"name": "service"}}, CREATE)
+    api.send("PUT", f"{configs}/web", {"content": {"port": 8080, "hosts": ["a"]}, "message": "move"}, ANY)
+    api.send("PUT", f"{configs}/web", {"content": {"port": 8080, "hosts": ["a"]}, "message": "the same text"}, ANY)
+    api.send("PATCH", f"{configs}/web", {"port": 443}, {"Content-Type": "application/merge-patch+json", **ANY})
+    api.send("POST", f"{configs}/web/rollback", {"to_version": 2}, ANY)
+    api.send("PUT", f"{project}/schemas/service", {"schema": SERVICE | {"title": "Service"}}, ANY)
+    api.send("PUT", f"{configs}/pinned", {"content": 22, "schema": {"name": "port", "version": 1}}, CREATE)
+    api.send("PUT", f"{configs}/text", '{"content": {"z": 1.10, "a": 12345678901234567890123, "s": "\\u00e9"}}', CREATE)
+    api.send("PUT", f"{configs}/gone", {"content": None}, CREATE)
+    api.send("PUT", f"{configs}/retried", RETRIED, {"Idempotency-Key": name, **CREATE})
+    api.send("POST", f"{project}/transactions", {"message": "release", "operations": [
+        {"op": "put", "environment": "prod", "key": "web", "content": {"port": 1}, "expected_version": 0},
+        {"op": "put", "environment": "default", "key": "pinned", "content": 22, "expected_version": 1},
+        {"op": "delete", "environment": "default", "key": "gone", "expected_version": 1},
+    ]})
+    if format_version == 1:
+        api.send("POST", f"{project}/schemas", f'{{"name": "lax", "schema": {LAX}}}')
+        api.send("PUT", f"{configs}/lax", {"content": {"name": "Ab-c"}, "schema": {"name": "lax"}}, CREATE)
+        api.send("POST", f"{project}/schemas", {"name": "rate", "schema": {"properties": {"rate": {"type": "number"}}}})
+        api.send("PUT", f"{configs}/tiny", '{"content": {"rate": 1e-2000}, "schema": {"name": "rate"}}', CREATE)
+    else:
+        api.send("POST", f"{project}/environments", {"name": "staging", "base": "default"})
+        api.send("PUT", f"{project}/environments/staging/configs/App%2FFlags", {"content": [True]}, CREATE)
+    return create_keys(api, project)
+
+
+def create_keys(api: Api, project: str) -> Keys:
+    def create(name: str, **scope: list[str]) -> Any:
+        return api.send("POST", f"{project}/api-keys", {"name": name, "permissions": ["config:document:read"], **scope})
+
+    scoped = create("scoped", environments=["default"], key_prefixes=["we"])
+    rotated, revoked = create("rotated"), create("revoked")
+    renewed = api.send("POST", f"{project}/api-keys/{rotated['id']}/rotate")
+    api.send("DELETE", f"{project}/api-keys/{revoked['id']}")
+    return Keys(scoped["key"], rotated["key"], renewed["key"], revoked["key"])
+
+
+def record_project(api: Api, name: str, keys: Keys, format_version: int, *, lasting: bool) -> None:
+    project = f"/projects/{name}"
+    configs = f"{project}/environments/default/configs"
+    api.record(project, lasting=lasting)
+    api.record(f"{project}/export", lasting=lasting)
+    api.record_list(f"{project}/api-keys", lasting=lasting)
+    for schema in api.record_list(f"{project}/schemas", lasting=lasting):
+        for rest in ("", "/versions/1", "/failures"):
+            api.record(f"{project}/schemas/{schema['name']}{rest}", lasting=lasting)
+    for environment in api.record_list(f"{project}/environments", lasting=lasting):
+        listed = f"{project}/environments/{environment['name']}/configs"
+        for config in api.record_list(listed, lasting=lasting):
+            path = f"{listed}/{quote(config['key'], safe='')}"
+            api.record(path, lasting=lasting)
+            api.record(f"{path}/content", lasting=lasting)
+    for key in ("web", "pinned", "gone"):
+        for version in api.record_list(f"{configs}/{key}/history", lasting=lasting):
+            api.record(f"{configs}/{key}/history/{version['version']}", lasting=lasting)
+    first = json.loads(api.record(f"{configs}/web?version=1"))
+    api.record(f"{configs}/web?revision={first['revision']}")
+    api.record(f"{configs}/gone", status=404)
+    api.record(f"{configs}/retried", headers={"Idempotency-Key": name, **CREATE}, put=RETRIED, status=201)
+    # Since format 2, the previous secret of a key is valid for a day.
+    for secret, key, status in ((keys.scoped, "web", 200), (keys.scoped, "text", 403), (keys.revoked, "web", 401),
+                                (keys.before_rotation, "web", 401 if format_version == 1 else 200),
+                                (keys.after_rotation, "web", 200)):
+        api.record(f"{configs}/{key}?version=1", headers=bearer(secret), status=status)

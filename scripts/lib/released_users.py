@@ -1,0 +1,102 @@
+"""The users of the released data: what is written, and which responses are recorded."""
+import base64
+import hmac
+import json
+import time
+from typing import Any
+
+from released_api import Api, Response, bearer
+
+PASSWORD = "seven quiet otters by the river"
+BOOTSTRAP_TOKEN = "the bootstrap token of the released data"
+# Addresses as their users enter them. Only format 1 accepted the second list.
+ENTERED = ["\u00c4RGER@example.org", "Jose\u0301@example.org"]
+ENTERED_IN_FORMAT_1 = ["mi\u212ae@example.org", "zero\u200bwidth@example.org"]
+
+
+def anonymous(api: Api, path: str, body: Any) -> Response:
+    response = api.raw("POST", f"/api/v1/auth{path}", json.dumps(body), {})
+    if response.status >= 300:
+        raise SystemExit(f"POST /auth{path}: {response.status} {response.text}")
+    return response
+
+
+def sign_in(api: Api, name: str, query: str = "") -> Response:
+    return anonymous(api, f"/login{query}", {"email": f"{name}@example.org", "password": PASSWORD, "device": "desk"})
+
+
+def one_time_code(secret: str) -> str:
+    """The current code by RFC 6238."""
+    mac = hmac.digest(base64.b32decode(secret), (int(time.time()) // 30).to_bytes(8, "big"), "sha1")
+    start = mac[-1] % 16
+    return f"{int.from_bytes(mac[start:start + 4], 'big') % 2**31 % 10**6:06}"
+
+
+def group_members(format_version: int) -> str:
+    return f"/groups/on-call/{'people' if format_version == 1 else 'members'}"
+
+
+def fill_users(api: Api, format_version: int) -> dict[str, Any]:
+    """Needs the projects `shop` and `edited`. Returns the credentials with which the test continues."""
+    def create(email: str) -> str:
+        return str(api.send("POST", "/users", {"email": email, "name": "A User", "password": PASSWORD})["id"])
+
+    first = {"token": BOOTSTRAP_TOKEN, "email": "root@example.org", "name": "Root", "password": PASSWORD}
+    anonymous(api, "/bootstrap", first)
+    ann, bob, _, rita, left = (create(f"{name}@example.org") for name in ("ann", "bob", "tess", "rita", "left"))
+    entered = ENTERED + (ENTERED_IN_FORMAT_1 if format_version == 1 else [])
+    sign_ins = {email: create(email) for email in entered}
+    api.send("DELETE", f"/users/{left}")
+
+    label = "label" if format_version == 1 else "display_name"
+    api.send("PUT", "/roles/auditor", {"description": "Reads", "permissions": ["config:document:read"]})
+    api.send("PUT", "/groups/staff", {label: "Staff"})
+    api.send("PUT", "/groups/on-call", {label: "On call", "parent": "staff"})
+    api.send("PUT", f"{group_members(format_version)}/{bob}")
+    api.send("PUT", "/organisations/retail", {label: "Retail"})
+    api.send("PUT", "/organisations/retail/projects/shop")
+    api.send("PUT", "/organisations/retail/members/group:staff", {"role": "auditor"})
+    api.send("PUT", f"/projects/edited/members/{ann}", {"role": "editor"})
+    limited = {"role": "viewer", "environments": ["default"], "key_prefixes": ["we"]}
+    api.send("PUT", f"/projects/shop/members/{ann}", limited)
+
+    tess = bearer(json.loads(sign_in(api, "tess").text)["access_token"])
+    enrolment = api.send("POST", "/auth/second-factor/enrolment", {"password": PASSWORD}, tess)
+    codes = api.send("POST", "/auth/second-factor/confirmation", {"code": one_time_code(enrolment["secret"])}, tess)
+
+    permissions = ["config:document:read", "project:member:write"]
+    inviter = api.send("POST", "/projects/edited/api-keys", {"name": "inviter", "permissions": permissions})["key"]
+    invitations = {}
+    for name, secret in (("by-user", json.loads(sign_in(api, "root").text)["access_token"]), ("by-key", inviter)):
+        invitation = {"email": f"{name}@example.org", "role": {"role": "auditor", "project": "edited"}}
+        invitations[invitation["email"]] = api.send("POST", "/invitations", invitation, bearer(secret))["token"]
+
+    session = json.loads(sign_in(api, "ann").text)
+    return {
+        "password": PASSWORD,
+        "sign_ins": sign_ins,
+        "invitations": invitations,
+        "access_token": session["access_token"],
+        "refresh_token": session["refresh_token"],
+        "cookie": "; ".join(cookie.split(";")[0] for cookie in sign_in(api, "bob", "?mode=cookie").cookies),
+        "totp_uri": enrolment["uri"],
+        "recovery_code": codes["recovery_codes"][0],
+        "reset_token": api.send("POST", f"/users/{rita}/password-reset")["token"],
+    }
+
+
+def record_users(api: Api, credentials: dict[str, Any], format_version: int) -> None:
+    for user in api.record_list("/users", lasting=False):
+        api.record(f"/users/{user['id']}", lasting=user["email"] != "rita@example.org")
+        api.record(f"/users/{user['id']}/sessions", lasting=False)
+    for path in ("/invitations", "/projects/edited/members"):
+        api.record_list(path, lasting=False)
+    for path in ("/members", "/groups", group_members(format_version), "/organisations", "/projects/shop/members",
+                 "/organisations/retail/members", "/organisations/retail/projects"):
+        api.record_list(path)
+    api.record("/roles/auditor")
+    ann, bob = bearer(credentials["access_token"]), {"Cookie": credentials["cookie"]}
+    for headers, text_status in ((ann, 403), (bob, 200)):
+        api.record("/auth/me", headers=headers)
+        api.record("/projects/shop/environments/default/configs/web", headers=headers)
+        api.record("/projects/shop/environments/default/configs/text", headers=headers, status=text_status)

@@ -1,0 +1,9 @@
+//! Data that released programs wrote opens whole in this program. See README.md in this folder.
+
+mod archive;
+mod compare;
+mod migrated;
+mod node;
+mod opening;
+mod users;
+mod writes;

@@ -1,0 +1,172 @@
+//! This program as the only member of a cluster, on the files of an archive.
+//!
+//! The node's clock is set to just after the archive was written, so tokens, sessions and invitations never expire
+//! in the repository. The archive has no private keys: certificates are new, and the secrets are derived from names.
+
+use crate::archive::{Archive, Exchange, run};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use domain::Digest;
+use postgres_fixture::Server;
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use testkit::{Metrics, Node, NodeConfig, Signal, TestClient, free_ports, guardian, print, until};
+
+/// The deadline of every wait.
+pub const DEADLINE: Duration = Duration::from_mins(2);
+/// The time between the stop of the released program and the start of this one. Longer than a step of one-time codes.
+const DOWNTIME_S: i64 = 60;
+/// The start of an Ed25519 private key in PKCS#8; the seed follows (RFC 8410).
+const PKCS8_START: &[u8] = b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
+
+#[derive(Debug)]
+pub struct UpgradedNode {
+    node: Node,
+    /// The node's clock minus the real time, in seconds.
+    clock_offset_s: i64,
+    pub archive: Archive,
+}
+
+impl UpgradedNode {
+    /// A node with the settings file, the data folder and the identity database in the folder `state` of the archive.
+    pub fn on_data(archive: Archive, state: &str) -> Self {
+        let new = Self::create(archive, "released", state);
+        let folder = new.node.folder();
+        fs::rename(new.archive.path("guardian.toml"), folder.join("guardian.toml")).expect("a settings file");
+        fs::rename(new.archive.path(state).join("data"), new.node.data_dir()).expect("a data folder");
+        new
+    }
+
+    /// A node of a new cluster with the backup of the archive, and the identity database after the clean stop.
+    pub fn on_backup(mut archive: Archive) -> Self {
+        // A restore invalidates access tokens. Sessions continue with a refresh.
+        archive.manifest.credentials.access_token = None;
+        let with_api_key = |exchange: &Exchange| {
+            exchange.headers.get("Authorization").is_some_and(|value| value.starts_with("Bearer gdn_"))
+        };
+        archive.manifest.exchanges.retain(with_api_key);
+        let new = Self::create(archive, "restored", "stopped");
+        run(new.command("restore").arg("--from").arg(new.archive.path("cluster.backup")));
+        new
+    }
+
+    fn create(archive: Archive, cluster_id: &str, state: &str) -> Self {
+        let clock_offset_s = archive.manifest.written_at + DOWNTIME_S - real_time_s();
+        let ports = free_ports(2);
+        let [http, peer] = [0, 1].map(|at| format!("127.0.0.1:{}", ports[at]));
+        let (home, url) = (archive.path("cluster"), format!("http://{http}"));
+        let mut init = Command::new(guardian());
+        init.envs(clock(clock_offset_s)).args(["init", "--cluster-id", cluster_id, "--out"]).arg(&home);
+        run(init.arg("--member").arg(format!("n1={peer}={url}")));
+        let folder = home.join("n1");
+        write_secrets(&folder.join("secrets"));
+        write_private(&folder.join("database"), &database(&archive.path(state)));
+        let own = [
+            ("http.listen", http.as_str()),
+            ("peer.listen", peer.as_str()),
+            ("identity.database_file", "database"),
+            ("shutdown.lame_duck_ms", "0"),
+        ];
+        let mut settings: Vec<_> = archive.manifest.settings.clone().into_iter().collect();
+        settings.extend(own.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        let (name, program) = ("n1".to_owned(), guardian().to_owned());
+        let config = NodeConfig { name, url, program, folder, data_dir: None, settings, prefix: Vec::new() };
+        Self { node: Node::new(config), clock_offset_s, archive }
+    }
+
+    /// A command of the program that takes the node's settings.
+    pub fn command(&self, name: &str) -> Command {
+        let mut command = Command::new(guardian());
+        command.envs(clock(self.clock_offset_s)).arg(name);
+        command.arg("--config").arg(self.node.folder().join("guardian.toml"));
+        command.args(["--set", "identity.database_file=database"]);
+        command
+    }
+
+    /// Starts the node, and waits until it is ready and the audit has all its changes.
+    pub async fn start(&self) {
+        self.node.spawn_under(&[], &clock(self.clock_offset_s)).expect("the node can be started");
+        let admin = self.admin();
+        until("the node is ready", DEADLINE, async || {
+            assert!(self.node.is_up(), "the node exited");
+            admin.get("/readyz").try_send().await.ok().filter(|answer| answer.status == 200)?;
+            let metrics = Metrics::parse(admin.get("/metrics").send().await.is(200).text());
+            (metrics.sum("guardian_audit_lag_revisions", &[]) < 1.0).then_some(())
+        })
+        .await;
+    }
+
+    pub async fn stop(&self) {
+        self.node.signal(Signal::TERM).expect("the node runs");
+        assert!(self.node.exited(DEADLINE).await.expect("the node exits").success());
+    }
+
+    pub fn admin(&self) -> TestClient {
+        TestClient::new(self.node.url(), Some(&self.archive.manifest.admin_key)).timeout(DEADLINE)
+    }
+
+    /// The node's time, in seconds since 1970.
+    pub fn time_s(&self) -> u64 {
+        (real_time_s() + self.clock_offset_s).cast_unsigned()
+    }
+}
+
+impl Drop for UpgradedNode {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            let log = self.node.log_text();
+            let problems = log.lines().filter(|line| !line.contains(r#""level":"INFO""#));
+            problems.for_each(print);
+        }
+    }
+}
+
+fn real_time_s() -> i64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is after 1970").as_secs().cast_signed()
+}
+
+/// The environment variables that move the wall clock of a process.
+fn clock(offset_s: i64) -> [(&'static str, String); 3] {
+    let folders = fs::read_dir("/usr/lib").expect("a folder of libraries").flatten();
+    let mut libraries = folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
+    let library: PathBuf = libraries
+        .find(|path| path.exists())
+        .expect("libfaketime is missing: `scripts/test --only-setup` installs it");
+    [
+        ("LD_PRELOAD", library.display().to_string()),
+        ("FAKETIME", format!("{offset_s:+}")),
+        ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
+    ]
+}
+
+/// The address of the identity database in this folder. A dump is loaded into a new PostgreSQL database.
+fn database(folder: &Path) -> String {
+    let dump = folder.join("identity.sql");
+    if !dump.exists() {
+        return format!("sqlite:{}", folder.join("identity.db").display());
+    }
+    let url = Server::shared().empty();
+    run(Command::new("psql").args(["--no-psqlrc", "--set=ON_ERROR_STOP=1", "--file"]).arg(dump).arg(&url));
+    url
+}
+
+/// Writes the secrets that `scripts/released-data` derives.
+fn write_secrets(folder: &Path) {
+    let derived = |name: &str, start: &[u8]| {
+        STANDARD.encode([start, &Digest::of(&[b"released data: ", name.as_bytes()]).0].concat())
+    };
+    let label = "PRIVATE KEY";
+    let signing =
+        format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", derived("signing", PKCS8_START));
+    write_private(&folder.join("signing-1.pem"), &signing);
+    write_private(&folder.join("pepper-1.key"), &derived("pepper", &[]));
+    write_private(&folder.join("cluster-1.key"), &derived("cluster", &[]));
+}
+
+fn write_private(file: &Path, text: &str) {
+    fs::write(file, text).expect("the folder is writable");
+    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).expect("the file exists");
+}

@@ -1,0 +1,81 @@
+//! The upgrade of each archive: start, compare, write, prune, activate, restart, compare again.
+
+use crate::archive::{Archive, run};
+use crate::compare::check_responses;
+use crate::node::UpgradedNode;
+use crate::{users, writes};
+use domain::FORMAT_VERSION_MAX;
+use std::collections::BTreeSet;
+use testkit::workspace;
+
+/// Expects a started node.
+async fn check_upgrade(node: &UpgradedNode) {
+    let (admin, exchanges) = (node.admin(), &node.archive.manifest.exchanges);
+    let lasting = || exchanges.iter().filter(|exchange| exchange.lasting);
+    check_responses(node, exchanges.iter(), "after the start").await;
+    users::check_passwords(node).await;
+    users::use_single_use_credentials(node).await;
+    writes::check_writes(node, 1).await;
+    writes::wait_for_pruning(node).await;
+    check_responses(node, lasting(), "after pruning").await;
+
+    admin.post("/api/v1/cluster/activation").send().await.is(200);
+    node.stop().await;
+    node.start().await;
+    let cluster = admin.get("/api/v1/cluster").send().await.is(200).json();
+    assert_eq!(cluster["active_version"], FORMAT_VERSION_MAX);
+    users::check_passwords(node).await;
+    writes::check_writes(node, 2).await;
+    writes::wait_for_pruning(node).await;
+    check_responses(node, lasting(), "after the activation and a restart").await;
+    let audit = admin.get("/api/v1/audit/verification").send().await.is(200).json();
+    assert_eq!(audit["intact"], true, "{audit}");
+}
+
+/// Upgrades both states of an archive, side by side because most of the time is spent waiting.
+async fn check_archive(name: &str) {
+    let check = async |state: &str| {
+        let node = UpgradedNode::on_data(Archive::unpack(name), state);
+        // The other node migrates its database itself.
+        if state == "stopped" {
+            run(&mut node.command("migrate"));
+        }
+        node.start().await;
+        writes::check_watch(&node).await;
+        check_upgrade(&node).await;
+    };
+    tokio::join!(Box::pin(check("stopped")), Box::pin(check("killed")));
+}
+
+macro_rules! archives {
+    ($($test:ident = $name:literal,)*) => {
+        const ARCHIVES: &[&str] = &[$($name),*];
+        $(#[tokio::test]
+        async fn $test() {
+            check_archive($name).await;
+        })*
+    };
+}
+
+archives! {
+    format_1_opens_with_sqlite = "2733500-sqlite",
+    format_1_opens_with_postgres = "2733500-postgres",
+    format_2_opens_with_sqlite = "d344a6c2-sqlite",
+    format_2_opens_with_postgres = "d344a6c2-postgres",
+}
+
+#[tokio::test]
+async fn a_backup_of_format_2_is_restored() {
+    let node = UpgradedNode::on_backup(Archive::unpack("d344a6c2-sqlite"));
+    node.start().await;
+    Box::pin(check_upgrade(&node)).await;
+}
+
+#[test]
+fn every_archive_is_opened() {
+    let files =
+        std::fs::read_dir(workspace().join("tests/released/data")).expect("the folder of the archives");
+    let files: BTreeSet<_> =
+        files.map(|file| file.expect("an entry").file_name().display().to_string()).collect();
+    assert_eq!(files, ARCHIVES.iter().map(|name| format!("{name}.tar.xz")).collect());
+}
