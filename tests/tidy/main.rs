@@ -8,6 +8,7 @@ mod migrations;
 mod monitoring;
 mod names;
 mod promql;
+mod released;
 mod requests;
 mod sources;
 mod words;
