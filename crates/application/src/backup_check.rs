@@ -139,7 +139,7 @@ impl BackupCheck {
         for ((schema, version), documents) in bound {
             let validator = self.engine.committed(&schema, version, &**archive).await?;
             for batch in documents.chunks(BATCH_DOCUMENTS) {
-                let found = validator.survey(archive, batch.to_vec()).await?;
+                let found = crate::stored_numbers::survey(&*validator, archive, batch).await?;
                 for ((id, version), violations) in batch.iter().zip(found) {
                     let violations = violations.unwrap_or_default();
                     if !violations.is_empty() {

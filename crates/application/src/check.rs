@@ -1,7 +1,7 @@
 //! Checking a document before it is proposed: resolves the schema version and validates the document.
 
 use crate::ports::{SchemaEngine, View};
-use crate::{Error, RequestContext};
+use crate::{Error, RequestContext, stored_numbers};
 use domain::{
     Binding, BindingChange, ChangeKind, ConfigId, Content, Permission, Resource, SchemaRef, Timestamp,
 };
@@ -16,18 +16,30 @@ pub(crate) fn resulting_binding(view: &View, id: &ConfigId, change: &BindingChan
 }
 
 /// Checks `content` against the schema version that `binding` resolves to in this view. Returns that version.
+/// The numbers of the current document are not limited, nor are any numbers if this `kind` of change copies a document.
 pub(crate) async fn check_document(
     engine: &dyn SchemaEngine,
     view: &View,
     id: &ConfigId,
     binding: Option<&Binding>,
     content: &Content,
+    kind: &ChangeKind,
 ) -> Result<Option<SchemaRef>, Error> {
     let Some(schema) = view.state.effective_schema(id, binding).map_err(Error::Rejected)? else {
         return Ok(None);
     };
     let validator = engine.committed(&id.schema_id(&schema.name), schema.version, &*view.archive).await?;
-    let violations = validator.violations(content).await?;
+    let mut violations = validator.violations(content).await?;
+    if stored_numbers::hit_limit(&violations) {
+        let stored = match view.state.config(id) {
+            _ if kind.copies() => Some(content.clone()),
+            Some(current) => stored_numbers::content(&*view.archive, id, current.version)?,
+            None => None,
+        };
+        if let Some(stored) = stored {
+            violations = validator.violations_allowing(content, &stored).await?;
+        }
+    }
     if violations.is_empty() {
         Ok(Some(schema))
     } else {

@@ -188,7 +188,7 @@ impl Survey<'_> {
         } else {
             view.archive.clone()
         };
-        let found = self.validator.survey(&archive, batch.to_vec()).await?;
+        let found = crate::stored_numbers::survey(self.validator, &archive, batch).await?;
         let mut failures = Vec::new();
         for ((id, version), violations) in batch.iter().zip(found) {
             let violations = violations.ok_or(Error::Contended)?;

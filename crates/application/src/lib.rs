@@ -33,6 +33,7 @@ mod paging;
 pub mod ports;
 mod projects;
 mod schemas;
+mod stored_numbers;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod transactions;
@@ -154,13 +155,7 @@ impl Application {
         Self {
             housekeeping: Housekeeping::new(core.clone()),
             watches: Watches::new(core.clone()),
-            transfer: Transfer::new(
-                core.clone(),
-                projects.clone(),
-                schemas.clone(),
-                transactions.clone(),
-                engine.clone(),
-            ),
+            transfer: Transfer::new(core.clone(), projects.clone(), transactions.clone(), engine.clone()),
             projects,
             schemas,
             configs,

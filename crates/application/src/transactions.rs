@@ -217,7 +217,7 @@ impl Transactions {
                 Step::Delete { id, expected } => Operation::Delete { id, expected },
                 Step::Put { id, content, mode, binding, expected, kind } => {
                     let mode = layer_mode(&view, &id, mode).map_err(failed)?;
-                    let checked = match self.checked(ctx, &view, &id, &binding, &content).await {
+                    let checked = match self.checked(ctx, &view, &id, &binding, &content, &kind).await {
                         Err(Error::ValidationFailed { violations, .. }) => {
                             failures.push(StepFailure { step: number, violations });
                             continue;
@@ -256,12 +256,13 @@ impl Transactions {
         id: &ConfigId,
         binding: &BindingChange,
         content: &Content,
+        kind: &ChangeKind,
     ) -> Result<Option<SchemaRef>, Error> {
         if view.state.is_layered(&id.environment_id()) {
             return Ok(None);
         }
         let bound = resulting_binding(view, id, binding);
-        check_document(&*self.engine, view, id, bound.as_ref(), content)
+        check_document(&*self.engine, view, id, bound.as_ref(), content, kind)
             .await
             .map_err(|error| self.core.without_schema(ctx, view, &id.project, error))
     }

@@ -7,12 +7,42 @@ use domain::{Content, ProjectName, SchemaId, SchemaName, SchemaUse, SchemaVersio
 use std::collections::BTreeMap;
 use std::fmt;
 
+/// Where a schema comes from, which decides what it may contain.
+///
+/// The first release (commit 2733500) left all checks to the `jsonschema` library. That library also accepts:
+///
+/// - patterns in the syntax of the `regex` crate;
+/// - numbers of any length and any small exponent, which it rounds to doubles;
+/// - a URI or an anchor that occurs twice in a schema, where the last one counts;
+/// - a sub-schema with a dialect of its own;
+/// - a target of a reference that violates the meta-schema, if it is under an unknown keyword.
+///
+/// These rules apply only to the parts that a new schema could not contain, so they never change the meaning of a schema
+/// that a later release accepted.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum SchemaOrigin {
+    /// A new schema, which may contain none of the above.
+    Submitted,
+    /// A line of an import.
+    Exported,
+    /// A registered version. The memory of its patterns is limited for each pattern, but not in total.
+    Stored,
+}
+
+impl SchemaOrigin {
+    /// Whether the schema may contain what only the first release accepted.
+    pub(crate) fn is_lenient(self) -> bool {
+        self != Self::Submitted
+    }
+}
+
 /// One schema of a closure. A closure is a root schema, followed by all schemas that it references.
 #[derive(Clone, Debug)]
 pub(crate) struct ClosureSchema {
     /// Name and version; `None` for the root schema.
     pub is: Option<(SchemaName, SchemaVersion)>,
     pub text: Content,
+    pub origin: SchemaOrigin,
     /// For each reference in this document that names no version: the version that it resolves to.
     pub newest: BTreeMap<SchemaName, SchemaVersion>,
     /// JSON Pointer to the reference in the root schema that led to this document.
@@ -21,8 +51,8 @@ pub(crate) struct ClosureSchema {
 
 impl ClosureSchema {
     /// The root document. `uses` are its resolved references; empty for a schema that is not registered yet.
-    pub(crate) fn first(text: Content, uses: &[SchemaUse]) -> Self {
-        Self { is: None, text, newest: newest(uses), entry: String::new() }
+    pub(crate) fn first(text: Content, origin: SchemaOrigin, uses: &[SchemaUse]) -> Self {
+        Self { is: None, text, origin, newest: newest(uses), entry: String::new() }
     }
 
     /// A violation in this document, reported at the reference in the root schema that led to the document.
@@ -86,7 +116,13 @@ impl SchemaSource<'_> {
         let id = SchemaId { project: self.project.clone(), name: wanted.name.clone() };
         let missing = || SchemaFault::Missing(wanted.name.to_string(), version.0);
         let found = self.archive.schema_revision(&id, version)?.ok_or_else(missing)?;
-        documents.push(ClosureSchema { is, text: found.schema, newest: newest(&found.uses), entry });
+        documents.push(ClosureSchema {
+            is,
+            text: found.schema,
+            origin: SchemaOrigin::Stored,
+            newest: newest(&found.uses),
+            entry,
+        });
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Checks a schema against all limits and compiles it to a program.
 
-use crate::closure::{ClosureSchema, UnloadedSchema};
+use crate::closure::{ClosureSchema, SchemaOrigin, UnloadedSchema};
 use crate::evaluate::{CheckResult, Stop, evaluate, passes_short_check};
 use crate::link::{LinkedProgram, link};
 use crate::program::Program;
@@ -37,7 +37,7 @@ pub(crate) enum CompileStep {
 pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Violation>> {
     let (mut values, mut left) = (Vec::with_capacity(documents.len()), SCHEMA_NODES_MAX);
     for document in documents {
-        let value = limits::parse(&document.text, &mut left);
+        let value = limits::parse(document, &mut left);
         values.push(value.map_err(|message| vec![document.fault("", "", message)])?);
     }
     let Some(value) = values.first() else { return Ok(CompileStep::Wants(Vec::new())) };
@@ -45,7 +45,8 @@ pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Vi
         return Err(vec![in_schema("", "type", "a schema must be an object or a boolean")]);
     }
     let dialect = dialect::of(value).map_err(|violation| vec![violation])?;
-    let broken = meta::broken(dialect, value);
+    let is_stored = documents[0].origin == SchemaOrigin::Stored;
+    let broken = if is_stored { Vec::new() } else { meta::broken(dialect, value) };
     if !broken.is_empty() {
         return Err(broken);
     }
@@ -88,15 +89,23 @@ impl CompiledProgram {
             && Json::read(text).is_ok_and(|value| passes_short_check(&self.program, &value))
     }
 
-    /// Validates a document.
-    pub(crate) fn check(&self, document: &Content, cancelled: &AtomicBool) -> Result<CheckResult, Stop> {
+    /// Validates a document. The numbers that occur in `stored` are not limited.
+    pub(crate) fn check(
+        &self,
+        document: &Content,
+        stored: Option<&Content>,
+        cancelled: &AtomicBool,
+    ) -> Result<CheckResult, Stop> {
         let unreadable = |violation| Ok(CheckResult { violations: vec![violation], steps: 0 });
-        match Json::read(document.as_str()) {
+        let known = stored.map(|stored| Json::numbers_beyond_limits(stored.as_str())).unwrap_or_default();
+        match Json::read_rounding(document.as_str(), &mut |number| known.contains(number)) {
             Ok(value) => evaluate(&self.program, &value, cancelled),
             Err(JsonFault::NotJson(error)) => {
                 unreadable(in_schema("", "", format_args!("the document is not JSON: {error}")))
             }
-            Err(JsonFault::Number(pointer, error)) => unreadable(in_schema(&pointer, "number", error)),
+            Err(JsonFault::Number(pointer, error)) => {
+                unreadable(in_schema(&pointer, Violation::NUMBER_LIMIT, error))
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The schema engine: compiles schemas, caches them, and validates documents. All work runs on a dedicated thread pool,
 //! except short checks of small documents.
 
-use crate::closure::{ClosureSchema, SchemaSource};
+use crate::closure::{ClosureSchema, SchemaOrigin, SchemaSource};
 use crate::compile::{CompileStep, CompiledProgram, compile};
 use crate::evaluate::{CHECK_STEPS_MAX, Stop};
 use crate::pool::Pool;
@@ -65,6 +65,27 @@ impl JsonSchemaEngine {
         (self.hits.load(Ordering::Relaxed), self.misses.load(Ordering::Relaxed))
     }
 
+    /// Compiles a schema that is not registered yet; its references resolve in `view`.
+    async fn compile_offered(
+        &self,
+        id: &SchemaId,
+        schema: ClosureSchema,
+        view: &View,
+    ) -> Result<CompiledSchema, SchemaFault> {
+        let source =
+            SchemaSource { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
+        let validator = self.compile_closure(schema, &source).await?;
+        let (dialect, uses) = (validator.compiled.dialect, validator.compiled.uses.clone());
+        #[cfg(feature = "simulation")]
+        if planted::is(planted::Fault::SchemaWithoutCheck) {
+            let lax = Content::from_compact("true").map_err(|_| SchemaFault::Invalid(Vec::new()))?;
+            let lax = ClosureSchema::first(lax, SchemaOrigin::Submitted, &[]);
+            let validator = Arc::new(self.compile_closure(lax, &source).await?);
+            return Ok(CompiledSchema { dialect, uses, validator });
+        }
+        Ok(CompiledSchema { dialect, uses, validator: Arc::new(validator) })
+    }
+
     /// Compiles `first` with the schemas that it references; one round for each level of references.
     async fn compile_closure(
         &self,
@@ -98,17 +119,18 @@ impl SchemaEngine for JsonSchemaEngine {
         schema: &Content,
         view: &View,
     ) -> Result<CompiledSchema, SchemaFault> {
-        let source =
-            SchemaSource { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
-        let validator = self.compile_closure(ClosureSchema::first(schema.clone(), &[]), &source).await?;
-        let (dialect, uses) = (validator.compiled.dialect, validator.compiled.uses.clone());
-        #[cfg(feature = "simulation")]
-        if planted::is(planted::Fault::SchemaWithoutCheck) {
-            let lax = Content::from_compact("true").map_err(|_| SchemaFault::Invalid(Vec::new()))?;
-            let validator = Arc::new(self.compile_closure(ClosureSchema::first(lax, &[]), &source).await?);
-            return Ok(CompiledSchema { dialect, uses, validator });
-        }
-        Ok(CompiledSchema { dialect, uses, validator: Arc::new(validator) })
+        self.compile_offered(id, ClosureSchema::first(schema.clone(), SchemaOrigin::Submitted, &[]), view)
+            .await
+    }
+
+    async fn compile_exported(
+        &self,
+        id: &SchemaId,
+        schema: &Content,
+        view: &View,
+    ) -> Result<CompiledSchema, SchemaFault> {
+        self.compile_offered(id, ClosureSchema::first(schema.clone(), SchemaOrigin::Exported, &[]), view)
+            .await
     }
 
     async fn committed(
@@ -126,7 +148,7 @@ impl SchemaEngine for JsonSchemaEngine {
         let found = archive.schema_revision(id, version)?;
         let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
         let source = SchemaSource { project: &id.project, archive, offered: None };
-        let first = ClosureSchema::first(found.schema, &found.uses);
+        let first = ClosureSchema::first(found.schema, SchemaOrigin::Stored, &found.uses);
         let compiled = Arc::new(self.compile_closure(first, &source).await?);
         self.cache.insert(key, compiled.clone());
         Ok(compiled)
@@ -148,13 +170,15 @@ impl Validator for CachedValidator {
             tokio::task::consume_budget().await;
             return Ok(Vec::new());
         }
-        let (compiled, document) = (self.compiled.clone(), document.clone());
-        let work = move |cancelled: &AtomicBool| compiled.check(&document, cancelled);
-        match self.pool.run(&self.project, work).await? {
-            Ok(evaluated) => Ok(evaluated.violations),
-            Err(Stop::TooExpensive) => Err(CheckFault::TooExpensive { steps_max: CHECK_STEPS_MAX }),
-            Err(Stop::Cancelled) => Err(CheckFault::Busy),
-        }
+        self.check(document.clone(), None).await
+    }
+
+    async fn violations_allowing(
+        &self,
+        document: &Content,
+        stored: &Content,
+    ) -> Result<Vec<Violation>, CheckFault> {
+        self.check(document.clone(), Some(stored.clone())).await
     }
 
     async fn survey(
@@ -172,6 +196,17 @@ impl Validator for CachedValidator {
 }
 
 impl CachedValidator {
+    /// Validates a document on the thread pool. The numbers of `stored` are not limited.
+    async fn check(&self, document: Content, stored: Option<Content>) -> Result<Vec<Violation>, CheckFault> {
+        let compiled = self.compiled.clone();
+        let work = move |cancelled: &AtomicBool| compiled.check(&document, stored.as_ref(), cancelled);
+        match self.pool.run(&self.project, work).await? {
+            Ok(evaluated) => Ok(evaluated.violations),
+            Err(Stop::TooExpensive) => Err(CheckFault::TooExpensive { steps_max: CHECK_STEPS_MAX }),
+            Err(Stop::Cancelled) => Err(CheckFault::Busy),
+        }
+    }
+
     /// Validates documents one after another, taking turns with other projects.
     async fn survey_part(
         &self,
@@ -201,7 +236,7 @@ fn survey_turn(
     let (mut found, mut steps) = (Vec::new(), 0);
     for (id, version) in documents.iter().take(TURN_DOCUMENTS) {
         let content = archive.config_revision(id, *version)?.and_then(|revision| revision.content);
-        found.push(match content.map(|content| compiled.check(&content, cancelled)) {
+        found.push(match content.map(|content| compiled.check(&content, None, cancelled)) {
             None => None,
             Some(Ok(evaluated)) => {
                 steps += evaluated.steps;

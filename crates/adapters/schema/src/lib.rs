@@ -10,6 +10,9 @@
 //! A check counts its steps ([`CHECK_STEPS_MAX`]) and runs on a dedicated thread pool that projects share
 //! fairly. This crate opens no file and no connection.
 //!
+//! New schemas must follow the specification. Stored and exported schemas may also use what the first release accepted,
+//! with the meaning that it had there; see `closure::SchemaOrigin`.
+//!
 //! This crate has its own evaluator, because no library offers all of these: exact number comparison, a count of every
 //! step, and one implementation for both the cost bound and the evaluation. The `jsonschema` library validates schemas
 //! against meta-schemas and checks formats.

@@ -60,6 +60,12 @@ impl Number {
         Ok(Self { negative, digits: digits.into(), exponent: power - scale + dropped, plain })
     }
 
+    /// Parses a JSON number of any size as the nearest double. Fails if it is beyond the range of doubles.
+    pub(crate) fn read_rounded(text: &str) -> Result<Self, OutOfBounds> {
+        let nearest: f64 = serde_json::from_str(text).map_err(|_| OutOfBounds)?;
+        Self::read(&format!("{nearest:e}"))
+    }
+
     /// Whether the value is an integer, in any notation.
     pub(crate) fn is_integer(&self) -> bool {
         self.exponent >= 0

@@ -6,7 +6,6 @@ use crate::pattern::CompiledPattern;
 use crate::uri;
 use crate::value::Json;
 use application::ports::Violation;
-use domain::Dialect;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -193,7 +192,6 @@ impl SchemaResource {
 pub(crate) struct SourceDocument {
     /// The document, used to report violations; `None` for a meta-schema.
     pub schema: Option<ClosureSchema>,
-    pub dialect: Dialect,
 }
 
 /// Every sub-schema; the first is the root.

@@ -3,6 +3,7 @@
 use crate::number::{Number, OutOfBounds};
 use serde_json::Value;
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// One JSON value.
@@ -38,11 +39,30 @@ impl fmt::Display for JsonFault {
 impl Json {
     /// Parses a JSON text.
     pub(crate) fn read(text: &str) -> Result<Self, JsonFault> {
+        Self::read_rounding(text, &mut |_| false)
+    }
+
+    /// The numbers of a JSON text that exceed the limits, as they are written.
+    pub(crate) fn numbers_beyond_limits(text: &str) -> BTreeSet<String> {
+        let mut found = BTreeSet::new();
+        // After a fault, the result has the numbers before it.
+        drop(Self::read_rounding(text, &mut |number| {
+            found.insert(number.to_owned());
+            true
+        }));
+        found
+    }
+
+    /// Parses a JSON text. A number that exceeds the limits is rounded to a double if `may_round` accepts its text.
+    pub(crate) fn read_rounding(
+        text: &str,
+        may_round: &mut dyn FnMut(&str) -> bool,
+    ) -> Result<Self, JsonFault> {
         // The parser below needs valid JSON of limited depth. `serde_json` checks the grammar here. The depth was
         // checked when the document was accepted.
         serde_json::from_str::<serde::de::IgnoredAny>(text)
             .map_err(|error| JsonFault::NotJson(error.to_string()))?;
-        let mut reader = JsonReader { text, at: 0, path: Vec::new() };
+        let mut reader = JsonReader { text, at: 0, path: Vec::new(), may_round };
         reader.value()
     }
 
@@ -224,6 +244,7 @@ struct JsonReader<'a> {
     text: &'a str,
     at: usize,
     path: Vec<String>,
+    may_round: &'a mut dyn FnMut(&str) -> bool,
 }
 
 impl JsonReader<'_> {
@@ -295,11 +316,17 @@ impl JsonReader<'_> {
             "null" => Ok(Json::Null),
             "true" => Ok(Json::Bool(true)),
             "false" => Ok(Json::Bool(false)),
-            number => Number::read(number).map(Json::Number).map_err(|error| {
+            number => self.number(number).map(Json::Number).map_err(|error| {
                 let pointer = self.path.iter().fold(String::new(), |at, name| crate::uri::join(&at, name));
                 JsonFault::Number(pointer, error)
             }),
         }
+    }
+
+    fn number(&mut self, written: &str) -> Result<Number, OutOfBounds> {
+        Number::read(written).or_else(|error| {
+            if (self.may_round)(written) { Number::read_rounded(written) } else { Err(error) }
+        })
     }
 
     /// The next non-blank byte; 0 at the end, which valid JSON never reaches.

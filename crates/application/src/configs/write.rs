@@ -78,7 +78,7 @@ impl Configs {
         let schema = if is_layered {
             view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)?
         } else {
-            check_document(&*self.engine, view, id, binding.as_ref(), &request.content)
+            check_document(&*self.engine, view, id, binding.as_ref(), &request.content, kind)
                 .await
                 .map_err(|error| self.core.without_schema(ctx, view, &id.project, error))?
         };

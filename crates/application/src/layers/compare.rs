@@ -8,7 +8,8 @@ use super::archive::EffectiveArchive;
 use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig, present};
 use crate::effects::{LayerEffects, add_differences};
 use crate::followers::FAILURES_LISTED_MAX;
-use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, View, Violation};
+use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, Validator, View, Violation};
+use crate::stored_numbers;
 use crate::{
     BrokenDocuments, Core, DocumentFailure, Effect, EffectAction, Error, RequestContext, ResourceKind,
     yield_now,
@@ -61,6 +62,8 @@ pub(super) struct Comparison<'a> {
     since: Option<Revision>,
     /// The configs that the command writes; they must satisfy their schemas.
     written: BTreeSet<ConfigId>,
+    /// The keys under which the command writes a new document, rather than a copy of a stored one.
+    authored: BTreeSet<ConfigKey>,
     /// The merged documents of `after`. The node's shared cache cannot be used, because it is keyed by version numbers.
     /// The new versions in `after` are not committed, so a concurrent change may commit other documents under the same
     /// numbers.
@@ -93,6 +96,7 @@ impl<'a> Comparison<'a> {
             before,
             since,
             written: BTreeSet::new(),
+            authored: BTreeSet::new(),
             effective: Arc::new(EffectiveArchive { view: after.clone(), cache: cache.clone() }),
             after,
             cache,
@@ -113,8 +117,9 @@ impl<'a> Comparison<'a> {
                 Event::ConfigPut(NewConfigVersion { id, .. })
                 | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
                     keys.entry(&id.key).or_default().extend(state.subtree(&id.environment_id()));
-                    if matches!(event, Event::ConfigPut(_)) {
+                    if let Event::ConfigPut(NewConfigVersion { kind, .. }) = event {
                         self.written.insert(id.clone());
+                        self.authored.extend((!kind.copies()).then(|| id.key.clone()));
                     }
                 }
                 Event::EnvironmentDefined(NewEnvironmentVersion { id, .. }) if self.is_relinked(id) => {
@@ -317,13 +322,36 @@ impl<'a> Comparison<'a> {
             for (ids, violations) in documents.into_iter().zip(found) {
                 let violations = violations.ok_or(Error::Contended)?;
                 for id in ids.into_iter().filter(|_| !violations.is_empty()) {
-                    if self.written.contains(&id) || !self.failed_before(&id, &schema).await? {
+                    let violations = self.allowing_stored_numbers(&*validator, &id, &violations).await?;
+                    if !violations.is_empty()
+                        && (self.written.contains(&id) || !self.failed_before(&id, &schema).await?)
+                    {
                         self.report(id, &violations);
                     }
                 }
             }
         }
         Ok(())
+    }
+
+    /// The violations that remain if only the numbers that this change introduces are limited.
+    async fn allowing_stored_numbers(
+        &self,
+        validator: &dyn Validator,
+        id: &ConfigId,
+        violations: &[Violation],
+    ) -> Result<Vec<Violation>, Error> {
+        if !stored_numbers::hit_limit(violations) {
+            return Ok(violations.to_vec());
+        }
+        let after = present(&self.after, id, &self.cache)?.and_then(|found| found.config.content);
+        let stored = if self.authored.contains(&id.key) {
+            present(self.before, id, &self.core.merged)?.and_then(|found| found.config.content)
+        } else {
+            after.clone()
+        };
+        let Some((after, stored)) = after.zip(stored) else { return Ok(violations.to_vec()) };
+        Ok(validator.violations_allowing(&after, &stored).await?)
     }
 
     /// Whether the document already violated the same schema version before the change.
@@ -340,7 +368,7 @@ impl<'a> Comparison<'a> {
         let Some(document) = found.and_then(|found| found.config.content) else { return Ok(false) };
         let id = id.schema_id(&schema.name);
         let validator = self.engine.committed(&id, schema.version, &*self.before.archive).await?;
-        Ok(!validator.violations(&document).await?.is_empty())
+        Ok(!validator.violations_allowing(&document, &document).await?.is_empty())
     }
 
     /// Counts a broken document, and lists it if the caller may read it. The permission is needed because violations

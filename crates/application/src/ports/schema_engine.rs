@@ -19,6 +19,12 @@ pub struct Violation {
     pub message: String,
 }
 
+impl Violation {
+    /// The keyword for a number with too many digits or too large an exponent. It is then the only violation, because
+    /// the document was not checked against the schema.
+    pub const NUMBER_LIMIT: &str = "number";
+}
+
 /// The reason why a document was not checked. Such an error does not mean that the document is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum CheckFault {
@@ -61,6 +67,16 @@ pub enum SchemaFault {
 pub trait Validator: Send + Sync {
     /// Checks a document. Returns at most 100 violations; none if the document satisfies the schema.
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault>;
+
+    /// As [`Self::violations`], but the numbers that occur in `stored` are not limited. Such a number counts as the
+    /// nearest double if it is beyond the limits.
+    async fn violations_allowing(
+        &self,
+        document: &Content,
+        _stored: &Content,
+    ) -> Result<Vec<Violation>, CheckFault> {
+        self.violations(document).await
+    }
 
     /// Checks many documents, and returns the violations of each in the same order.
     ///
@@ -108,7 +124,17 @@ pub trait SchemaEngine: Send + Sync {
         view: &View,
     ) -> Result<CompiledSchema, SchemaFault>;
 
-    /// The validator of a registered version. Cached, because versions are immutable.
+    /// As [`Self::compile`], for a schema from an export: also accepts the syntax that only the first release accepted.
+    async fn compile_exported(
+        &self,
+        id: &SchemaId,
+        schema: &Content,
+        view: &View,
+    ) -> Result<CompiledSchema, SchemaFault> {
+        self.compile(id, schema, view).await
+    }
+
+    /// The validator of a registered version, whichever release registered it. Cached, because versions are immutable.
     async fn committed(
         &self,
         id: &SchemaId,

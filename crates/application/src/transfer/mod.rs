@@ -4,6 +4,7 @@
 //! individual changes do. The encoding of records is not defined here.
 
 mod batch;
+mod engine;
 mod export;
 mod import;
 mod plan;
@@ -153,10 +154,11 @@ impl Transfer {
     pub(crate) fn new(
         core: Core,
         projects: Projects,
-        schemas: Schemas,
         transactions: Transactions,
         engine: Arc<dyn SchemaEngine>,
     ) -> Self {
+        let engine: Arc<dyn SchemaEngine> = Arc::new(engine::ImportEngine(engine));
+        let schemas = Schemas::new(core.clone(), engine.clone());
         Self { core, engine, projects, schemas, transactions }
     }
 

@@ -14,8 +14,8 @@ use crate::{
 };
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
-    Binding, ConfigId, Environment, EnvironmentId, EnvironmentName, Permission, Precondition, Rejection,
-    Resource, SchemaId, SchemaUse,
+    Binding, ChangeKind, ConfigId, Environment, EnvironmentId, EnvironmentName, Permission, Precondition,
+    Rejection, Resource, SchemaId, SchemaUse,
 };
 
 /// The change that a record requires.
@@ -291,13 +291,20 @@ impl Import {
             }
             Some(ResolvedBinding::Planned(_)) if is_layered => Ok(PlannedBinding::NotRegistered),
             Some(ResolvedBinding::Registered(binding)) => {
-                check_document(&*self.tools.engine, view, id, Some(&binding), &record.content)
-                    .await
-                    .map_err(|error| self.tools.core.without_schema(&self.ctx, view, &id.project, error))?;
+                check_document(
+                    &*self.tools.engine,
+                    view,
+                    id,
+                    Some(&binding),
+                    &record.content,
+                    &ChangeKind::Import,
+                )
+                .await
+                .map_err(|error| self.tools.core.without_schema(&self.ctx, view, &id.project, error))?;
                 Ok(PlannedBinding::Registered(Some(binding)))
             }
             Some(ResolvedBinding::Planned(validator)) => {
-                let violations = validator.violations(&record.content).await?;
+                let violations = validator.violations_allowing(&record.content, &record.content).await?;
                 if violations.is_empty() {
                     return Ok(PlannedBinding::NotRegistered);
                 }

@@ -3,6 +3,7 @@
 use super::{Linker, Location, hides_siblings};
 use crate::format;
 use crate::keywords::age;
+use crate::number::Number;
 use crate::program::{
     Bound, Count, KeywordCheck, KeywordRule, MemberRules, SubSchemaContent, TypeName, ValuePart,
 };
@@ -43,7 +44,7 @@ impl Linker<'_> {
             self.program.nodes[node].content = SubSchemaContent::Always(*truth);
             return Ok(());
         }
-        let dialect = self.program.origins[place.0].dialect;
+        let dialect = located.dialect;
         let members = located.json.as_object().unwrap_or_default();
         let at = At { node, place, members, dialect };
         let mut rules = Vec::new();
@@ -151,7 +152,13 @@ impl Linker<'_> {
     fn count(&self, at: At<'_, '_>, keyword: &str) -> Result<Option<u64>, Violation> {
         let Some(number) = at.get(keyword).and_then(Json::as_number) else { return Ok(None) };
         let wrong = || self.program.fault(at.node, keyword, "must be a non-negative whole number");
-        number.as_count().map(Some).ok_or_else(wrong)
+        match number.as_count() {
+            // The first release rounded the number. What is no count even then is under a keyword that it ignored.
+            None if self.is_lenient(at.place.0) => {
+                Ok(Number::read_rounded(&number.to_string()).ok().and_then(|rounded| rounded.as_count()))
+            }
+            count => count.map(Some).ok_or_else(wrong),
+        }
     }
 
     fn counts(&mut self, at: At<'_, '_>, rules: &mut Vec<KeywordRule>) -> Result<(), Violation> {

@@ -6,8 +6,8 @@ use crate::program::{Anchor, KeywordCheck};
 use crate::reference::{self, SchemaReference};
 use crate::{meta, uri};
 use application::ports::Violation;
-use domain::SchemaUse;
 use domain::limits::SCHEMA_REFS_MAX;
+use domain::{Dialect, SchemaUse};
 
 const NO_SCHEMA: &str = "refers to no schema in this document";
 
@@ -40,6 +40,9 @@ impl Linker<'_> {
         };
         let part = self.part_at(from, keyword, &address)?;
         let place = self.target(from, keyword, part, &fragment)?;
+        if fragment.starts_with('/') {
+            self.pointed_at.insert(place.clone(), self.places[&self.parts[part].root].dialect);
+        }
         let otherwise = self.node(&place);
         self.program.nodes[from].in_place.push(otherwise);
         let anchor = match keyword {
@@ -96,24 +99,27 @@ impl Linker<'_> {
         // the target now, and add it to the nearest enclosing schema resource.
         let json = self.values[document].pointer(&place.1).filter(|json| json.is_schema());
         let json = json.ok_or_else(|| self.program.fault(from, keyword, NO_SCHEMA))?;
-        if json.as_object().is_some() {
-            let broken = meta::broken(self.program.origins[document].dialect, json);
+        let (around, dialect) = self.around(&place);
+        if json.as_object().is_some() && !self.is_lenient(document) {
+            let broken = meta::broken(dialect, json);
             if let Some(first) = broken.into_iter().next() {
                 let pointer = format!("{}{}", place.1, first.pointer);
                 return Err(self.wrong(document, &pointer, &first.keyword, &first.message));
             }
         }
-        let around = self.around(&place);
-        self.scan(document, json, place.1.clone(), around)?;
+        self.scan(document, json, place.1.clone(), around, dialect)?;
         Ok(place)
     }
 
-    /// The nearest schema resource that encloses a location.
-    fn around(&self, place: &Location) -> usize {
+    /// The nearest schema resource that encloses a location, and the dialect there.
+    fn around(&self, place: &Location) -> (usize, Dialect) {
         let (document, pointer) = place;
         let ends = pointer.rmatch_indices('/').map(|(end, _)| &pointer[..end]);
         let found = ends.filter_map(|pointer| self.places.get(&(*document, pointer.to_owned())));
-        found.map(|located| located.resource).next().unwrap_or_default()
+        found
+            .map(|located| (located.resource, located.dialect))
+            .next()
+            .expect("the root of a document is scanned")
     }
 
     /// Resolves a `schema:` reference; `None` if the schema must be loaded first.

@@ -8,7 +8,7 @@ mod follow;
 mod patterns;
 mod scan;
 
-use crate::closure::{ClosureSchema, UnloadedSchema};
+use crate::closure::{ClosureSchema, SchemaOrigin, UnloadedSchema};
 use crate::pattern::CompiledPattern;
 use crate::program::{Program, SchemaResource, SourceDocument, SubSchema, SubSchemaContent};
 use crate::value::Json;
@@ -37,21 +37,12 @@ pub(crate) fn link(
     dialect: Dialect,
 ) -> Result<LinkedProgram, Violation> {
     let mut linker = Linker::default();
-    for (document, value) in documents.iter().zip(values) {
-        let known_as = match &document.is {
-            None => uri::document(),
-            Some((name, version)) => uri::of(name, *version),
-        };
-        linker.add(Some(document.clone()), value, dialect, known_as)?;
+    linker.link(documents, values, dialect)?;
+    // Only in a schema with several dialects, and only once the references are known.
+    if linker.pointed_at.iter().any(|(place, dialect)| linker.places[place].dialect != *dialect) {
+        linker = Linker { imposed: linker.pointed_at, ..Linker::default() };
+        linker.link(documents, values, dialect)?;
     }
-    // Unreferenced sub-schemas are built too, so that their errors are reported.
-    let places: Vec<Location> = linker.places.keys().cloned().collect();
-    linker.node(&(0, String::new()));
-    for place in &places {
-        linker.node(place);
-    }
-    linker.build_all()?;
-    linker.anchor_all()?;
     let Linker { program, wants, uses, refused, .. } = linker;
     Ok(LinkedProgram { program, wants, uses, refused })
 }
@@ -63,6 +54,7 @@ type Location = (usize, String);
 #[derive(Clone, Copy, Debug)]
 struct LocatedSchema<'v> {
     json: &'v Json,
+    dialect: Dialect,
     resource: usize,
     node: Option<usize>,
 }
@@ -85,12 +77,17 @@ struct Linker<'v> {
     places: BTreeMap<Location, LocatedSchema<'v>>,
     parts: Vec<UnlinkedResource>,
     addresses: BTreeMap<String, usize>,
+    /// The targets of references by JSON Pointer, each with the dialect of the resource at which the pointer starts. The
+    /// first release evaluates a target in that dialect, whatever `$schema` says.
+    pointed_at: BTreeMap<Location, Dialect>,
+    /// The `pointed_at` of an earlier pass.
+    imposed: BTreeMap<Location, Dialect>,
     /// Locations that have a node but are not built yet.
     unread: Vec<Location>,
     /// Whether a dynamic reference exists.
     sought: bool,
     references_seen: usize,
-    patterns: BTreeMap<String, Option<Arc<CompiledPattern>>>,
+    patterns: BTreeMap<String, Arc<CompiledPattern>>,
     patterns_seen: usize,
     wants: Vec<UnloadedSchema>,
     uses: BTreeSet<SchemaUse>,
@@ -98,6 +95,29 @@ struct Linker<'v> {
 }
 
 impl<'v> Linker<'v> {
+    fn link(
+        &mut self,
+        documents: &[ClosureSchema],
+        values: &'v [Json],
+        dialect: Dialect,
+    ) -> Result<(), Violation> {
+        for (document, value) in documents.iter().zip(values) {
+            let known_as = match &document.is {
+                None => uri::document(),
+                Some((name, version)) => uri::of(name, *version),
+            };
+            self.add(Some(document.clone()), value, dialect, known_as)?;
+        }
+        // Unreferenced sub-schemas are built too, so that their errors are reported.
+        let places: Vec<Location> = self.places.keys().cloned().collect();
+        self.node(&(0, String::new()));
+        for place in &places {
+            self.node(place);
+        }
+        self.build_all()?;
+        self.anchor_all()
+    }
+
     fn add(
         &mut self,
         schema: Option<ClosureSchema>,
@@ -107,10 +127,10 @@ impl<'v> Linker<'v> {
     ) -> Result<usize, Violation> {
         let document = self.values.len();
         self.values.push(value);
-        self.program.origins.push(SourceDocument { schema, dialect });
+        self.program.origins.push(SourceDocument { schema });
         let part = self.part((document, String::new()), known_as.clone());
-        self.name(known_as, part, "")?;
-        self.scan(document, value, String::new(), part)?;
+        self.name(known_as, part, "", dialect)?;
+        self.scan(document, value, String::new(), part, dialect)?;
         Ok(part)
     }
 
@@ -122,16 +142,36 @@ impl<'v> Linker<'v> {
     }
 
     /// Registers the URI of a schema resource. Refuses a duplicate URI, because references to it would be ambiguous.
-    fn name(&mut self, address: String, part: usize, pointer: &str) -> Result<(), Violation> {
+    /// Within one lenient document, the last resource gets the URI, and the anchors of the earlier one.
+    fn name(
+        &mut self,
+        address: String,
+        part: usize,
+        pointer: &str,
+        dialect: Dialect,
+    ) -> Result<(), Violation> {
+        let (document, _) = self.parts[part].root;
         match self.addresses.insert(address, part) {
+            Some(other) if self.parts[other].root.0 == document && self.is_lenient(document) => {
+                self.parts[part].anchors = self.parts[other].anchors.clone();
+                Ok(())
+            }
             Some(other) if other != part => {
-                let (document, _) = self.parts[part].root;
-                let keyword = id_keyword(self.program.origins[document].dialect);
+                let keyword = id_keyword(dialect);
                 let message = "another schema, or another part of this schema, has the same URI";
                 Err(self.wrong(document, &uri::join(pointer, keyword), keyword, message))
             }
             _ => Ok(()),
         }
+    }
+
+    /// The origin of a document. A meta-schema is as strict as a new schema.
+    fn origin(&self, document: usize) -> SchemaOrigin {
+        self.program.origins[document].schema.as_ref().map_or(SchemaOrigin::Submitted, |schema| schema.origin)
+    }
+
+    fn is_lenient(&self, document: usize) -> bool {
+        self.origin(document).is_lenient()
     }
 
     /// A violation at a place.

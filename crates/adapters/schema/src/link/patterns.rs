@@ -1,7 +1,8 @@
 //! Compiles patterns; equal patterns of a schema share one automaton.
 
 use super::Linker;
-use crate::pattern::CompiledPattern;
+use crate::closure::SchemaOrigin;
+use crate::pattern::{CompiledPattern, parse};
 use crate::uri;
 use crate::violation::VIOLATIONS_MAX;
 use application::ports::Violation;
@@ -33,20 +34,23 @@ impl Linker<'_> {
                 return Err(self.pattern_fault(node, keyword, &at, &message));
             }
         }
-        if let Some(Some(known)) = self.patterns.get(text) {
+        let is_lenient = self.is_lenient(self.program.nodes[node].document);
+        // A pattern of a referenced schema must not make the same pattern acceptable in a new schema.
+        if let Some(known) = self.patterns.get(text).filter(|_| is_lenient || parse(text).is_ok()) {
             return Ok(Some(known.clone()));
         }
-        match CompiledPattern::new(text) {
+        let lenient = || is_lenient.then(|| CompiledPattern::of_first_release(text)).flatten();
+        match CompiledPattern::new(text).or_else(|refusal| lenient().ok_or(refusal)) {
             Ok(pattern) => {
                 self.program.pattern_bytes += pattern.bytes();
-                if self.program.pattern_bytes > PATTERNS_BYTES_MAX {
+                if self.program.pattern_bytes > PATTERNS_BYTES_MAX && self.origin(0) != SchemaOrigin::Stored {
                     let message = format!(
                         "the patterns of the schema need more than {PATTERNS_BYTES_MAX} bytes of memory"
                     );
                     return Err(self.pattern_fault(node, keyword, &at, &message));
                 }
                 let pattern = Arc::new(pattern);
-                self.patterns.insert(text.to_owned(), Some(pattern.clone()));
+                self.patterns.insert(text.to_owned(), pattern.clone());
                 Ok(Some(pattern))
             }
             Err(message) => {

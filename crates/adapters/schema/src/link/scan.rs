@@ -4,31 +4,52 @@ use super::{Linker, LocatedSchema, Location, hides_siblings, id_keyword};
 use crate::value::{Json, member};
 use crate::{dialect, keywords, reference, uri};
 use application::ports::Violation;
+use domain::Dialect;
 
 impl<'v> Linker<'v> {
-    /// Registers the schema at `pointer` and its sub-schemas. Recursion is bounded by the nesting limit.
+    /// Registers the schema at `pointer` and its sub-schemas. `around` is the dialect of the enclosing schema.
+    /// Recursion is bounded by the nesting limit.
     pub(super) fn scan(
         &mut self,
         document: usize,
         schema: &'v Json,
         pointer: String,
         part: usize,
+        around: Dialect,
     ) -> Result<(), Violation> {
         let location = (document, pointer);
         if self.places.contains_key(&location) {
             return Ok(());
         }
+        let dialect = self.dialect_of(schema, &location, around)?;
         let Json::Object(members) = schema else {
-            self.places.insert(location, LocatedSchema { json: schema, resource: part, node: None });
+            self.places.insert(location, LocatedSchema { json: schema, dialect, resource: part, node: None });
             return Ok(());
         };
-        let part = self.identify(members, &location, part)?;
-        self.places.insert(location.clone(), LocatedSchema { json: schema, resource: part, node: None });
-        let dialect = self.program.origins[document].dialect;
+        let part = self.identify(members, &location, part, dialect)?;
+        let dialect = self.imposed.get(&location).copied().unwrap_or(dialect);
+        self.places
+            .insert(location.clone(), LocatedSchema { json: schema, dialect, resource: part, node: None });
         for (end, inner) in keywords::held(members, dialect) {
-            self.scan(document, inner, format!("{}{end}", location.1), part)?;
+            self.scan(document, inner, format!("{}{end}", location.1), part, dialect)?;
         }
         Ok(())
+    }
+
+    /// The dialect of a schema whose enclosing schema has the dialect `around`.
+    fn dialect_of(&self, schema: &Json, location: &Location, around: Dialect) -> Result<Dialect, Violation> {
+        let Some(asked) = schema.get("$schema") else { return Ok(around) };
+        let (document, at) = (location.0, uri::join(&location.1, "$schema"));
+        match dialect::meant(asked) {
+            None => Err(dialect::unknown(&at)),
+            Some(named) if named == around || self.is_lenient(document) => Ok(named),
+            Some(_) => Err(self.wrong(
+                document,
+                &at,
+                "$schema",
+                "a sub-schema must have the dialect of the whole schema",
+            )),
+        }
     }
 
     /// Registers the URI and the anchors of a schema. Returns the schema resource that the schema belongs to.
@@ -37,19 +58,9 @@ impl<'v> Linker<'v> {
         members: &'v [(Box<str>, Json)],
         location: &Location,
         mut part: usize,
+        own: Dialect,
     ) -> Result<usize, Violation> {
         let (document, pointer) = location;
-        let own = self.program.origins[*document].dialect;
-        if let Some(asked) = member(members, "$schema") {
-            match dialect::meant(asked) {
-                None => return Err(dialect::unknown(&uri::join(pointer, "$schema"))),
-                Some(named) if named != own && !pointer.is_empty() => {
-                    let message = "a sub-schema must have the dialect of the whole schema";
-                    return Err(self.wrong(*document, &uri::join(pointer, "$schema"), "$schema", message));
-                }
-                Some(_) => {}
-            }
-        }
         if hides_siblings(own) && member(members, "$ref").is_some() {
             return Ok(part);
         }
@@ -63,13 +74,14 @@ impl<'v> Linker<'v> {
                 let message = "URIs that begin with schema: are reserved for the schemas of the project";
                 return Err(self.wrong(*document, &at, keyword, message));
             }
-            if !id.starts_with('#') {
+            let repeats_base = self.is_lenient(*document) && address == self.parts[part].address;
+            if !id.starts_with('#') && !repeats_base {
                 if pointer.is_empty() {
                     self.parts[part].address.clone_from(&address);
                 } else {
                     part = self.part(location.clone(), address.clone());
                 }
-                self.name(address, part, pointer)?;
+                self.name(address, part, pointer, own)?;
             }
             if !fragment.is_empty() {
                 self.anchor(part, fragment, location, keyword)?;
@@ -101,7 +113,7 @@ impl<'v> Linker<'v> {
         keyword: &str,
     ) -> Result<(), Violation> {
         match self.parts[part].anchors.insert(name, location.clone()) {
-            Some(other) if other != *location => {
+            Some(other) if other != *location && !self.is_lenient(location.0) => {
                 let message = "another part of the schema has the same anchor";
                 Err(self.wrong(location.0, &uri::join(&location.1, keyword), keyword, message))
             }

@@ -12,6 +12,7 @@ use regex_automata::nfa::thompson::pikevm::{self, PikeVM};
 use regex_automata::nfa::thompson::{NFA, WhichCaptures};
 use regex_automata::util::pool::Pool;
 use regex_automata::{Anchored, Input};
+use regex_syntax::hir::Hir;
 use std::fmt;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
@@ -49,16 +50,27 @@ impl fmt::Debug for CompiledPattern {
 impl CompiledPattern {
     /// Compiles a pattern. Returns the reason if it is refused.
     pub(crate) fn new(text: &str) -> Result<Self, String> {
-        let hir = parse(text).map_err(|fault| fault.to_string())?;
+        Self::of(&parse(text).map_err(|fault| fault.to_string())?)
+    }
+
+    /// Compiles a pattern as the first release did: by the syntax of the `regex` crate, after the translation of the
+    /// `jsonschema` library. `None` if that release refused it.
+    pub(crate) fn of_first_release(text: &str) -> Option<Self> {
+        Self::of(&regex_syntax::parse(&jsonschema_regex::to_rust_regex(text).ok()?).ok()?).ok()
+    }
+
+    fn of(hir: &Hir) -> Result<Self, String> {
         let too_large = || format!("the pattern needs more than {PATTERN_BYTES_MAX} bytes of memory");
         let config = NFA::config()
             .utf8(true)
             .nfa_size_limit(Some(PATTERN_BYTES_MAX))
             .which_captures(WhichCaptures::None);
-        let nfa = NFA::compiler().configure(config).build_from_hir(&hir).map_err(|_| too_large())?;
+        let nfa = NFA::compiler().configure(config).build_from_hir(hir).map_err(|_| too_large())?;
         let config = DFA::config()
             .cache_capacity(PATTERN_CACHE_BYTES)
             .skip_cache_capacity_check(true)
+            // Only patterns of the first release have such boundaries. Text outside ASCII then needs the NFA.
+            .unicode_word_boundary(true)
             .minimum_cache_clear_count(Some(CACHE_FILLED_MAX))
             .minimum_bytes_per_state(Some(BYTES_PER_STATE_MIN));
         let fast = DFA::builder().configure(config).build_from_nfa(nfa.clone()).map_err(|_| too_large())?;

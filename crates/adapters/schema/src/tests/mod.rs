@@ -2,6 +2,7 @@
 
 mod attacks;
 mod exact;
+mod first_release;
 mod hostile;
 mod references;
 mod suite;
@@ -210,7 +211,11 @@ async fn only_short_checks_run_on_the_thread_of_the_request() {
         (r#"{"pattern": "[a-z]{1,900}"}"#, format!("\"{}\"", "a".repeat(50)), false),
         (r#"{"format": "regex"}"#, r#""a""#.to_owned(), false),
     ] {
-        let documents = [crate::closure::ClosureSchema::first(content(schema), &[])];
+        let documents = [crate::closure::ClosureSchema::first(
+            content(schema),
+            crate::closure::SchemaOrigin::Submitted,
+            &[],
+        )];
         let Ok(crate::compile::CompileStep::Done(compiled)) = crate::compile::compile(&documents) else {
             panic!("{schema} does not compile");
         };

@@ -66,7 +66,11 @@ fn differences() -> (BTreeSet<String>, usize) {
             for group in groups.as_array().expect("a list") {
                 let about = group.get("description").and_then(Json::as_str).expect("a description");
                 let schema = written_in(group.get("schema").expect("a schema"), dialect);
-                let compiled = match compile(&[ClosureSchema::first(content(&schema), &[])]) {
+                let compiled = match compile(&[ClosureSchema::first(
+                    content(&schema),
+                    crate::closure::SchemaOrigin::Submitted,
+                    &[],
+                )]) {
                     Ok(CompileStep::Done(compiled)) => compiled,
                     refused => {
                         asked += 1;
@@ -84,7 +88,7 @@ fn differences() -> (BTreeSet<String>, usize) {
                     let what = test.get("description").and_then(Json::as_str).expect("a description");
                     let valid = matches!(test.get("valid"), Some(Json::Bool(true)));
                     let found = compiled
-                        .check(&data, &AtomicBool::new(false))
+                        .check(&data, None, &AtomicBool::new(false))
                         .expect("the check stays within the step limit");
                     if found.violations.is_empty() != valid {
                         different.insert(format!("{name} | {about} | {what}"));
