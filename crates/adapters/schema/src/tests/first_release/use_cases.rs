@@ -81,7 +81,7 @@ async fn put(test: &TestApplication, key: &str, text: &str) -> Option<String> {
 
 async fn check_writes(test: &TestApplication) {
     assert_eq!(put(test, "a", r#"{"name":"abc","tiny":1e-2000}"#).await, None);
-    assert_eq!(put(test, "a", r#"{"name":"abd","tiny":1e-2000}"#).await.as_deref(), Some("pattern"));
+    assert_eq!(put(test, "a", r#"{"name":"xyz","tiny":1e-2000}"#).await.as_deref(), Some("pattern"));
     assert_eq!(put(test, "a", r#"{"tiny":1e-2000,"new":1e-2001}"#).await.as_deref(), Some("number"));
     assert_eq!(put(test, "b", OLD_DOCUMENT).await.as_deref(), Some("number"));
     assert_eq!(put(test, "a", "{}").await, None);
