@@ -78,6 +78,11 @@ impl TestCluster {
             let cluster = Self::create(&options, turn.take());
             (0..options.nodes).for_each(|at| cluster.spawn(at));
             if cluster.all_ready().await {
+                if options.database.is_some() {
+                    for client in cluster.clients() {
+                        conditions::wait_identity(&client).await;
+                    }
+                }
                 return cluster;
             }
             let taken = cluster.nodes.iter().any(|node| node.log_text().contains(PORT_TAKEN));

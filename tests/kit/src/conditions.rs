@@ -26,6 +26,17 @@ pub async fn wait_applied(client: &TestClient, revision: u64) -> Value {
     .await
 }
 
+/// Waits until the client's node has opened its identity database. A node is ready before that.
+pub(crate) async fn wait_identity(client: &TestClient) {
+    let what = format!("{} opens its identity database", client.url());
+    wait::until(&what, EVENTUALLY, async || {
+        let health = client.get("/readyz").try_send().await.ok()?.json();
+        let is_open = |check: &Value| check["name"] == "identity" && check["ok"] == true;
+        health["checks"].as_array()?.iter().any(is_open).then_some(())
+    })
+    .await;
+}
+
 pub(crate) async fn is_ready(client: &TestClient) -> bool {
     let answer = client.clone().timeout(ASKED_WITHIN).get("/readyz").try_send().await;
     answer.is_ok_and(|answer| answer.status == 200)
