@@ -3,7 +3,6 @@
 //! Values are copied as text and never parsed, so numbers in documents keep their form.
 
 use super::{AUDIT_RECORD, IGNORING_ACCEPT, PARAMETERS, RESPONSE_MEMBERS, Renaming};
-use crate::openapi::schema_name;
 use crate::problem::Problem;
 use axum::body::{Body, to_bytes};
 use axum::response::Response;
@@ -36,13 +35,14 @@ impl OldForms {
     pub(crate) fn of(operation: &Operation) -> Self {
         let id = operation.operation_id.as_deref().unwrap_or_default();
         let schema = response_schema(operation).unwrap_or_default();
-        let item = schema.strip_suffix("List");
+        let item = schema.strip_prefix("List_");
+        let name = item.unwrap_or(schema);
         let find = |table: &[(&str, &'static [Renaming])], name: &str| {
             table.iter().find(|(known, _)| *known == name).map(|(_, names)| *names).unwrap_or_default()
         };
         Self {
             parameters: find(&PARAMETERS, id),
-            members: find(&RESPONSE_MEMBERS, item.unwrap_or(&schema)),
+            members: find(&RESPONSE_MEMBERS, name.strip_suffix("Body").unwrap_or(name)),
             is_list: item.is_some(),
             ignores_accept: IGNORING_ACCEPT.split_whitespace().any(|known| known == id),
         }
@@ -95,14 +95,14 @@ pub(crate) fn audit_line(record: &AuditRecordBody) -> serde_json::Result<String>
     extend_object(&serde_json::to_string(record)?, AUDIT_RECORD)
 }
 
-/// The published name of the schema of an operation's successful JSON response.
-fn response_schema(operation: &Operation) -> Option<String> {
+/// The Rust type of an operation's successful JSON response, such as `List_GroupBody`.
+fn response_schema(operation: &Operation) -> Option<&str> {
     let mut successes = operation.responses.responses.iter().filter(|(status, _)| status.starts_with('2'));
     successes.find_map(|(_, response)| {
         let RefOr::T(response) = response else { return None };
         let RefOr::T(content) = response.content.get(JSON)? else { return None };
         let RefOr::Ref(schema) = content.schema.as_ref()? else { return None };
-        schema.ref_location.rsplit('/').next().map(schema_name)
+        schema.ref_location.rsplit('/').next()
     })
 }
 

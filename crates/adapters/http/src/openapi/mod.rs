@@ -10,7 +10,6 @@ mod yaml;
 pub(crate) use compact::compact;
 pub(crate) use operation::{Handling, OperationInfo, Operations, operations, remove_handling};
 pub(crate) use refusals::*;
-pub(crate) use schemas::name as schema_name;
 
 use guardian_api::{
     DocumentFailureBody, DryRunBody, ImportReportBody, ProblemBody, RefusedLine, ViolationBody,

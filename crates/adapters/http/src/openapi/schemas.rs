@@ -44,7 +44,7 @@ pub(super) fn rewrite(document: &mut Value) {
 }
 
 /// The name of a schema in the document.
-pub(crate) fn name(name: &str) -> String {
+pub(super) fn name(name: &str) -> String {
     let (name, suffix) = name.strip_prefix(LIST).map_or((name, ""), |item| (item, "List"));
     format!("{}{suffix}", name.strip_suffix(BODY).unwrap_or(name))
 }
