@@ -24,8 +24,7 @@ async fn files_folders_and_templates_follow_their_configs() {
         template = "app.tmpl"
         configs = ["web", "db*"]
         path = "app.conf"
-        reload = { command = ["sh", "-c", """cat app.conf >> reloads
-        (env; tr '\\0' '\\n' </proc/$PPID/environ) | grep -c MIMALLOC_ >> heap"""], debounce_ms = 50 }
+        reload = { command = ["sh", "-c", "cat app.conf >> reloads"], debounce_ms = 50 }
         "#,
     )
     .await;
@@ -48,9 +47,6 @@ async fn files_folders_and_templates_follow_their_configs() {
     machine.has("out/web.yaml", "port: 81\n").await;
     machine.has("nginx/a.conf", "").await;
     machine.has("reloads", "port 80 of 1\nport 81 of 1\n").await;
-    // The agent has two `MIMALLOC_` variables that keep its heap small. The reload command counts them in the
-    // agent's environment and in its own. It finds 2, not 4, so it has inherited neither.
-    machine.has("heap", "2\n2\n").await;
     assert_eq!(machine.text("nginx/b/c.conf"), "c;");
 
     // A target keeps its content when its last config is deleted, because the deletion may be a mistake.

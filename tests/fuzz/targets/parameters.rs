@@ -84,7 +84,9 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
             let Some(answer) = header(world, "DELETE", &format!("{CONFIGS}/none"), "if-match", value) else {
                 return;
             };
-            let good = trimmed.is_some_and(|text| text == "*" || quoted_number(text).is_some());
+            // Unlike an entity tag in a read, this version may have leading zeros.
+            let version = |text: &str| number(text.strip_prefix('"')?.strip_suffix('"')?);
+            let good = trimmed.is_some_and(|text| text == "*" || version(text).is_some());
             expect(&answer, good, "invalid_precondition");
         }
         1 => {

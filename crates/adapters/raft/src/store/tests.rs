@@ -170,8 +170,9 @@ fn first_commands() -> Vec<Command> {
     vec![
         Command::Bootstrap(ClusterBootstrap {
             cluster_id: ClusterId::parse("c").expect("a name"),
-            admin_key: new_key(0),
-            active_version: FORMAT_VERSION_MAX,
+            // The golden files are compared in the newest released format, which both releases of a cluster write.
+            admin_key: new_key(0).in_format(2),
+            active_version: 2,
         }),
         Command::CreateProject { name, display_name: DisplayName::default() },
     ]
