@@ -4,6 +4,7 @@ use crate::connection::PooledConnection;
 use crate::error::{OpenError, SqlError};
 use crate::migrations;
 use crate::query_observer::QueryObserver;
+use crate::repair::APPLICATION_NAME;
 use crate::row::SqlRow;
 use crate::settings::{ANSWER_SLACK, DatabaseSettings, DatabaseTarget};
 use crate::statement::{Statement, Value};
@@ -19,9 +20,6 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::OnceCell;
-
-/// The name under which nodes of all releases connect to a server.
-pub(crate) const APPLICATION_NAME: &str = "guardian";
 /// Maximum number of retries of a read on another connection. Changes are never retried.
 const READ_RETRIES: u32 = 2;
 /// Maximum lifetime of a connection to a server, so that a changed address is picked up.

@@ -3,10 +3,12 @@
 //! That release had another text of migration 1, with other names for one table and seven columns. The repair renames
 //! them and stores the checksum of the current text, in one transaction. It changes no other database.
 
-use crate::database::APPLICATION_NAME;
 use crate::error::{OpenError, SqlError};
 use crate::statement::Statement;
 use sqlx::{Connection as _, PgConnection, SqliteConnection};
+
+/// The name under which nodes of all releases connect to a server. The repair finds running nodes by it.
+pub(crate) const APPLICATION_NAME: &str = "guardian";
 
 /// Migration 1 as the release of format 1 applied it. Only its checksum is used.
 pub(crate) const ORIGINAL: Statement = Statement {
