@@ -142,7 +142,7 @@ fn clock(offset_s: i64) -> [(&'static str, String); 3] {
     ]
 }
 
-/// The address of the identity database in this folder. A dump is loaded into a new PostgreSQL database.
+/// The address of the identity database in this folder. A dump is loaded into a new `PostgreSQL` database.
 fn database(folder: &Path) -> String {
     let dump = folder.join("identity.sql");
     if !dump.exists() {

@@ -4,12 +4,13 @@
 //! the same in several environments is checked once. The chain of an environment is the environment and all bases below
 //! it.
 
+mod tolerated;
+
 use super::archive::EffectiveArchive;
 use super::{LayerRef, MergeCache, MergeFault, ResolvedConfig, present};
 use crate::effects::{LayerEffects, add_differences};
 use crate::followers::FAILURES_LISTED_MAX;
-use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, Validator, View, Violation};
-use crate::stored_numbers;
+use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, View, Violation};
 use crate::{
     BrokenDocuments, Core, DocumentFailure, Effect, EffectAction, Error, RequestContext, ResourceKind,
     yield_now,
@@ -332,43 +333,6 @@ impl<'a> Comparison<'a> {
             }
         }
         Ok(())
-    }
-
-    /// The violations that remain if only the numbers that this change introduces are limited.
-    async fn allowing_stored_numbers(
-        &self,
-        validator: &dyn Validator,
-        id: &ConfigId,
-        violations: &[Violation],
-    ) -> Result<Vec<Violation>, Error> {
-        if !stored_numbers::hit_limit(violations) {
-            return Ok(violations.to_vec());
-        }
-        let after = present(&self.after, id, &self.cache)?.and_then(|found| found.config.content);
-        let stored = if self.authored.contains(&id.key) {
-            present(self.before, id, &self.core.merged)?.and_then(|found| found.config.content)
-        } else {
-            after.clone()
-        };
-        let Some((after, stored)) = after.zip(stored) else { return Ok(violations.to_vec()) };
-        Ok(validator.violations_allowing(&after, &stored).await?)
-    }
-
-    /// Whether the document already violated the same schema version before the change.
-    async fn failed_before(&self, id: &ConfigId, schema: &SchemaRef) -> Result<bool, Error> {
-        let state = &self.before.state;
-        if state.is_abstract(&id.environment_id()) {
-            return Ok(false);
-        }
-        let binding = state.stack(id).binding();
-        if state.effective_schema(id, binding).map_err(Error::Rejected)?.as_ref() != Some(schema) {
-            return Ok(false);
-        }
-        let found = present(self.before, id, &self.core.merged)?;
-        let Some(document) = found.and_then(|found| found.config.content) else { return Ok(false) };
-        let id = id.schema_id(&schema.name);
-        let validator = self.engine.committed(&id, schema.version, &*self.before.archive).await?;
-        Ok(!validator.violations_allowing(&document, &document).await?.is_empty())
     }
 
     /// Counts a broken document, and lists it if the caller may read it. The permission is needed because violations

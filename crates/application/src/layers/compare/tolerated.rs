@@ -1,0 +1,46 @@
+//! Violations that do not refuse a change, because the document had them before.
+
+use super::Comparison;
+use crate::layers::present;
+use crate::ports::{Validator, Violation};
+use crate::{Error, stored_numbers};
+use domain::{ConfigId, SchemaRef};
+
+impl Comparison<'_> {
+    /// The violations that remain if only the numbers that this change introduces are limited.
+    pub(super) async fn allowing_stored_numbers(
+        &self,
+        validator: &dyn Validator,
+        id: &ConfigId,
+        violations: &[Violation],
+    ) -> Result<Vec<Violation>, Error> {
+        if !stored_numbers::hit_limit(violations) {
+            return Ok(violations.to_vec());
+        }
+        let after = present(&self.after, id, &self.cache)?.and_then(|found| found.config.content);
+        let stored = if self.authored.contains(&id.key) {
+            present(self.before, id, &self.core.merged)?.and_then(|found| found.config.content)
+        } else {
+            after.clone()
+        };
+        let Some((after, stored)) = after.zip(stored) else { return Ok(violations.to_vec()) };
+        Ok(validator.violations_allowing(&after, &stored).await?)
+    }
+
+    /// Whether the document already violated the same schema version before the change.
+    pub(super) async fn failed_before(&self, id: &ConfigId, schema: &SchemaRef) -> Result<bool, Error> {
+        let state = &self.before.state;
+        if state.is_abstract(&id.environment_id()) {
+            return Ok(false);
+        }
+        let binding = state.stack(id).binding();
+        if state.effective_schema(id, binding).map_err(Error::Rejected)?.as_ref() != Some(schema) {
+            return Ok(false);
+        }
+        let found = present(self.before, id, &self.core.merged)?;
+        let Some(document) = found.and_then(|found| found.config.content) else { return Ok(false) };
+        let id = id.schema_id(&schema.name);
+        let validator = self.engine.committed(&id, schema.version, &*self.before.archive).await?;
+        Ok(!validator.violations_allowing(&document, &document).await?.is_empty())
+    }
+}
