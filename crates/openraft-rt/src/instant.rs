@@ -23,3 +23,11 @@ where
         earlier.max(*self) - earlier
     }
 }
+
+/// For openraft's unit tests.
+impl Instant for std::time::Instant {
+    #[expect(clippy::disallowed_methods, reason = "this is the system's clock")]
+    fn now() -> Self {
+        Self::now()
+    }
+}
