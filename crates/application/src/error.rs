@@ -205,7 +205,7 @@ pub enum Error {
     /// The change needs a newer format version, which members with an older release would be unable to read. Nothing
     /// was changed.
     #[error(
-        "the change needs format version {needed}, but the cluster uses {active} until its upgrade is complete"
+        "the change needs format version {needed}, but the cluster uses {active}: upgrade all members, then activate the new version"
     )]
     VersionNotActive {
         /// The format version that the change requires.

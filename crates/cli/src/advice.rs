@@ -45,7 +45,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::NoLeader => "check the members: guardian cluster status",
         Code::SecretShownOnce => "get a new secret: guardian api-key rotate ID",
         Code::ReadOnly => "try again after the maintenance; it ends with `guardian cluster read-only off`",
-        Code::UpgradeIncomplete => "see which release each member runs: guardian cluster members",
+        Code::UpgradeIncomplete => {
+            "once `guardian cluster members` shows the new release for all members: guardian cluster activate"
+        }
         Code::DiskFull => "free up disk space on the nodes; deletes still work",
         _ => return None,
     })

@@ -282,8 +282,9 @@ fn role(member: &MemberBody) -> &'static str {
 fn status(cluster: &ClusterBody, width: Option<usize>) -> String {
     let leader = cluster.members.iter().find(|member| Some(&member.id) == cluster.leader_id.as_ref());
     let leader = leader.map_or("no leader".to_owned(), |leader| format!("leader {}", leader.name));
-    let ClusterBody { cluster_id, revision, term, .. } = cluster;
+    let ClusterBody { cluster_id, revision, term, active_version, .. } = cluster;
     let read_only = if cluster.read_only { ", read-only" } else { "" };
     let members = table().render(&cluster.members, width);
-    format!("Cluster {cluster_id}: {leader}, revision {revision}, term {term}{read_only}\n\n{members}")
+    let numbers = format!("revision {revision}, term {term}{read_only}, format version {active_version}");
+    format!("Cluster {cluster_id}: {leader}, {numbers}\n\n{members}")
 }

@@ -3,7 +3,7 @@
 //! Values are copied as text and never parsed, so numbers in documents keep their form.
 
 use super::{AUDIT_RECORD, IGNORING_ACCEPT, PARAMETERS, RESPONSE_MEMBERS, Renaming};
-use crate::problem::Problem;
+use crate::problem::{Code, Problem};
 use axum::body::{Body, to_bytes};
 use axum::response::Response;
 use guardian_api::AuditRecordBody;
@@ -48,10 +48,14 @@ impl OldForms {
         }
     }
 
-    /// Gives deprecated query parameters their current names. A request with both names then repeats a parameter, and
-    /// is refused.
+    /// Gives deprecated query parameters their current names. Refuses a request with both names.
     pub(crate) fn rename_parameters(&self, uri: &mut Uri) -> Result<(), Problem> {
         let Some(query) = uri.query().filter(|_| !self.parameters.is_empty()) else { return Ok(()) };
+        let has = |name: &str| query.split('&').any(|pair| pair.split('=').next() == Some(name));
+        if let Some((old, new)) = self.parameters.iter().find(|(old, new)| has(old) && has(new)) {
+            let detail = format!("{old} is the deprecated name of {new}: send only one of them");
+            return Err(Problem::new(Code::InvalidParameter, detail).with("parameter", *new));
+        }
         let renamed = query.split('&').map(|pair| {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let name = percent_decode_str(name).decode_utf8_lossy();

@@ -59,7 +59,8 @@ async fn a_diff_has_from_and_to_and_keeps_the_text_of_numbers() {
     let large = diff("%66rom=1&to=3").await.is(200).json();
     assert_eq!((&large["from"], &large["to"]), (&json!(1), &json!(3)));
     check_members(&large, &[("from", "from_version"), ("to", "to_version")]);
-    diff("from=1&from_version=2").await.is_problem(400, "invalid_parameter");
+    let both = diff("from=1&from_version=2").await.is_problem(400, "invalid_parameter");
+    assert_eq!(both["detail"], "from is the deprecated name of from_version: send only one of them");
     diff("to=x").await.is_problem(400, "invalid_parameter");
 
     let small = diff("from=1&to=2").await.is(200);
