@@ -60,7 +60,7 @@ pub use event::{
     Commit, ConfigTombstone, Event, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt,
     NewSchemaVersion, ProjectBounds, PrunedVersions,
 };
-pub use format_version::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
+pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
 pub use layer::{LayerMode, LayerTag, LayersHold};

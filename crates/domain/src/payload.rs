@@ -1,6 +1,6 @@
 //! The payloads of commands that have more than two fields.
 
-use crate::format_version::{format_version_min, is_format_version_min};
+use crate::format_version::supported::{format_version_min, is_format_version_min};
 use crate::{
     BindingChange, ChangeKind, ClusterId, ConfigId, Content, Description, Dialect, Digest, DisplayName,
     EnvironmentId, EnvironmentName, KeyRef, LayerMode, MemberId, Message, NewApiKey, NewMember, Precondition,

@@ -1,0 +1,23 @@
+//! The format versions that this release supports. This module knows nothing of what they contain.
+
+/// The oldest format version. A cluster uses this version until a newer version is activated.
+pub const FORMAT_VERSION_MIN: u32 = 1;
+
+/// The newest format version that this release supports.
+///
+/// Version 2 adds environments with a base, promotions, the read-only mode, the quota of effective documents,
+/// members that remain learners, the replacement of a member in one command, history segments, delta
+/// snapshots, and the origin of API keys.
+///
+/// Version 3 is open: it is the version of every command, field and permission that is added now.
+pub const FORMAT_VERSION_MAX: u32 = 3;
+
+/// The default format version for commands and rows that do not specify a version.
+pub(crate) fn format_version_min() -> u32 {
+    FORMAT_VERSION_MIN
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+pub(crate) fn is_format_version_min(version: &u32) -> bool {
+    *version == FORMAT_VERSION_MIN
+}
