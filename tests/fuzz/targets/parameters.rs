@@ -160,7 +160,7 @@ fn check(world: &World, bytes: &[u8]) {
             let target = format!("{CONFIGS}/a/history/{}", encoded(value));
             let Some(answer) = world.as_admin("GET", &target, &[], b"") else { return };
             let text = String::from_utf8_lossy(value);
-            let good = number(&text).is_some_and(|version| version > 0) && !text.starts_with('0');
+            let good = number(&text).is_some_and(|version| version > 0);
             if !["uri_too_long", "route_not_found"].contains(&answer.code().as_str()) {
                 expect(&answer, good, "invalid_name");
             }

@@ -61,11 +61,11 @@ async fn imported() -> TestApplication {
 }
 
 /// The keyword of the first violation; `None` if the put is accepted.
-async fn put(test: &TestApplication, key: &str, text: &str) -> Option<String> {
+async fn put(test: &TestApplication, key: &str, document: &str) -> Option<String> {
     let (binding, expected) = (BindingChange::Set(Some(binding())), Precondition::Any);
     let request = PutConfig {
         id: config(key),
-        content: content(text),
+        content: content(document),
         mode: None,
         binding,
         expected,
