@@ -16,7 +16,7 @@ pub struct Env {
 debug_by_name!(Env);
 
 impl Env {
-    /// Like [`Self::proposal_in`], for the oldest format version that has the command.
+    /// The proposal of a command, in the oldest format version that has the command.
     pub fn proposal(&self, ctx: &RequestContext, command: Command) -> Proposal<Command> {
         self.proposal_in(command.format_version(), ctx, command)
     }
