@@ -563,6 +563,20 @@ paths:
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/Diagnostics'}}}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/cluster/jobs:
+    get:
+      tags: [cluster]
+      summary: List the background jobs
+      description: |-
+        The jobs of every member that responds within a second. Works without a leader. A job that is turned off is not
+        listed.
+      operationId: list_jobs
+      responses:
+        '200':
+          description: The jobs
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/JobList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/cluster/leadership-transfer:
     post:
       tags: [cluster]
@@ -3994,6 +4008,84 @@ components:
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
       additionalProperties: false
       example: {project: demo, role: editor}
+    Job:
+      type: object
+      description: One job on one member.
+      required: [name, member, state, last_run, last_success_at, next_run_at, progress, runs, failures]
+      properties:
+        failures: {type: integer, format: int64, description: How many of them failed., minimum: 0}
+        last_run:
+          oneOf:
+          - {$ref: '#/components/schemas/JobRun', description: 'The last run that ended; `null` without one.'}
+          - type: 'null'
+        last_success_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the last successful run ended; `null` without one.
+        member: {type: string, description: The name of the member.}
+        name: {type: string, description: 'The name of the job, such as `backup`.'}
+        next_run_at:
+          type: [string, 'null']
+          format: date-time
+          description: '`null` while the job runs, and if no run is foreseen.'
+        progress:
+          oneOf:
+          - $ref: '#/components/schemas/JobProgress'
+            description: How far the current run has come; `null` if it has not said.
+          - type: 'null'
+        runs: {type: integer, format: int64, description: The number of runs since the member started., minimum: 0}
+        state:
+          type: string
+          description: '`waiting`, `running`, or `standby` if the job is the leader''s and the member does not lead.'
+    JobList:
+      type: object
+      description: The background jobs of all members.
+      required: [items, unreported]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Job'}, description: 'Sorted by job, then by member.'}
+        unreported:
+          type: array
+          items: {type: string}
+          description: The names of the members that did not respond, or whose release does not report jobs.
+      example:
+        items:
+        - failures: 0
+          last_run:
+            duration_ms: 2000
+            message: wrote /backups/prod-1042.backup
+            result: ok
+            started_at: 2026-08-23T00:00:00.125Z
+          last_success_at: 2026-08-23T00:00:02.125Z
+          member: node1
+          name: backup
+          next_run_at: 2026-08-24T00:00:00.000Z
+          progress: null
+          runs: 12
+          state: waiting
+        unreported: []
+    JobProgress:
+      type: object
+      description: The progress of a run.
+      required: [done, total, unit]
+      properties:
+        done: {type: integer, format: int64, description: How much is done., minimum: 0}
+        total:
+          type: [integer, 'null']
+          format: int64
+          description: How much there is to do; `null` if that is not known.
+          minimum: 0
+        unit: {type: string, description: 'What is counted, such as `bytes`.'}
+    JobRun:
+      type: object
+      description: A run that has ended.
+      required: [started_at, duration_ms, result, message]
+      properties:
+        duration_ms: {type: integer, format: int64, description: 'How long it took, in milliseconds.', minimum: 0}
+        message:
+          type: [string, 'null']
+          description: What the run did, or why it failed; `null` if there is nothing to tell.
+        result: {type: string, description: '`ok` or `failed`.'}
+        started_at: {type: string, format: date-time, description: When the run began.}
     JsonPatch:
       type: array
       items: {$ref: '#/components/schemas/PatchOperation'}

@@ -219,7 +219,7 @@ async fn the_example_of_environments_is_correct() {
 #[test]
 fn the_page_shows_every_client_command() {
     let page = read("docs/cli.md");
-    let commands = guardian_cli::command_names();
+    let commands = [guardian_cli::command_names(), vec!["agent".to_owned()]].concat();
     assert!(commands.len() > 80, "{commands:?}");
     let missing: Vec<_> =
         commands.iter().filter(|name| !page.contains(&format!("guardian {name}"))).collect();

@@ -1,7 +1,7 @@
 //! A node is refused if its disk or its certificate is not its own. Its log states the reason.
 
+use adapter_pki::ClusterCa;
 use domain::{ClusterId, Timestamp};
-use guardian::pki::ClusterCa;
 use serde_json::json;
 use std::fs;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -13,6 +13,7 @@ mod identity_connections;
 mod identity_outage;
 mod identity_restore;
 mod incarnations;
+mod jobs;
 mod layer_race;
 mod ledger;
 mod load;

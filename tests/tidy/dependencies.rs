@@ -12,8 +12,11 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api", "user-files"]),
     ("guardian-cli", &["backup-files", "exact-json", "guardian-client", "user-files"]),
+    ("guardian-agent", &["exact-json", "guardian-cli", "guardian-client", "user-files"]),
     // This crate does not know the content of backups, so that servers and clients can use it.
-    ("backup-files", &[]),
+    ("backup-files", &["backup-names"]),
+    ("backup-names", &[]),
+    ("share", &[]),
     ("domain", &[]),
     // This crate is independent of Guardian.
     ("exact-json", &[]),
@@ -21,21 +24,27 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("user-files", &[]),
     // Only openraft uses this crate.
     ("openraft-rt", &[]),
-    ("application", &["domain", "exact-json"]),
-    ("adapter-http", &["application", "domain", "exact-json", "guardian-api"]),
+    ("application", &["backup-names", "domain", "exact-json"]),
+    ("adapter-http", &["application", "domain", "exact-json", "guardian-api", "share"]),
+    ("adapter-backup", &["application", "backup-files", "domain"]),
+    ("adapter-kubernetes", &[]),
+    ("adapter-pki", &["domain", "user-files"]),
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-raft", &["application", "domain", "openraft-rt", "planted"]),
+    ("adapter-raft", &["application", "domain", "openraft-rt", "planted", "share"]),
     ("adapter-schema", &["application", "domain", "planted"]),
     ("adapter-security", &["application", "domain"]),
-    ("adapter-sql", &["application", "domain"]),
+    ("adapter-sql", &["application", "domain", "share"]),
     ("adapter-system", &["application", "domain"]),
     ("adapter-telemetry", &[]),
     (
         "guardian",
         &[
+            "adapter-backup",
             "adapter-http",
+            "adapter-kubernetes",
             "adapter-oidc",
+            "adapter-pki",
             "adapter-raft",
             "adapter-schema",
             "adapter-security",
@@ -45,7 +54,9 @@ const INSIDE: &[(&str, &[&str])] = &[
             "application",
             "backup-files",
             "domain",
+            "guardian-agent",
             "guardian-cli",
+            "share",
             "user-files",
         ],
     ),
@@ -66,16 +77,15 @@ const INSIDE: &[(&str, &[&str])] = &[
             "adapter-system",
             "application",
             "domain",
-            "guardian",
-            // `sim` depends on this crate only through `guardian`.
-            "guardian-cli",
+            "adapter-pki",
+            "backup-names",
             "planted",
             "proof",
             "unify",
         ],
     ),
     // Only lists features; see its manifest.
-    ("unify", &["application"]),
+    ("unify", &["application", "guardian"]),
     // The load generator, and probes of single parts of the write path.
     ("bench", &["adapter-telemetry", "guardian-api", "testkit"]),
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
@@ -245,11 +255,10 @@ fn only_one_crate_names_each_technology() {
         ("raft-log", &["adapter-raft"]),
         ("tonic", &["adapter-raft", "bench", "unify"]),
         ("utoipa", &["adapter-http", "guardian-api"]),
-        ("axum", &["adapter-http", "guardian", "sim", "unify"]),
+        ("axum", &["adapter-http", "sim", "unify"]),
         // guardian: checks settings against their declaration.
         ("jsonschema", &["adapter-schema", "guardian", "testkit"]),
-        // guardian-cli: the metrics of the agent.
-        ("prometheus", &["adapter-telemetry", "guardian-cli"]),
+        ("prometheus", &["adapter-telemetry", "guardian-agent"]),
         ("opentelemetry", &["adapter-telemetry"]),
         ("sqlx", &["adapter-sql"]),
         ("object_store", &["backup-files"]),

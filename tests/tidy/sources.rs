@@ -102,6 +102,7 @@ fn no_domain_type_is_serialised_for_clients() {
 #[test]
 fn every_unit_test_is_run() {
     assert_eq!(without_test_run(&all()), Vec::<&PathBuf>::new());
-    let example = [(PathBuf::from("tests/kit/src/example.rs"), "#[cfg(test)]\nmod tests {\n".to_owned())];
+    let example =
+        [(PathBuf::from("tests/support/kit/src/example.rs"), "#[cfg(test)]\nmod tests {\n".to_owned())];
     assert_eq!(without_test_run(&example).len(), 1, "the check can fail");
 }

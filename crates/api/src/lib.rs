@@ -24,6 +24,7 @@ mod environment;
 mod group;
 mod health;
 mod history;
+mod job;
 mod list;
 mod member;
 mod members;
@@ -73,6 +74,7 @@ pub use environment::{
 pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, OrganisationPut, OwnedProjectBody};
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};
+pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 pub use list::List;
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{

@@ -1,5 +1,7 @@
 //! Use cases for the cluster and its members.
 
+mod activation;
+
 use crate::debug::debug_by_name;
 use crate::ports::{
     Backup, BackupSource, ClusterMember, ClusterStatus, ClusterView, Freshness, MemberFault, MemberRefusal,
@@ -257,5 +259,6 @@ fn unseen(new: &NewMember, voter: bool) -> ClusterMember {
         api_url: new.api_url.to_string(),
         release: None,
         format_version_max: None,
+        jobs: None,
     }
 }

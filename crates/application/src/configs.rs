@@ -2,10 +2,17 @@
 
 mod compare;
 mod diff;
+pub(crate) mod difference;
 mod diverged;
+pub(crate) mod document;
+pub(crate) mod history;
+pub(crate) mod key_filter;
+pub(crate) mod list_request;
 mod patch;
 mod read;
 mod rollback;
+pub(crate) mod schema_check;
+pub(crate) mod stored_numbers;
 mod write;
 
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
@@ -15,10 +22,9 @@ pub use rollback::Rollback;
 pub(crate) use write::layer_mode;
 
 use crate::ResourceKind;
-use crate::attempts::Attempts;
-use crate::core::require_environment;
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
 use crate::debug::debug_by_name;
-use crate::history::{self, Instant};
 use crate::layers::{LayerChecks, base_at, past};
 use crate::ports::{Freshness, SchemaEngine, View};
 use crate::{
@@ -28,6 +34,7 @@ use domain::{
     BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, Content, DeletionRequest, LayerMode,
     Message, Permission, Precondition, Receipt, Resource, Revision, Version,
 };
+use history::Instant;
 use std::sync::Arc;
 
 /// Use cases for configs.

@@ -1,8 +1,10 @@
 //! The errors of use cases: a closed set, mapped to responses in one place.
 
+pub(crate) mod failures;
 mod from;
+pub(crate) mod identity_limits;
 
-use crate::document::DocumentFault;
+use crate::configs::document::DocumentFault;
 use crate::ports::{MemberRefusal, Violation};
 use crate::{BrokenDocuments, IdentityLimit, PromotionConflicts, ResourceKind, StepFailure, UniqueField};
 use domain::access::Denial;
@@ -236,8 +238,8 @@ pub enum Error {
     #[error("no leader is reachable")]
     NoLeader,
     /// A queue is full. Nothing was changed; retry later.
-    #[error("too many requests are waiting")]
-    Overloaded,
+    #[error("too many requests are waiting at the limit {}; try again later", .0.name())]
+    Overloaded(crate::Overload),
     /// A member is low on disk space. Nothing was changed. Reads, deletes and pruning are still accepted.
     #[error(
         "a member of the cluster is low on disk space; changes that need space are refused until space is freed"

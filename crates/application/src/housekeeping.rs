@@ -4,6 +4,8 @@
 //! versions.
 
 mod audit_chain;
+mod jobs;
+pub(crate) mod purge;
 
 pub use audit_chain::AuditCopy;
 
@@ -46,6 +48,11 @@ impl Housekeeping {
     /// history quota, prunes more than the default. Returns the approximate number of pruned versions. The leader must
     /// call this regularly. It is safe to call it on any node, at any time.
     pub async fn prune(&self) -> Result<u64, Error> {
+        self.prune_reporting(&|_, _| ()).await
+    }
+
+    /// `report` is given the number of finished projects, and the number of all.
+    async fn prune_reporting(&self, report: &(dyn Fn(u64, u64) + Sync)) -> Result<u64, Error> {
         let view = self.core.state.view(Freshness::STALE).await?;
         // Until the migration, a project without a retention is one that keeps all versions.
         if view.state.needs_migration() {
@@ -54,12 +61,14 @@ impl Housekeeping {
         let now = self.core.env.clock.now();
         let (mut plan, mut gone) = (PrunePlan::default(), 0);
         let projects: Vec<Project> = view.state.projects_after(None).cloned().collect();
-        for project in projects {
+        let total = projects.len() as u64;
+        for (project, done) in projects.into_iter().zip(0..) {
             let usage = view.state.usage(&project.name);
             let rule = PruneRule::of(&project, &usage);
             if !rule.may_apply(&usage) {
                 continue;
             }
+            report(done, total);
             let held = view.state.all_configs(&project.name);
             let prunable = held.filter(|(id, newest)| view.state.oldest_retained(id) < *newest);
             for (number, (id, newest)) in prunable.enumerate() {

@@ -3,81 +3,63 @@
 //! One service for each area, one method for each use case: authorise, decide, commit, respond. Nothing here
 //! knows how requests arrive, where state is stored, or how nodes communicate.
 
-mod access;
-mod at_revision;
-mod attempts;
-mod backup_check;
-mod change_result;
-mod check;
+mod api_keys;
+pub mod backups;
 mod cluster;
-mod combined;
-mod config_list;
+mod commit;
 mod configs;
-mod context;
-mod core;
 mod debug;
-mod difference;
-mod document;
-mod effects;
-mod env;
 mod error;
-mod failure;
-mod followers;
-mod history;
 mod housekeeping;
 pub mod identity;
-mod key_filter;
-mod kinds;
+pub mod jobs;
 mod layers;
 pub mod overview;
-mod paging;
-mod plans;
 pub mod ports;
 mod projects;
-mod purge;
+mod request;
 mod schemas;
-mod stored_numbers;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod transactions;
 mod transfer;
-mod trial;
-mod trial_archive;
 mod watch;
-mod write_queues;
-mod yield_now;
 
-pub use access::{Access, CreateApiKey, CreatedApiKey};
-pub use at_revision::AtRevision;
-pub use backup_check::{BackupCheck, BackupSchemas};
-pub use change_result::{ChangeResult, CommitMode};
+pub use api_keys::{Access, CreateApiKey, CreatedApiKey};
+pub use backups::check::{BackupCheck, BackupSchemas};
 pub use cluster::{AddedMember, Cluster, UpdateMember};
-pub use combined::TransferredLeadership;
-pub use config_list::{ConfigList, Moment};
+pub use commit::change_result::{ChangeResult, CommitMode};
+pub use commit::effects::Effect;
+pub use configs::difference::{ComparedDocument, Difference, Versions, difference, difference_between};
+pub use configs::document::{DocumentFault, compact};
+pub use configs::history::LIST_CONTENT_BYTES_MAX;
+pub use configs::key_filter::KeyFilter;
+pub use configs::list_request::{ConfigList, Moment};
 pub use configs::{
     CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, DivergedConfig,
     PATCH_OPERATIONS_MAX, Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
 };
-pub use context::{Origin, RequestContext};
-pub use difference::{ComparedDocument, Difference, Versions, difference, difference_between};
-pub use document::{DocumentFault, compact};
-pub use effects::{Effect, EffectAction};
-pub use env::Env;
+pub use domain::{EffectAction, ResourceKind};
 pub use error::Error;
-pub use failure::{BrokenDocuments, DocumentFailure, PromotionConflict, PromotionConflicts, StepFailure};
-pub use followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
-pub use history::LIST_CONTENT_BYTES_MAX;
+pub use error::failures::{
+    BrokenDocuments, DocumentFailure, PromotionConflict, PromotionConflicts, StepFailure,
+};
+pub use error::identity_limits::{IdentityLimit, UniqueField};
+pub use housekeeping::purge::{PurgeReport, PurgeSelection, Purges};
 pub use housekeeping::{AuditCopy, Housekeeping};
-pub use key_filter::KeyFilter;
-pub use kinds::{IdentityLimit, ResourceKind, UniqueField};
+pub use identity::side_effects::TransferredLeadership;
 pub use layers::{ConfigTag, EffectiveChange, LayerRef, ResolvedConfig};
-pub use paging::{Page, PageRequest};
-pub use plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
+pub use ports::Overload;
 pub use projects::{
     BaseChange, ChangeProject, ChangedProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
 };
-pub use purge::{PurgeReport, PurgeSelection, Purges};
+pub use request::at_revision::AtRevision;
+pub use request::context::{Origin, RequestContext};
+pub use request::env::Env;
+pub use request::paging::{Page, PageRequest};
+pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
+pub use transactions::plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
 pub use transactions::{
     BindConfigs, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind, StepResult,
     Transact, TransactionResult, Transactions,
@@ -89,8 +71,8 @@ pub use transfer::{
 };
 pub use watch::{ActiveWatch, OpenWatch, WatchPart, Watches};
 
-pub(crate) use crate::core::Core;
-pub(crate) use yield_now::yield_now;
+pub(crate) use crate::commit::core::Core;
+pub(crate) use request::yield_now::yield_now;
 
 use identity::Identity;
 use ports::{BackupSource, ClusterView, Consensus, KeyMint, Membership, SchemaEngine, StateReader};

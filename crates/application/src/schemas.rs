@@ -1,11 +1,12 @@
 //! Use cases for schemas: creating, updating, reading, deleting.
 
+pub(crate) mod followers;
 mod listing;
 
-use crate::attempts::Attempts;
+use crate::commit::attempts::Attempts;
 use crate::debug::debug_by_name;
-use crate::followers::{PlanBounds, Survey};
 use crate::ports::{CompiledSchema, Freshness, SchemaEngine, SchemaWarnings, Validator, View};
+use crate::schemas::followers::{PlanBounds, Survey};
 use crate::{
     BrokenDocuments, ChangeResult, CommitMode, Core, DocumentFailure, Error, Page, PageRequest,
     RequestContext, ResourceKind,

@@ -1,6 +1,7 @@
 //! Transactions: several changes to a project as one revision, all or none.
 
 mod bind;
+pub(crate) mod plans;
 mod portion;
 mod promote;
 mod rollback;
@@ -11,12 +12,12 @@ pub(crate) use portion::{Capacity, unchanged_since};
 pub use promote::{Promote, PromotionStrategy};
 pub use rollback::RestoreEnvironment;
 
-use crate::attempts::Attempts;
-use crate::check::{check_document, keeps_same, resulting_binding};
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
+use crate::configs::history;
 use crate::configs::layer_mode;
-use crate::core::require_environment;
+use crate::configs::schema_check::{check_document, keeps_same, resulting_binding};
 use crate::debug::debug_by_name;
-use crate::history;
 use crate::layers::{CheckedChange, LayerChecks, is_based};
 use crate::ports::{Freshness, SchemaEngine, View};
 use crate::{ChangeResult, CommitMode, Configs, Core, Error, RequestContext, StepFailure};
@@ -173,6 +174,9 @@ impl Transactions {
         let now = self.core.env.clock.now();
         let (mut operations, mut failures) = (Vec::with_capacity(request.steps.len()), Vec::new());
         for (number, step) in request.steps.iter().enumerate() {
+            if (number + 1).is_multiple_of(SMALL_TRANSACTION_OPERATIONS_MAX) {
+                crate::yield_now().await;
+            }
             let failed = |error| Error::Step { step: number, error: Box::new(error) };
             let permission = match step {
                 Step::Check { .. } => Permission::DocumentRead,

@@ -3,8 +3,8 @@
 //! A watch holds its position and a few changes; everything else is read when the next part is requested. A slow
 //! watcher therefore costs little, and affects no other watcher.
 
-use crate::core::require_environment;
-use crate::history::{self, Instant, PageCost};
+use crate::commit::core::require_environment;
+use crate::configs::history::{self, Instant, PageCost};
 use crate::layers::{is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{
     ChangePosition, ChangeQuery, ChangeSignal, Changes, ConfigChange, Consistency, Freshness, View,

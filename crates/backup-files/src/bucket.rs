@@ -32,7 +32,7 @@ pub(crate) const SCHEME: &str = "s3://";
 pub(crate) struct Bucket {
     store: Arc<dyn ObjectStore>,
     /// `s3://BUCKET/PREFIX`, without a slash at the end.
-    url: String,
+    pub(crate) url: String,
     prefix: ObjectPath,
     /// The percent-encoded prefix, if it differs. Release 0.1.0 stored its files there. Nothing new is written to it.
     encoded_prefix: Option<ObjectPath>,

@@ -72,6 +72,14 @@ impl BackupFiles {
         }
     }
 
+    /// The path of the folder or the URL of the bucket, for messages.
+    pub fn display_place(&self) -> PathBuf {
+        match &self.backend {
+            Backend::Folder(folder) => folder.path.clone(),
+            Backend::Bucket(bucket) => bucket.url.as_str().into(),
+        }
+    }
+
     /// The path or the URL of a file, for messages.
     pub fn display_path(&self, name: &BackupName) -> PathBuf {
         match &self.backend {

@@ -7,11 +7,10 @@ mod encryption;
 mod files;
 mod folder;
 mod keys;
-mod name;
 mod upload;
 
+pub use backup_names::{BackupName, chain, superseded};
 pub use encryption::Encryptor;
 pub use files::{BackupFiles, decrypted};
 pub use keys::Keys;
-pub use name::{BackupName, chain, superseded};
 pub use upload::Upload;

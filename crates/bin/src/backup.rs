@@ -1,10 +1,10 @@
 //! `guardian backup verify` checks a backup; `guardian restore` makes a new cluster from one.
 
 use crate::backup_source::prepare;
-use crate::certificate::format_time;
 use crate::cli::{RestoreArgs, WantedState};
 use crate::settings::ServerSettings;
 use crate::{composition, identity_check, settings, terminal};
+use adapter_pki::certificate::format_time;
 use adapter_raft::network::{ANY_NODE, PeerTls, Peers, Tcp};
 use adapter_raft::store::backup::{BackupReader, VerifiedBackup};
 use adapter_raft::type_config::PeerInfo;

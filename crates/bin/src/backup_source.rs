@@ -1,12 +1,13 @@
 //! The source of a restore: one backup, or a folder or a bucket with backups and increments.
 
-use crate::backup_choice::choose;
-use crate::backup_head::BackupHeads;
 use crate::cli::WantedState;
 use crate::terminal;
+use adapter_backup::FileStore;
+use adapter_pki::certificate::format_time;
 use adapter_raft::store::backup::BackupOrigin;
 use adapter_raft::store::replay::{Replay, RestoreTarget};
 use anyhow::{Context as _, bail};
+use application::backups::choose_incarnation;
 use backup_files::{BackupFiles, BackupName, Keys, chain, decrypted};
 use domain::Revision;
 use std::io::{self, ErrorKind};
@@ -39,7 +40,7 @@ pub(crate) async fn prepare(
     if let Some(single) = single {
         return one(wanted, fetch(&files, &single, work).await?);
     }
-    let heads = BackupHeads::default();
+    let heads = FileStore::new(files.clone(), adapter_raft::read_backup_head, String::new());
     let mut names = list(&files, &heads, wanted).await?;
     let base = base(&files, &names, target).await?;
     let increments = chain(&names, base.revision);
@@ -140,7 +141,7 @@ fn target(wanted: &WantedState) -> RestoreTarget {
 /// The files of one incarnation of one cluster, sorted by revision.
 async fn list(
     files: &BackupFiles,
-    heads: &BackupHeads,
+    heads: &FileStore,
     wanted: &WantedState,
 ) -> anyhow::Result<Vec<BackupName>> {
     let mut names = files.list().await.context("the backups cannot be listed")?;
@@ -156,7 +157,9 @@ async fn list(
             clusters.join(", ")
         );
     }
-    let mut names = choose(files, heads, names, wanted.incarnation.as_deref()).await?;
+    let mut names = choose_incarnation(heads, names, wanted.incarnation.as_deref(), format_time)
+        .await
+        .map_err(|error| anyhow::anyhow!(error))?;
     names.sort_by_key(|name| (name.revision, name.after));
     Ok(names)
 }

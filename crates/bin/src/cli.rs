@@ -99,6 +99,11 @@ pub enum ProgramCommand {
     /// Print the version of the program.
     #[command(after_help = "Example: guardian version")]
     Version,
+    /// Write configs to files and serve them on this machine, even while no node can be reached
+    #[command(
+        after_help = "Examples:\n  guardian agent --config agent.toml\n  guardian agent --config agent.toml --once"
+    )]
+    Agent(guardian_agent::AgentCommand),
     /// A command that uses a cluster as a client.
     #[command(flatten)]
     Client(ClientCommand),

@@ -2,9 +2,9 @@
 //! data folder. Each member's folder is self-contained and may be moved.
 
 use crate::http_certificate::{self, HttpCertificateArgs};
-use crate::pki::ClusterCa;
 use crate::settings::{IdentitySection, MemberEntry, PeerSection, Settings, SettingsError, load_with};
 use crate::{member_files, node_id, private_file};
+use adapter_pki::ClusterCa;
 use adapter_security::{ApiKeyMint, create_secrets};
 use adapter_system::SystemClock;
 use anyhow::{Context as _, bail};

@@ -1,27 +1,29 @@
 //! The composition root: straight-line code that builds one node from its settings. The only module that
 //! knows every concrete type.
 
-use crate::activation;
 use crate::cli::COMMIT;
 use crate::forwarded_for::ForwardedForWarning;
-use crate::housekeeping::{self, INTERVAL};
-use crate::http_server::{self, AccessLog, HttpServer};
+use crate::http_server::tls_source;
 use crate::identity::IdentityRuntime;
-use crate::metrics_page::MetricsPage;
+use crate::metrics_page::{MetricSources, MetricsPage};
 use crate::observers::{HttpMetrics, ProcessLog, RaftMetrics};
 use crate::probes::NodeProbes;
 use crate::settings::{ServerSettings, Settings};
+use adapter_http::server::{self, AccessLog, HttpServer};
 use adapter_http::{HttpPorts, NodeLog, WatchRules};
 use adapter_raft::log_store::OnFatal;
 use adapter_raft::space::SpaceLimits;
 use adapter_raft::{NodeConfig, RaftNode};
 use adapter_schema::JsonSchemaEngine;
 use adapter_security::ApiKeyMint;
-use adapter_system::{RandomIds, SystemClock};
+use adapter_system::{JobRunner, RandomIds, SystemClock};
 use adapter_telemetry::Metrics;
 use anyhow::Context as _;
-use application::{Application, Env, Ports};
+use application::backups::ScheduledBackups;
+use application::jobs::Job;
+use application::{Application, Env, Housekeeping, Ports};
 use domain::{ApiKeyId, Digest, KeyLabel, NewApiKey, Permission};
+use share::ShareList;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -40,12 +42,8 @@ pub struct RunningServer {
     certificates: Option<JoinHandle<()>>,
     /// The task that reloads the certificate for peers.
     peer_certificates: JoinHandle<()>,
-    housekeeping: JoinHandle<()>,
-    /// Writes the scheduled backups.
-    backups: Option<JoinHandle<()>>,
+    jobs: JobRunner,
     identity: Option<Arc<IdentityRuntime>>,
-    /// The background work of the identity services.
-    beside: Option<JoinHandle<()>>,
     /// How long a stopping node continues to serve.
     lame_duck: Duration,
     drain: Duration,
@@ -58,10 +56,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     log_warnings(&settings);
     let values = settings.values;
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
-    let socket = http_server::bind(values.http.listen).with_context(unbound)?;
+    let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
-    let ids = Arc::new(RandomIds);
-    let env = Env { clock: Arc::new(SystemClock), ids: ids.clone() };
     let data_dir = settings.data_dir.clone();
     let node = RaftNode::start(NodeConfig {
         cluster_id: settings.cluster_id,
@@ -86,16 +82,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     .context("cannot start the node")?;
     node.refuse_first_release().await?;
     let schemas = JsonSchemaEngine::default();
-    let ports = Ports {
-        consensus: node.clone(),
-        state: node.clone(),
-        schemas: Arc::new(schemas.clone()),
-        keys: Arc::new(ApiKeyMint),
-        cluster: node.clone(),
-        membership: node.clone(),
-        backups: node.clone(),
-        env,
-    };
+    let ports = ports(&node, &schemas);
     let mut app = Application::new(&ports);
     let identity = match settings.identity {
         Some(identity) => Some(Arc::new(IdentityRuntime::open(identity, &ports, metrics.clone()).await?)),
@@ -104,15 +91,30 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     if let Some(identity) = &identity {
         app = app.with_identity(identity.services.clone());
     }
-    let beside = identity.as_ref().map(|identity| identity.spawn(node.clone(), data_dir.clone()));
-    let housekeeping = tokio::spawn(upkeep(node.clone(), &app, &values));
-    let backups = settings.backups.map(|own| tokio::spawn(own.follow(node.clone(), metrics.clone())));
+    let backups = settings
+        .backups
+        .map(|schedule| ScheduledBackups::new(schedule, node.clone(), node.clone(), node.clone()));
+    let mut jobs = jobs(&node, &app, &values);
+    jobs.extend(backups.iter().flat_map(ScheduledBackups::jobs));
+    jobs.extend(identity.as_ref().map(|identity| identity.job(data_dir.clone())));
+    let jobs = JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &ports.env.clock);
+    let shares = ShareList::default();
+    node.list_shares(&shares);
     let stopping = watch::Sender::new(false);
     let forwarded = ForwardedForWarning::new(&data_dir, values.http.trusted_proxies);
     let peer_certificates = tokio::spawn(settings.peer_files.follow(settings.peer_tls, metrics.clone()));
     let tls = settings.client_tls;
-    let configs = app.configs.clone();
-    let page = MetricsPage::new(&metrics, &node, schemas, configs, identity.as_ref(), tls.as_ref(), data_dir);
+    let page = MetricsPage::new(MetricSources {
+        metrics: metrics.clone(),
+        node: node.clone(),
+        schemas,
+        configs: app.configs.clone(),
+        identity: identity.clone(),
+        tls: tls.clone(),
+        backups,
+        shares: shares.clone(),
+        data_dir,
+    });
     let ports = HttpPorts {
         probes: Arc::new(NodeProbes {
             node: node.clone(),
@@ -120,22 +122,19 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         }),
         observer: Arc::new(HttpMetrics { metrics, forwarded }),
         metrics: Arc::new(move |format| page.render(format)),
-        ids,
+        ids: Arc::new(RandomIds),
         request_timeout: Duration::from_millis(values.http.request_timeout_ms),
-        watch: WatchRules {
-            watchers_max: values.http.watchers_max,
-            heartbeat: Duration::from_millis(values.http.watch_heartbeat_ms),
-            stopping: stopping.subscribe(),
-        },
-        edge: values.edge_rules(NodeLog(Some(Arc::new(ProcessLog)))),
+        watch: watch_rules(&values, &stopping),
+        edge: values.edge_rules(NodeLog(Some(Arc::new(ProcessLog))), shares),
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);
     // The client port still refuses connections while the node catches up, so clients use another node instead of
     // waiting.
     node.catch_up().await;
-    let listener = socket.listen(http_server::BACKLOG).with_context(unbound)?;
-    let http = HttpServer::start(listener, router, tls.clone(), values.connection_rules(), log)?;
+    let listener = socket.listen(server::BACKLOG).with_context(unbound)?;
+    let http =
+        HttpServer::start(listener, router, tls.clone().map(tls_source), values.connection_rules(), log)?;
     let port = http.addr().port();
     let redirects = settings.redirect_listen.map(|from| redirects(&values, from, port)).transpose()?;
     let certificates = tls.map(|tls| tokio::spawn(tls.follow_files()));
@@ -147,14 +146,33 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         redirects,
         certificates,
         peer_certificates,
-        housekeeping,
-        backups,
+        jobs,
         identity,
-        beside,
         lame_duck: lame_duck(values.shutdown.lame_duck_ms),
         drain: Duration::from_millis(values.shutdown.drain_ms),
         stopping,
     })
+}
+
+fn ports(node: &Arc<RaftNode>, schemas: &JsonSchemaEngine) -> Ports {
+    Ports {
+        consensus: node.clone(),
+        state: node.clone(),
+        schemas: Arc::new(schemas.clone()),
+        keys: Arc::new(ApiKeyMint),
+        cluster: node.clone(),
+        membership: node.clone(),
+        backups: node.clone(),
+        env: Env { clock: Arc::new(SystemClock), ids: Arc::new(RandomIds) },
+    }
+}
+
+fn watch_rules(values: &Settings, stopping: &watch::Sender<bool>) -> WatchRules {
+    WatchRules {
+        watchers_max: values.http.watchers_max,
+        heartbeat: Duration::from_millis(values.http.watch_heartbeat_ms),
+        stopping: stopping.subscribe(),
+    }
 }
 
 fn log_warnings(settings: &ServerSettings) {
@@ -163,15 +181,13 @@ fn log_warnings(settings: &ServerSettings) {
     }
 }
 
-/// Runs the leader's periodic tasks. Never returns.
-fn upkeep(node: Arc<RaftNode>, app: &Application, values: &Settings) -> impl Future<Output = ()> + use<> {
-    // Boxed to stay below the compiler's limit on type depth.
-    let pruning = Box::pin(housekeeping::run(node.clone(), app.housekeeping.clone(), INTERVAL));
-    let activation = Box::pin(activation::run(node.clone(), app.cluster.clone(), values.upgrade.soak()));
-    let replacing = Box::pin(replace_lost_members(node, values.cluster.auto_replace_after_minutes));
-    async move {
-        tokio::join!(pruning, activation, replacing);
-    }
+/// The background jobs that the settings turn on, except those of backups and of the identity services.
+fn jobs(node: &RaftNode, app: &Application, values: &Settings) -> Vec<Box<dyn Job>> {
+    let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
+    jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
+    let minutes = values.cluster.auto_replace_after_minutes;
+    jobs.extend((minutes > 0).then(|| node.replacement_job(Duration::from_mins(minutes))));
+    jobs
 }
 
 impl RunningServer {
@@ -191,13 +207,7 @@ impl RunningServer {
     pub async fn stop(self) -> anyhow::Result<()> {
         self.node.leave();
         tokio::time::sleep(self.lame_duck).await;
-        self.housekeeping.abort();
-        if let Some(backups) = &self.backups {
-            backups.abort();
-        }
-        if let Some(beside) = &self.beside {
-            beside.abort();
-        }
+        drop(self.jobs);
         if let Some(certificates) = &self.certificates {
             certificates.abort();
         }
@@ -215,13 +225,6 @@ impl RunningServer {
     }
 }
 
-/// Replaces members that lost their disks, once they have not responded for `after_minutes`. The value 0 disables this.
-async fn replace_lost_members(node: Arc<RaftNode>, after_minutes: u64) {
-    if after_minutes > 0 {
-        node.replace_lost_members(Duration::from_secs(after_minutes * 60)).await;
-    }
-}
-
 /// How long a stopping node continues to serve; zero on a terminal, where no load balancer is expected.
 fn lame_duck(ms: u64) -> Duration {
     if stderr().is_terminal() { Duration::ZERO } else { Duration::from_millis(ms) }
@@ -229,10 +232,10 @@ fn lame_duck(ms: u64) -> Duration {
 
 /// Starts the server that redirects browsers to the port with TLS.
 fn redirects(values: &Settings, address: SocketAddr, port: u16) -> anyhow::Result<HttpServer> {
-    let listener = http_server::listen(address)
+    let listener = server::listen(address)
         .with_context(|| format!("{address} (http.redirect_listen) cannot be bound"))?;
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
-    Ok(HttpServer::start(listener, http_server::redirects(port), None, values.connection_rules(), log)?)
+    Ok(HttpServer::start(listener, server::redirects(port), None, values.connection_rules(), log)?)
 }
 
 /// The first administrator key: platform scope, every permission, no expiry; identical on every member.

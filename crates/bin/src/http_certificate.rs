@@ -1,10 +1,10 @@
 //! The certificates with which members serve HTTPS: from a file of the operator, or from an authority in the folder of
 //! the cluster. This authority is not that of the peers, so clients are not affected when the other is replaced.
 
-use crate::certificate;
-use crate::pki::{ClusterCa, Credentials};
 use crate::private_file;
 use crate::settings::Settings;
+use adapter_pki::certificate;
+use adapter_pki::{ClusterCa, Credentials};
 use adapter_system::SystemClock;
 use anyhow::{Context as _, ensure};
 use application::ports::Clock as _;

@@ -1,10 +1,9 @@
-//! The identity services: construction from settings, and their background work.
+//! The identity services: construction from settings, and what their background job needs of the node.
 
 use crate::audit_anchor;
 use crate::database_watch::DatabaseWatch;
 use crate::settings::IdentitySettings;
 use adapter_oidc::OidcProviders;
-use adapter_raft::RaftNode;
 use adapter_security::{
     BcryptHasher, CommonPasswords, Jwt, JwtRules, OpaqueTokenMint, SealedTexts, SealedTotp, WebauthnParty,
     default_permits,
@@ -13,30 +12,21 @@ use adapter_sql::Database;
 use adapter_telemetry::{DatabaseGauges, IdentityGauges, Metrics};
 use anyhow::Context as _;
 use application::Ports;
-use application::identity::{Identity, IdentityPorts};
+use application::identity::{Identity, IdentityHost, IdentityPorts};
+use application::jobs::{Job, JobError};
 use application::ports::identity::{IdentityObserver, Observation};
 use domain::AuditAnchor;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::timeout;
 
 /// The issuer of TOTP secrets, and the audience of access tokens.
 const SERVICE: &str = "Guardian";
 const AUDIENCE: &str = "guardian";
-/// Interval of the background work.
-const INTERVAL: Duration = Duration::from_secs(1);
-/// Interval between two removals of expired records.
-const TIDY_INTERVAL: Duration = Duration::from_mins(1);
-/// A follower also does the leader's background work, but only once in this many rounds.
-const FOLLOWER_EVERY: u64 = 5;
 /// Maximum time that a stopping node waits for pending audit records to be written.
 const FLUSHED_WITHIN: Duration = Duration::from_secs(2);
-/// Maximum number of batches of changes that one round copies to the audit log, so that a large backlog does not delay
-/// the other background work.
-const PROJECTED_AT_ONCE: usize = 50;
 
 /// The identity services and their database.
 #[derive(Debug)]
@@ -154,32 +144,12 @@ impl IdentityRuntime {
         self.watch.reachable.clone()
     }
 
-    /// Starts the background work: invalidates the access tokens of users whose rights were revoked (by raising their
-    /// epochs), writes audit records of changes and refusals, and removes expired records.
-    pub(crate) fn spawn(&self, node: Arc<RaftNode>, data_dir: PathBuf) -> JoinHandle<()> {
-        let (identity, database, mut watch) =
-            (self.services.clone(), self.database.clone(), self.watch.clone());
-        tokio::spawn(async move {
-            let mut tidied = Instant::now();
-            let mut anchored = None;
-            for rounds in 0_u64.. {
-                sleep(INTERVAL).await;
-                if !watch.check(&database).await {
-                    continue;
-                }
-                // Nothing is written to a database that is older than the cluster until its users are locked.
-                if let Err(error) = identity.locks.watch().await {
-                    note(Err(error), "identity database not compared with the cluster");
-                    continue;
-                }
-                anchored = keep_anchor(&identity, &data_dir, anchored).await;
-                run_round(&identity, node.stats().leads() || rounds % FOLLOWER_EVERY == 0).await;
-                if tidied.elapsed() >= TIDY_INTERVAL {
-                    tidied = Instant::now();
-                    note(identity.pruner.prune().await.map(drop), "expired identity records not deleted");
-                }
-            }
-        })
+    pub(crate) fn job(&self, data_dir: PathBuf) -> Box<dyn Job> {
+        self.services.job(Box::new(NodeHost {
+            database: self.database.clone(),
+            watch: self.watch.clone(),
+            data_dir,
+        }))
     }
 
     /// Writes pending audit records and closes the database connections.
@@ -192,44 +162,19 @@ impl IdentityRuntime {
     }
 }
 
-/// Stores the newest audit anchor in the data folder; returns the stored one.
-async fn keep_anchor(
-    identity: &Identity,
-    data_dir: &Path,
-    stored_anchor: Option<AuditAnchor>,
-) -> Option<AuditAnchor> {
-    match identity.audit.anchor_here().await {
-        Ok(Some(anchor)) if stored_anchor != Some(anchor) => match audit_anchor::write(data_dir, &anchor) {
-            Ok(()) => Some(anchor),
-            Err(error) => {
-                tracing::warn!(%error, "audit anchor not written to the data folder");
-                stored_anchor
-            }
-        },
-        _ => stored_anchor,
-    }
+struct NodeHost {
+    database: Database,
+    watch: DatabaseWatch,
+    data_dir: PathBuf,
 }
 
-/// Runs one round of background work. If `acts` is true, this node also does the leader's work. Followers do that work
-/// occasionally, in case the leader cannot reach the database.
-async fn run_round(identity: &Identity, acts: bool) {
-    note(identity.audit.flush().await.map(drop), "audit records of refused requests not written");
-    note(identity.key_uses.save().await.map(drop), "last uses of API keys not saved");
-    if !acts {
-        return note(identity.projector.read_progress().await, "audit position not read");
+#[async_trait::async_trait]
+impl IdentityHost for NodeHost {
+    async fn is_usable(&mut self) -> bool {
+        self.watch.check(&self.database).await
     }
-    note(identity.epochs.drain().await.map(drop), "token epochs not raised");
-    for _ in 0..PROJECTED_AT_ONCE {
-        match identity.projector.run().await {
-            Ok(true) => {}
-            Ok(false) => return,
-            Err(error) => return note(Err(error), "audit records of changes not written"),
-        }
-    }
-}
 
-fn note(done: Result<(), application::Error>, what: &str) {
-    if let Err(error) = done {
-        tracing::warn!(error = format!("{:#}", anyhow::Error::new(error)), "{what}: retrying");
+    fn store_anchor(&self, anchor: &AuditAnchor) -> Result<(), JobError> {
+        Ok(audit_anchor::write(&self.data_dir, anchor)?)
     }
 }

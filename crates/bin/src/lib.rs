@@ -1,16 +1,9 @@
 //! The program that runs a node: settings, wiring, lifecycle, command line. It is a library so that tests can start
 //! real nodes. This is the only crate that knows every adapter.
 
-mod activation;
 mod audit_anchor;
 pub mod backup;
-mod backup_choice;
-mod backup_head;
-mod backup_owner;
-pub mod backup_schedule;
 mod backup_source;
-mod backup_times;
-mod certificate;
 pub mod cli;
 pub mod cluster_files;
 pub mod composition;
@@ -20,7 +13,6 @@ mod database_watch;
 pub mod dev;
 mod exit_codes;
 mod forwarded_for;
-pub mod housekeeping;
 pub mod http_certificate;
 mod http_server;
 mod identity;
@@ -35,14 +27,12 @@ mod node_id;
 mod observers;
 mod parent_process;
 mod peer_certificate;
-pub mod pki;
 pub mod pki_command;
 mod pki_files;
 mod private_file;
 mod probes;
 pub mod recover;
 pub mod rollout;
-mod rotation;
 pub mod server;
 pub mod settings;
 pub mod terminal;

@@ -28,6 +28,7 @@ fn main() -> ExitCode {
         ProgramCommand::Migrate(args) => database::migrate(&args),
         ProgramCommand::Recover(args) => recover::run(&args),
         ProgramCommand::Rollout(args) => rollout::run(&args),
+        ProgramCommand::Agent(command) => return command.run(),
         ProgramCommand::Client(command) => match command.offline_audit() {
             Some(args) => database::verify_audit(args),
             None => return command.run(),

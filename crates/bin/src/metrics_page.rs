@@ -1,16 +1,19 @@
 //! The metrics of a node as text, with current gauges.
 
-use crate::http_server::ClientTls;
 use crate::identity::IdentityRuntime;
 use adapter_http::MetricsFormat;
+use adapter_pki::ClientTls;
 use adapter_raft::space::Level;
 use adapter_raft::{NodeStats, RaftNode, StoredBytes};
 use adapter_schema::JsonSchemaEngine;
 use adapter_system::SystemClock;
-use adapter_telemetry::{DiskGauges, FileSizes, Metrics, RaftGauges, RaftState};
+use adapter_telemetry::{BackupGauges, DiskGauges, FileSizes, JobGauges, Metrics, RaftGauges, RaftState};
 use application::Configs;
+use application::backups::ScheduledBackups;
+use application::jobs::JobPhase;
 use application::ports::Clock as _;
 use domain::{AuditEntry, Revision, Timestamp};
+use share::ShareList;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -22,58 +25,47 @@ const COUNT_INTERVAL: Duration = Duration::from_secs(10);
 const EXPIRING_WITHIN_MS: i64 = 14 * 24 * 60 * 60 * 1000;
 
 /// The metrics of a node, and the sources of its gauges.
+pub(crate) struct MetricSources {
+    pub(crate) metrics: Arc<Metrics>,
+    pub(crate) node: Arc<RaftNode>,
+    pub(crate) schemas: JsonSchemaEngine,
+    pub(crate) configs: Configs,
+    pub(crate) identity: Option<Arc<IdentityRuntime>>,
+    pub(crate) tls: Option<ClientTls>,
+    pub(crate) backups: Option<Arc<ScheduledBackups>>,
+    pub(crate) shares: ShareList,
+    pub(crate) data_dir: PathBuf,
+}
+
 pub(crate) struct MetricsPage {
-    metrics: Arc<Metrics>,
-    node: Arc<RaftNode>,
-    schemas: JsonSchemaEngine,
-    configs: Configs,
-    identity: Option<Arc<IdentityRuntime>>,
-    tls: Option<ClientTls>,
-    data_dir: PathBuf,
+    of: MetricSources,
     /// The time of the last measurement.
     counted: Mutex<Option<Instant>>,
 }
 
 impl MetricsPage {
     /// The page of a node. Starts the first measurement.
-    pub(crate) fn new(
-        metrics: &Arc<Metrics>,
-        node: &Arc<RaftNode>,
-        schemas: JsonSchemaEngine,
-        configs: Configs,
-        identity: Option<&Arc<IdentityRuntime>>,
-        tls: Option<&ClientTls>,
-        data_dir: PathBuf,
-    ) -> Self {
-        let page = Self {
-            metrics: metrics.clone(),
-            node: node.clone(),
-            schemas,
-            configs,
-            identity: identity.cloned(),
-            tls: tls.cloned(),
-            data_dir,
-            counted: Mutex::default(),
-        };
+    pub(crate) fn new(of: MetricSources) -> Self {
+        let page = Self { of, counted: Mutex::default() };
         page.count();
         page
     }
 
     /// Renders all metrics. After an error, logs it and returns an empty text.
     pub(crate) fn render(&self, format: MetricsFormat) -> String {
-        let (metrics, stats) = (&self.metrics, self.node.stats());
+        let (metrics, stats) = (&self.of.metrics, self.of.node.stats());
         self.count();
-        if let Some(identity) = &self.identity {
+        if let Some(identity) = &self.of.identity {
             identity.report(metrics, stats.revision);
         }
-        if let Some(tls) = &self.tls {
+        if let Some(tls) = &self.of.tls {
             metrics.certificate_expires("http", tls.not_after().0 / 1000);
         }
-        metrics.raft(gauges(&stats, self.node.health().leader_known));
-        metrics.peers(&self.node.peer_lags());
+        metrics.raft(gauges(&stats, self.of.node.health().leader_known));
+        metrics.peers(&self.of.node.peer_lags());
         metrics.state(stats.revision, stats.configs);
         metrics.read_only(stats.read_only);
-        let header = self.node.header();
+        let header = self.of.node.header();
         metrics.audit_chain(header.audit_entries(), header.audit_retention_ms.map_or(0, seconds));
         metrics.checkpoint_backlog(stats.checkpoint_backlog_bytes);
         metrics.disk(DiskGauges {
@@ -82,10 +74,14 @@ impl MetricsPage {
             low: stats.space.level != Level::Ample,
             refusing: stats.space.cluster != Level::Ample,
         });
-        let (hits, misses) = self.schemas.lookups();
+        let (hits, misses) = self.of.schemas.lookups();
         metrics.cache("schemas", hits, misses);
-        let (hits, misses) = self.configs.merge_lookups();
+        let (hits, misses) = self.of.configs.merge_lookups();
         metrics.cache("merged_documents", hits, misses);
+        self.report_jobs(stats.leads());
+        for load in self.of.shares.loads() {
+            metrics.limit(load.name, load.used, load.max, load.waiting);
+        }
         let text = match format {
             MetricsFormat::Text => metrics.text(),
             MetricsFormat::OpenMetrics => metrics.openmetrics(),
@@ -94,6 +90,45 @@ impl MetricsPage {
             tracing::error!(%error, "metrics not rendered");
             String::new()
         })
+    }
+
+    fn report_jobs(&self, leads: bool) {
+        let (metrics, jobs) = (&self.of.metrics, self.of.node.jobs().statuses());
+        let since_1970 = |at: Option<Timestamp>| at.map_or(0, |at| at.0 / 1000);
+        for job in &jobs {
+            metrics.job(JobGauges {
+                name: &job.name,
+                is_running: job.phase == JobPhase::Running,
+                has_failed: job.phase != JobPhase::Standby
+                    && job.last_run.as_ref().is_some_and(|run| run.has_failed),
+                successes: job.runs - job.failures,
+                failures: job.failures,
+                last_run_at: since_1970(job.last_run.as_ref().map(|run| run.started_at)),
+                last_success_at: since_1970(job.succeeded_at),
+                next_run_at: since_1970(job.next_run_at),
+                progress: job.progress.as_ref().map_or(0, |progress| progress.done),
+            });
+        }
+        if let Some(backups) = &self.of.backups {
+            let (figures, names) =
+                (backups.figures(), [ScheduledBackups::BACKUP_JOB, ScheduledBackups::INCREMENT_JOB]);
+            metrics.backups(BackupGauges {
+                newest_at: figures.newest.0 / 1000,
+                complete_up_to: figures.complete_up_to.0 / 1000,
+                interval_seconds: backups
+                    .schedule
+                    .times
+                    .interval_seconds(SystemClock.now())
+                    .unwrap_or_default(),
+                increment_seconds: backups.schedule.increment_every.as_secs(),
+                of_others: if leads { figures.of_others } else { 0 },
+                failures: jobs
+                    .iter()
+                    .filter(|job| names.contains(&job.name.as_str()))
+                    .map(|job| job.failures)
+                    .sum(),
+            });
+        }
     }
 
     /// Measures file sizes, expiring API keys and the age of the audit chain in the background. A later scrape shows the
@@ -106,7 +141,7 @@ impl MetricsPage {
         *counted = Some(Instant::now());
         drop(counted);
         let (metrics, node, data_dir) =
-            (self.metrics.clone(), Arc::downgrade(&self.node), self.data_dir.clone());
+            (self.of.metrics.clone(), Arc::downgrade(&self.of.node), self.of.data_dir.clone());
         tokio::task::spawn_blocking(move || {
             let StoredBytes { log, state, snapshots } = StoredBytes::measure(&data_dir);
             metrics.files(FileSizes { log, state, snapshots });

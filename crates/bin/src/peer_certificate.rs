@@ -1,6 +1,6 @@
 //! Reloads the peer certificate when its files change, without a restart. Existing connections stay open.
 
-use crate::certificate;
+use adapter_pki::certificate;
 use adapter_raft::network::PeerTls;
 use adapter_system::SystemClock;
 use adapter_telemetry::Metrics;
@@ -91,7 +91,7 @@ impl PeerFiles {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pki::ClusterCa;
+    use adapter_pki::ClusterCa;
     use adapter_raft::network::PeerIdentity;
     use domain::ClusterId;
     use std::fs;

@@ -2,8 +2,8 @@
 
 use crate::kubernetes::{self, KubernetesArgs};
 use crate::pki_files::PkiFiles;
-use crate::rotation::RotationStep;
 use crate::terminal;
+use adapter_pki::rotation::RotationStep;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 

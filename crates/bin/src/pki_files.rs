@@ -1,11 +1,11 @@
 //! The certificates in the folder that `guardian init` created: lists and renews them, and replaces their authority.
 
-use crate::certificate::{self, format_time, is_trusted};
 use crate::cluster_files::{SETTINGS_FILE, existing_settings, read_settings};
 use crate::http_certificate;
-use crate::pki::{ClusterCa, Credentials};
 use crate::private_file;
-use crate::rotation::{self, RotationStep};
+use adapter_pki::certificate::{self, format_time, is_trusted};
+use adapter_pki::rotation::{self, RotationStep};
+use adapter_pki::{ClusterCa, Credentials};
 use adapter_system::SystemClock;
 use anyhow::{Context as _, ensure};
 use application::ports::Clock as _;

@@ -1,8 +1,8 @@
 //! `guardian recover`: after the loss of a majority, creates a cluster from the data of one member.
 
-use crate::certificate::format_time;
 use crate::cli::RecoverArgs;
 use crate::{settings, terminal};
+use adapter_pki::certificate::format_time;
 use adapter_raft::{Survivor, SurvivorConfig};
 use adapter_system::SystemClock;
 use anyhow::{Context as _, bail};

@@ -1,8 +1,8 @@
 //! Tests of the files for Kubernetes: the settings of the pods are valid, and the values of the chart match their
 //! schema.
 
+use adapter_pki::ClusterCa;
 use domain::{ClusterId, Timestamp};
-use guardian::pki::ClusterCa;
 use guardian::settings::{ServerSettings, load_with};
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -8,7 +8,7 @@ use crate::noun::{
     project, role, schema, session, transfer, user,
 };
 use crate::output::{Output, note};
-use crate::{agent, complete, config, exit, folder, misspelt, process};
+use crate::{complete, config, exit, folder, misspelt, process};
 use clap::{ArgMatches, Args as _, FromArgMatches, Subcommand};
 use std::process::ExitCode;
 
@@ -98,11 +98,6 @@ enum CommandTree {
     /// environments that inherit from the target.
     #[command(after_help = "Example: guardian promote --from staging --to prod --exclude /db/url")]
     Promote(config::PromoteArgs),
-    /// Write configs to files and serve them on this machine, even while no node can be reached
-    #[command(
-        after_help = "Examples:\n  guardian agent --config agent.toml\n  guardian agent --config agent.toml --once"
-    )]
-    Agent(agent::AgentArgs),
     /// Print changes, or run a command for each change
     #[command(
         after_help = "Examples:\n  guardian watch checkout.\n  guardian watch checkout. -- ./notify.sh"
@@ -242,21 +237,31 @@ impl ClientCommand {
 
     /// Runs the command and prints its failure.
     pub fn run(self) -> ExitCode {
-        crate::memory::use_small_pages();
-        let mut runtime = tokio::runtime::Builder::new_current_thread();
-        let runtime = runtime.max_blocking_threads(BLOCKING_THREADS_MAX).enable_all().build();
-        let done = match runtime {
-            Ok(runtime) => runtime.block_on(run(self.options, *self.command)),
-            Err(error) => Err(Failure::io("cannot start", &error)),
-        };
-        let status = done.unwrap_or_else(|failure| {
-            if !failure.is_silent() {
-                note(&failure.to_string());
-            }
-            failure.status
-        });
-        ExitCode::from(status)
+        run_to_end(run(self.options, *self.command))
     }
+}
+
+/// Runs a command that returns its exit status, and prints its failure.
+pub fn run_to_end(command: impl Future<Output = Result<u8>>) -> ExitCode {
+    crate::memory::use_small_pages();
+    let mut runtime = tokio::runtime::Builder::new_current_thread();
+    let runtime = runtime.max_blocking_threads(BLOCKING_THREADS_MAX).enable_all().build();
+    let done = match runtime {
+        Ok(runtime) => runtime.block_on(command),
+        Err(error) => Err(Failure::io("cannot start", &error)),
+    };
+    let status = done.unwrap_or_else(|failure| {
+        if !failure.is_silent() {
+            note(&failure.to_string());
+        }
+        failure.status
+    });
+    ExitCode::from(status)
+}
+
+/// Adds the options that every client command has.
+pub fn with_options(command: clap::Command) -> clap::Command {
+    command.args(Options::augment_args(clap::Command::new("guardian")).get_arguments())
 }
 
 async fn run(options: Options, command: CommandTree) -> Result<u8> {
@@ -268,7 +273,6 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
             let script = complete::completion_script(&shell, "guardian")?;
             return Output::new(options.output).text(&script).map(|()| 0);
         }
-        CommandTree::Agent(args) => return agent::run(&options, args).await.map(|()| 0),
         _ => {}
     }
     let invocation = Invocation::new(&options).map_err(|mut failure| {
@@ -322,7 +326,7 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Cluster(command) => cluster::run(invocation, command).await,
         CommandTree::Api(args) => api::run(invocation, args).await,
         // Handled above, because these commands need no context.
-        CommandTree::Agent(_) | CommandTree::Context(_) | CommandTree::Completion { .. } => Ok(()),
+        CommandTree::Context(_) | CommandTree::Completion { .. } => Ok(()),
     };
     match done {
         Ok(()) => Ok(0),
@@ -349,9 +353,7 @@ impl FromArgMatches for ClientCommand {
 impl Subcommand for ClientCommand {
     fn augment_subcommands(program: clap::Command) -> clap::Command {
         let own = CommandTree::augment_subcommands(clap::Command::new("guardian"));
-        let options = Options::augment_args(clap::Command::new("guardian"));
-        let commands = own.get_subcommands().map(|command| command.clone().args(options.get_arguments()));
-        program.subcommands(commands.collect::<Vec<_>>())
+        program.subcommands(own.get_subcommands().cloned().map(with_options))
     }
 
     fn augment_subcommands_for_update(program: clap::Command) -> clap::Command {

@@ -1,37 +1,38 @@
 //! The client commands of the program `guardian`: configs, a folder in Git as desired state, supervised
 //! processes, and everything else that the API offers. They depend only on `guardian-client`, not on the
 //! crates of the server.
+//!
+//! The public modules are those that the agent uses too.
 
 mod advice;
-mod agent;
 mod batches;
 mod change;
 mod command;
 mod complete;
 mod config;
-mod context;
-mod document;
+pub mod context;
+pub mod document;
 mod download;
-mod exit;
-mod failure;
+pub mod exit;
+pub mod failure;
 mod folder;
-mod follow;
+pub mod follow;
 mod given_time;
 mod inference;
 mod invocation;
-mod memory;
+pub mod memory;
 mod migration;
 mod misspelt;
 mod noun;
-mod output;
-mod process;
+pub mod output;
+pub mod process;
 mod prompt;
 mod replacement;
 mod schema_warnings;
 mod suggest;
-mod writer;
+pub mod writer;
 
-pub use command::{ClientCommand, GROUPS, command_names};
+pub use command::{ClientCommand, GROUPS, command_names, run_to_end, with_options};
 pub use complete::complete;
 pub use context::{Context, store_context};
 pub use given_time::{GivenTime, seconds};

@@ -201,6 +201,7 @@ impl UserRights {
     /// At most [`GRANTS_MAX`] grants are kept.
     #[must_use]
     pub fn about(&self, command: &Command) -> Self {
+        let command = command.properties();
         let counts = |grant: &&Grant| grant.project.as_ref().is_none_or(|project| command.is_about(project));
         Self {
             epoch: self.epoch,

@@ -1,7 +1,7 @@
 //! Large transactions: those with more operations than format version 2 allows.
 
 use crate::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
-use crate::{Command, Header, Receipt};
+use crate::{CommandProperties, Header, Receipt};
 
 /// The format version that allows large transactions. Older members would decode one, and then reject it.
 pub const LARGE_TRANSACTIONS_VERSION: u32 = 3;
@@ -19,7 +19,7 @@ impl Header {
     }
 }
 
-impl Command {
+impl CommandProperties<'_> {
     pub fn is_large_transaction(&self) -> bool {
         self.operations_bytes() > 0
     }
@@ -27,13 +27,7 @@ impl Command {
     /// What the operations of a large transaction cost besides their documents, in bytes; 0 for other commands. With
     /// it, limits on bytes also restrain transactions of many deletions or tiny documents.
     pub fn operations_bytes(&self) -> usize {
-        match self {
-            Self::Layered { command, .. } => command.operations_bytes(),
-            Self::Transact { operations, .. } => {
-                operations.len().saturating_sub(SMALL_TRANSACTION_OPERATIONS_MAX) * OPERATION_BYTES
-            }
-            _ => 0,
-        }
+        self.operations.len().saturating_sub(SMALL_TRANSACTION_OPERATIONS_MAX) * OPERATION_BYTES
     }
 }
 

@@ -16,28 +16,24 @@ pub mod archive;
 pub mod audit;
 mod authorize;
 mod chain_anchor;
-mod change_action;
-mod command;
 mod digest;
 mod document;
 mod email;
-mod entity;
-mod environment;
-mod event;
+pub mod entities;
 mod format_version;
 mod gaps;
 mod idempotency;
+mod ids;
 mod incarnation;
 mod large_transaction;
 mod layer;
 pub mod limits;
-mod member;
+mod log_position;
 mod name;
 mod number;
 mod outcome;
 mod parse_str;
-mod payload;
-mod purge;
+mod proposal;
 mod quota;
 mod rejection;
 pub mod role;
@@ -49,40 +45,44 @@ pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
 pub use chain_anchor::ChainAnchor;
-pub use change_action::ChangeAction;
-pub use command::{
-    BindingChange, Command, NewApiKey, Operation, Precondition, Proposal, Provenance, PruneRange,
-};
 pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;
-pub use entity::{
-    ApiKey, Binding, Config, ConfigId, DeletedConfig, Dialect, EnvironmentId, KeyRef, LayerForm,
-    PreviousSecret, Project, Schema, SchemaId, SchemaMode, SchemaRef, SchemaUse,
+pub use entities::api_key::{ApiKey, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
+pub use entities::cluster::ClusterBootstrap;
+pub use entities::config::write::{
+    BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
 };
-pub use environment::{BaseLink, Environment};
-pub use event::{
-    Commit, ConfigTombstone, Event, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt,
-    NewSchemaVersion, ProjectBounds, PrunedVersions,
+pub use entities::config::{Binding, Config, DeletedConfig, LayerForm};
+pub use entities::environment::{BaseLink, Environment, EnvironmentDefinition, NewEnvironmentVersion};
+pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest, PurgeTarget, PurgedConfig};
+pub use entities::member::{
+    Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
+pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
+pub use entities::receipt::NewReceipt;
+pub use entities::rules::{
+    ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
+};
+pub use entities::schema::{
+    Dialect, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
+};
+pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
+pub use ids::{ConfigId, EnvironmentId, KeyRef, SchemaId};
 pub use incarnation::{Incarnation, IncarnationId};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
-pub use member::{Admission, MemberChanges, MemberId, MemberIdError, NewMember};
+pub use log_position::LogPosition;
 pub use name::{
     ApiKeyId, ClusterId, ConfigKey, Email, EnvironmentName, GroupName, MemberAddress, MemberName, NameError,
     OrganisationName, ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
 };
 pub use number::{Epoch, Revision, RightsVersion, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
-pub use payload::{
-    AdmissionRequest, ClusterBootstrap, ConfigWrite, DeletionRequest, EnvironmentDefinition, KeyRotation,
-    ProjectUpdate, SchemaCreation, SchemaUpdate,
-};
-pub use purge::{PurgeMark, PurgeRequest, PurgeTarget, PurgedConfig};
+pub use proposal::{Proposal, Provenance};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};

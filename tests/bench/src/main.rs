@@ -1,6 +1,6 @@
-//! The load generator of the benchmarks. `scripts/bench-etcd` and `scripts/bench-scale` use it to compare Guardian with
-//! etcd. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench-agents`,
-//! `scripts/bench-overload` and `scripts/bench-snapshot` run them.
+//! The load generator of the benchmarks. `scripts/bench etcd` and `scripts/bench scale` use it to compare Guardian with
+//! etcd. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench agents`,
+//! `scripts/bench overload` and `scripts/bench snapshot` run them.
 //!
 //! Without a subcommand, the program compares two running clusters. It puts load on the clusters in turn with the same
 //! kind of client, checks every response, and prints one table. A wrong response fails the run.

@@ -1,4 +1,4 @@
-//! The command line. `scripts/bench-etcd` adds the addresses of the servers; the user sets the rest.
+//! The command line. `scripts/bench etcd` adds the addresses of the servers; the user sets the rest.
 
 use std::path::PathBuf;
 use std::time::Duration;

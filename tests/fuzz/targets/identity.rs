@@ -2,12 +2,12 @@
 //! folder, and leaves the file unchanged.
 
 use crate::scratch;
+use adapter_pki::ClusterCa;
 use adapter_raft::network::{PeerIdentity, PeerTls};
 use adapter_raft::observe::NoRaftObserver;
 use adapter_raft::{NodeConfig, NodeError, NodeMember, RaftNode};
 use domain::{ApiKeyId, ClusterId, Digest, KeyLabel, NewApiKey, Timestamp};
 use fuzz::Target;
-use guardian::pki::ClusterCa;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;

@@ -2,9 +2,9 @@
 //! accepted with every value within its limits.
 
 use crate::scratch;
+use adapter_pki::ClusterCa;
 use domain::{ClusterId, Timestamp};
 use fuzz::Target;
-use guardian::pki::ClusterCa;
 use guardian::settings::{SettingsError, load_with};
 use std::collections::BTreeMap;
 use std::fs;

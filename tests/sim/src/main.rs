@@ -2,6 +2,7 @@
 //! Build with `scripts/sim`, which sets the required compiler flags.
 
 mod audit;
+mod backups;
 mod client;
 mod disk;
 mod history;

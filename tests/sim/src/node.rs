@@ -1,26 +1,26 @@
 //! A whole node in the simulation: the real Raft core, use cases and HTTP API, on simulated disks, clock and network.
 
 use crate::audit::AuditPlan;
+use crate::backups::SimBackups;
 use crate::observer::NodeCounters;
 use crate::platform::{Disks, SkewedClock};
 use crate::watch::HEARTBEAT;
 use adapter_http::{
     EdgeRules, FinishedRequest, HttpObserver, HttpPorts, Probes, Readiness, Traffic, WatchRules,
 };
+use adapter_pki::ClusterCa;
 use adapter_raft::log_store::OnFatal;
 use adapter_raft::network::{PeerIdentity, PeerTls};
 use adapter_raft::{NodeConfig, NodeMember, RaftNode};
 use adapter_schema::JsonSchemaEngine;
 use adapter_security::ApiKeyMint;
-use adapter_system::RandomIds;
+use adapter_system::{JobRunner, RandomIds};
 use anyhow::Context as _;
 use application::ports::KeyMint as _;
 use application::{Application, Env, Ports};
 use axum::Router;
 use domain::{ApiKeyId, ClusterId, KeyLabel, NewApiKey, Permission, Timestamp};
 use futures::FutureExt as _;
-use guardian::housekeeping;
-use guardian::pki::ClusterCa;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use serde_json::{Value, json};
@@ -60,6 +60,7 @@ pub struct Plan {
     /// Interval of housekeeping.
     pub housekeeping: Duration,
     audit: Arc<AuditPlan>,
+    pub backups: Arc<SimBackups>,
 }
 
 /// The host name of a node.
@@ -112,6 +113,7 @@ impl Plan {
             snapshot_every_entries,
             housekeeping,
             audit,
+            backups: Arc::default(),
         })
     }
 }
@@ -217,13 +219,17 @@ impl Machine {
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, HTTP_PORT)).await?;
         let app = self.application(&node);
         let pruning = app.housekeeping.clone().with_audit_copy(self.plan.audit.clone());
-        let housekeeping = tokio::spawn(futures::future::join(
-            housekeeping::run(node.clone(), pruning, self.plan.housekeeping),
-            self.plan.audit.clone().set_retention(node.clone(), app.cluster.clone()),
-        ));
+        let mut jobs = pruning.jobs(self.plan.housekeeping);
+        jobs.push(app.cluster.activation_job(Duration::ZERO));
+        jobs.extend(self.plan.backups.of(self.plan.cluster_id.clone(), &node).jobs());
+        let jobs =
+            JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &(Arc::new(self.clock.clone()) as _));
+        let retention =
+            tokio::spawn(self.plan.audit.clone().set_retention(node.clone(), app.cluster.clone()));
         let serving = tokio::spawn(accept(listener, Self::router(&node, app)));
         self.terminate.notified().await;
-        housekeeping.abort();
+        drop(jobs);
+        retention.abort();
         node.hand_over().await;
         tokio::time::sleep(DRAIN).await;
         serving.abort();

@@ -1,6 +1,7 @@
 //! One run: a cluster with clients, a phase of faults, a phase of healing, and the checks.
 
 use crate::audit::{AuditPlan, ChainCopy};
+use crate::backups::SimBackups;
 use crate::client::SimCaller;
 use crate::invariants::Invariants;
 use crate::large::play_large;
@@ -132,6 +133,7 @@ pub fn run(options: &Options) -> anyhow::Result<Report> {
         trace: Trace::default(),
         invariants: Invariants::default(),
         audit: ChainCopy::new(audit),
+        backups: plan.backups.clone(),
     };
     driver.trace.line(format_args!("seed {}, {nodes} nodes", options.seed));
     driver.play(&stage, options.seconds * 1000);
@@ -154,6 +156,7 @@ struct Driver<'a> {
     trace: Trace,
     invariants: Invariants,
     audit: ChainCopy,
+    backups: Arc<SimBackups>,
 }
 
 impl Driver<'_> {
@@ -166,7 +169,9 @@ impl Driver<'_> {
         self.trace.line(format_args!("the scene is prepared"));
         stage.playing.set(true);
         let end = self.trace.now_ms + harm_ms;
+        self.backups.is_faulty.store(true, Ordering::Relaxed);
         self.until(harm_ms, true, |driver| driver.trace.now_ms >= end);
+        self.backups.is_faulty.store(false, Ordering::Relaxed);
         self.nemesis.heal(&mut self.sim, &mut self.trace);
         let healed = self.trace.now_ms;
         // Clients continue for a while on a healthy cluster.
@@ -201,6 +206,12 @@ impl Driver<'_> {
         if !self.until(HEAL_MS, false, |driver| driver.audit.is_pruned(&machines, healed)) {
             self.trace
                 .violation(format_args!("the audit chain was not pruned {HEAL_MS} ms after the healing"));
+        }
+        let last =
+            machines.iter().filter_map(|machine| machine.node()).map(|node| node.applied().revision).max();
+        if !self.until(HEAL_MS, false, |driver| driver.backups.restorable().map(|end| end.revision) >= last) {
+            self.trace
+                .violation(format_args!("the backup files lack changes {HEAL_MS} ms after the last one"));
         }
         if self.until(HEAL_MS, false, |_| Invariants::agreed(&machines).is_some()) {
             self.trace.line(format_args!("all nodes agree"));
@@ -270,7 +281,9 @@ impl Driver<'_> {
             let members = self.nemesis.member_machines();
             self.compare_hashes(&members);
         }
-        for violation in stage.large.violations.take() {
+        let backups =
+            self.backups.violations.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+        for violation in stage.large.violations.take().into_iter().chain(backups) {
             self.trace.violation(format_args!("{violation}"));
         }
         let counts = recorder.summary();
@@ -288,6 +301,7 @@ impl Driver<'_> {
             "pruned_versions": truth.as_ref().map_or(0, gone),
             "pruned_audit_entries": self.audit.pruned(),
             "purged_configs": stage.purges.purged.get(),
+            "backup_files": self.backups.written.load(Ordering::Relaxed),
             "refused": counts.refused,
             "unknown": counts.unknown,
             "reads": counts.reads,

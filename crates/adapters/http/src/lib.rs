@@ -5,8 +5,9 @@
 //! - `edge` is the middleware of every response.
 //! - `deprecated` keeps the old forms of requests and responses working.
 //! - Every operation is registered together with its documentation.
+//! - [`server`] accepts connections.
 //!
-//! This crate does not depend on storage, consensus or TLS.
+//! This crate does not depend on storage or consensus, and reads no certificates.
 
 mod client_address;
 mod compress;
@@ -18,8 +19,6 @@ mod docs;
 mod edge;
 mod export_stream;
 mod extract;
-mod import_slots;
-mod large_documents;
 mod limit;
 mod media_type;
 mod openapi;
@@ -30,11 +29,10 @@ mod probes;
 mod problem;
 mod reply;
 mod request_info;
-mod request_slots;
 mod resource_path;
-mod response_budget;
 mod router;
-mod slots;
+pub mod server;
+mod shares;
 mod state;
 mod strict;
 mod times;
@@ -48,5 +46,5 @@ pub use ports::{
     ConsoleBundle, EdgeRules, FinishedRequest, HttpObserver, HttpPorts, LogControl, MetricsFormat, NodeLog,
     Probes, Readiness, SiteRules, Traffic, WatchRules,
 };
-pub use response_budget::{ResponseBudgetRules, ResponseReservation};
 pub use router::{openapi_json, openapi_yaml, router};
+pub use shares::{ResponseBudgetRules, ResponseReservation};

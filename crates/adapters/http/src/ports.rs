@@ -1,7 +1,7 @@
 //! Ports and settings of this adapter besides the use cases: health, metrics, ids, limits.
 
 use crate::limit::LimitRules;
-use crate::response_budget::ResponseBudgetRules;
+use crate::shares::ResponseBudgetRules;
 use application::ports::IdGenerator;
 use serde_json::Value;
 use std::fmt;
@@ -172,6 +172,8 @@ pub struct EdgeRules {
     pub large_bytes_per_second: u64,
     /// Limits of unread responses.
     pub response_budget: ResponseBudgetRules,
+    /// The list to which the router adds its limiters.
+    pub shares: share::ShareList,
     /// Access to the log filter.
     pub log: NodeLog,
     /// The settings of the node as a JSON object, without secrets, for support.

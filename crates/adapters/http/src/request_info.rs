@@ -1,11 +1,10 @@
 //! Metadata of a request, shared by the `edge` middleware and the extractors.
 
 use crate::client_address::ClientAddress;
-use crate::large_documents::ThreadRequest;
 use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
-use crate::request_slots::RequestSlot;
+use crate::shares::{RequestSlot, Tenant};
 use application::Origin;
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
 use domain::{Actor, Digest, RequestId};
@@ -36,8 +35,10 @@ pub(crate) struct RequestInfo {
     pub(crate) limit_state: OnceLock<LimitState>,
     /// The refusal of a sign-in over the address limit. Ignored if the user recently signed in from this address.
     pub(crate) over_limit: OnceLock<Problem>,
-    /// Moves the handler to a blocking thread for work on large documents.
-    pub(crate) thread_request: ThreadRequest,
+    /// The tenant of the caller, once authenticated.
+    pub(crate) tenant: OnceLock<Tenant>,
+    /// What the idempotency digest covers besides the body; set if the request has an idempotency key.
+    pub(crate) head: OnceLock<Vec<u8>>,
     /// The slot of the request while it is in progress.
     slot: Mutex<Option<RequestSlot>>,
 }
@@ -64,7 +65,8 @@ impl RequestInfo {
             actor: OnceLock::new(),
             limit_state: OnceLock::new(),
             over_limit: OnceLock::new(),
-            thread_request: ThreadRequest::default(),
+            tenant: OnceLock::new(),
+            head: OnceLock::new(),
             slot: Mutex::default(),
         }
     }
@@ -77,6 +79,10 @@ impl RequestInfo {
     /// How the edge handles the request.
     pub(crate) fn handling(&self) -> Handling {
         self.operation.map(|known| known.handling).unwrap_or_default()
+    }
+
+    pub(crate) fn tenant(&self) -> &Tenant {
+        self.tenant.get().unwrap_or(&Tenant::Anonymous)
     }
 
     /// Keeps the slot until [`Self::release_slot`].

@@ -1,14 +1,10 @@
 //! The state that handlers and middleware share.
 
 use crate::compress::PrecompressedText;
-use crate::export_stream::ExportSlots;
-use crate::import_slots::ImportSlots;
-use crate::large_documents::DocumentThreads;
 use crate::limit::RateLimits;
 use crate::openapi::Operations;
 use crate::ports::HttpPorts;
-use crate::request_slots::RequestSlots;
-use crate::response_budget::ResponseBudget;
+use crate::shares::{DocumentThreads, RequestSlots, ResponseBudget, TransferSlots};
 use crate::watchers::Watchers;
 use application::Application;
 use http::HeaderValue;
@@ -22,8 +18,7 @@ pub(crate) struct ApiState {
     pub(crate) app: Application,
     pub(crate) ports: HttpPorts,
     pub(crate) watchers: Watchers,
-    pub(crate) export_slots: ExportSlots,
-    pub(crate) import_slots: ImportSlots,
+    pub(crate) transfer_slots: TransferSlots,
     pub(crate) document_threads: DocumentThreads,
     pub(crate) response_budget: ResponseBudget,
     pub(crate) limits: RateLimits,
@@ -51,14 +46,14 @@ impl ApiState {
         operations: &'static Operations,
         description: &'static LazyLock<ApiDescription>,
     ) -> Self {
+        let shares = &ports.edge.shares;
         Self {
             watchers: Watchers::new(&ports),
-            export_slots: ExportSlots::new(),
-            import_slots: ImportSlots::new(),
-            document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second),
-            response_budget: ResponseBudget::new(ports.edge.response_budget),
+            transfer_slots: TransferSlots::new(shares),
+            document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second, shares),
+            response_budget: ResponseBudget::new(ports.edge.response_budget, shares),
             limits: RateLimits::new(&ports.edge.limits),
-            request_slots: RequestSlots::new(ports.edge.requests_max, ports.request_timeout),
+            request_slots: RequestSlots::new(ports.edge.requests_max, shares),
             operations,
             description,
             cluster_id: OnceLock::new(),

@@ -3,14 +3,14 @@
 use crate::convert::watch::changed;
 use crate::ports::{HttpObserver, HttpPorts};
 use crate::problem::{Code, Problem};
-use crate::slots::{KeyedSlot, KeyedSlots};
 use application::ports::{ChangePosition, ConfigChange};
 use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
+use share::{Share, SharePortion, ShareRules};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::watch;
 
 /// A principal may always have this many watchers on a node, if its project's limit allows.
 const WATCHERS_OF_ONE_MIN: usize = 8;
@@ -21,16 +21,15 @@ const TEXTS_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// The watchers of this node.
 pub(crate) struct Watchers {
-    places: Arc<Semaphore>,
     places_max: usize,
     pub(crate) heartbeat: Duration,
     stopping: watch::Receiver<bool>,
     observer: Arc<dyn HttpObserver>,
     texts: Mutex<EventCache>,
     /// The watchers per project.
-    projects: KeyedSlots<ProjectName>,
+    projects: Share<ProjectName>,
     /// The watchers per principal in a project.
-    actors: KeyedSlots<(ProjectName, Actor)>,
+    actors: Share<(ProjectName, Actor)>,
 }
 
 /// An encoded event.
@@ -51,9 +50,8 @@ struct EventCache {
 
 /// A watcher slot, released on drop.
 pub(crate) struct WatchSlot {
-    _place: OwnedSemaphorePermit,
-    _project: KeyedSlot<ProjectName>,
-    _actor: KeyedSlot<(ProjectName, Actor)>,
+    _project: SharePortion<ProjectName>,
+    _actor: SharePortion<(ProjectName, Actor)>,
     observer: Arc<dyn HttpObserver>,
     stopping: watch::Receiver<bool>,
 }
@@ -61,15 +59,15 @@ pub(crate) struct WatchSlot {
 impl Watchers {
     pub(crate) fn new(ports: &HttpPorts) -> Self {
         let rules = &ports.watch;
+        let limits = ShareRules::new("watchers", rules.watchers_max, rules.watchers_max);
         Self {
-            places: Arc::new(Semaphore::new(rules.watchers_max)),
             places_max: rules.watchers_max,
             heartbeat: rules.heartbeat,
             stopping: rules.stopping.clone(),
             observer: ports.observer.clone(),
             texts: Mutex::default(),
-            projects: KeyedSlots::default(),
-            actors: KeyedSlots::default(),
+            projects: ports.edge.shares.add(Share::new(limits)),
+            actors: Share::new(ShareRules { node_max: ShareRules::UNLIMITED, ..limits }),
         }
     }
 
@@ -95,21 +93,25 @@ impl Watchers {
                 .with("max", most)
                 .with("used", most)
         };
-        let of_project = self.projects.take(project, most).ok_or_else(|| {
+        let of_project = self.projects.try_take_within(project, 1, |_| most).map_err(|refusal| {
+            if refusal.is_of_node {
+                let detail = format!("this node has reached its limit of {max} watchers; use another node");
+                return Problem::new(Code::TooManyWatchers, detail).with("limit", max).at_limit(refusal.name);
+            }
             used(format!("project {project} has reached its limit of {most} watchers on this node"), most)
         })?;
         // If a project has few slots, one principal may use all of them.
         let own = most.min((max / 4).max(1)).max(most.min(WATCHERS_OF_ONE_MIN));
-        let of_actor = self.actors.take(&(project.clone(), actor.clone()), own).ok_or_else(|| {
-            used(format!("you have reached your limit of {own} watchers of the project on this node"), own)
-        })?;
-        let place = self.places.clone().try_acquire_owned().map_err(|_| {
-            let detail = format!("this node has reached its limit of {max} watchers; use another node");
-            Problem::new(Code::TooManyWatchers, detail).with("limit", max).at_limit("watchers")
-        })?;
+        let of_actor =
+            self.actors.try_take_within(&(project.clone(), actor.clone()), 1, |_| own).map_err(|_| {
+                used(
+                    format!("you have reached your limit of {own} watchers of the project on this node"),
+                    own,
+                )
+            })?;
         self.observer.watch_opened();
         let (observer, stopping) = (self.observer.clone(), self.stopping.clone());
-        Ok(WatchSlot { _place: place, _project: of_project, _actor: of_actor, observer, stopping })
+        Ok(WatchSlot { _project: of_project, _actor: of_actor, observer, stopping })
     }
 
     /// The encoded event of a change. Only the last event of a revision has an id, because a watch can resume only

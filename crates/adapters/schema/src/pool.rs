@@ -30,7 +30,7 @@ const NICENESS: i32 = 5;
 
 type JobFn = Box<dyn FnOnce(&AtomicBool) + Send>;
 
-struct Job {
+struct PoolJob {
     /// Set when the caller no longer waits.
     cancelled: Arc<AtomicBool>,
     work: JobFn,
@@ -38,7 +38,7 @@ struct Job {
 
 #[derive(Default)]
 struct Queues {
-    waiting: BTreeMap<ProjectName, VecDeque<Job>>,
+    waiting: BTreeMap<ProjectName, VecDeque<PoolJob>>,
     /// The projects with waiting jobs, in order of their turns.
     turns: VecDeque<ProjectName>,
     /// The number of threads that run jobs of each project.
@@ -106,7 +106,7 @@ impl Pool {
         let cancelled = Arc::new(AtomicBool::new(false));
         let _waiter = CancelOnDrop(cancelled.clone());
         let work: JobFn = Box::new(move |cancelled| drop(answer.send(work(cancelled))));
-        self.push(project, Job { cancelled, work })?;
+        self.push(project, PoolJob { cancelled, work })?;
         match tokio::time::timeout(WAIT_MAX, answered).await {
             Ok(Ok(done)) => Ok(done),
             Ok(Err(_)) => Err(CheckFault::Failed),
@@ -114,7 +114,7 @@ impl Pool {
         }
     }
 
-    fn push(&self, project: &ProjectName, job: Job) -> Result<(), CheckFault> {
+    fn push(&self, project: &ProjectName, job: PoolJob) -> Result<(), CheckFault> {
         let mut queues = self.shared.lock();
         let projects = queues.waiting.len().max(1);
         let share = if queues.total < WAITING_MAX { PROJECT_WAITING_MAX } else { WAITING_MAX / projects };
@@ -159,7 +159,7 @@ impl Queues {
     }
 
     /// Takes the next job of the next project that occupies fewer than `most` threads.
-    fn next(&mut self, most: usize) -> Option<(ProjectName, Job)> {
+    fn next(&mut self, most: usize) -> Option<(ProjectName, PoolJob)> {
         for _ in 0..self.turns.len() {
             let project = self.turns.pop_front()?;
             if self.running.get(&project).copied().unwrap_or_default() >= most {
@@ -209,7 +209,7 @@ impl PoolState {
             };
             drop(queues);
             if !job.cancelled.load(Ordering::Relaxed) {
-                let Job { cancelled, work } = job;
+                let PoolJob { cancelled, work } = job;
                 // If the job panics, its channel is dropped, which notifies the caller.
                 drop(catch_unwind(AssertUnwindSafe(|| work(&cancelled))));
             }

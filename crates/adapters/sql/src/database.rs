@@ -8,8 +8,8 @@ use crate::query_observer::QueryObserver;
 use crate::row::SqlRow;
 use crate::settings::{ANSWER_SLACK, DatabaseSettings, DatabaseTarget};
 use crate::statement::{Statement, Value};
-use crate::wait_slots::WaitSlots;
 use secrecy::SecretString;
+use share::{Share, ShareRules};
 use sqlx::ConnectOptions;
 use sqlx::sqlite::{
     SqliteConnectOptions, SqliteJournalMode, SqlitePool, SqlitePoolOptions, SqliteSynchronous,
@@ -18,6 +18,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::OnceCell;
+
+/// The attempts, such as sign-ins, that wait for unfinished attempts with the same throttle key.
+const WAITING_ATTEMPTS: ShareRules = ShareRules::new("waiting_sign_ins", 32, 256);
 
 /// Maximum number of retries of a read on another connection. Changes are never retried.
 const READ_RETRIES: u32 = 2;
@@ -34,7 +37,7 @@ pub struct Database {
     prepared: Arc<OnceCell<()>>,
     observer: QueryObserver,
     /// Slots for sign-ins that wait until other attempts with the same throttle key have finished.
-    pub(crate) wait_slots: Arc<WaitSlots>,
+    pub(crate) wait_slots: Share<String>,
 }
 
 /// The connections of this process to its database.
@@ -96,7 +99,7 @@ impl Database {
             migrate,
             prepared: Arc::default(),
             observer: QueryObserver::default(),
-            wait_slots: Arc::default(),
+            wait_slots: Share::new(WAITING_ATTEMPTS),
         })
     }
 

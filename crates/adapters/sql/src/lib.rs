@@ -37,7 +37,6 @@ mod settings;
 mod statement;
 mod throttle;
 mod users;
-mod wait_slots;
 
 pub use database::{Connections, Database};
 pub use error::OpenError;

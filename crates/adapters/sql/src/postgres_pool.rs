@@ -41,7 +41,12 @@ impl PostgresPool {
                     let set = "SELECT set_config('statement_timeout', $1, false),
                                set_config('idle_in_transaction_session_timeout', $2, false),
                                set_config('lock_timeout', $1, false)";
-                    sqlx::query(set).bind(statement).bind(idle).execute(&mut *connection).await?;
+                    sqlx::query(set)
+                        .bind(statement)
+                        .bind(idle)
+                        .execute(&mut *connection)
+                        .await
+                        .map_err(explained)?;
                     if can_write(connection).await? {
                         Ok(())
                     } else {
@@ -89,6 +94,11 @@ impl PostgresPool {
             Err(_) => Some(SqlError::Unavailable("the server does not respond to a new connection".into())),
         }
     }
+}
+
+/// The pool only logs the errors of a new connection, and tries another. So the error must carry its advice itself.
+fn explained(error: sqlx::Error) -> sqlx::Error {
+    sqlx::Error::Configuration(SqlError::from(error).to_string().into())
 }
 
 async fn can_write(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {

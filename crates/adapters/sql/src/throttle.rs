@@ -199,7 +199,7 @@ impl ThrottleStore for Database {
                 AttemptStart::Pending { key, pending, wait_ms } => (key, pending, wait_ms),
             };
             if place.is_none() {
-                place = self.wait_slots.enter(&key);
+                place = self.wait_slots.try_take(&key, 1).ok();
             }
             if place.is_none() || !self.fewer_pending(attempt, &key, pending, deadline).await? {
                 return Ok(Some(wait_ms));

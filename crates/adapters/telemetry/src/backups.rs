@@ -1,7 +1,23 @@
 //! Metrics of scheduled backups.
 
-use crate::register::{MetricsResult, Registry, counter, gauge};
+use crate::register::{MetricsResult, Registry, counter, gauge, set};
 use prometheus::{IntCounter, IntGauge};
+use std::sync::{Mutex, PoisonError};
+
+/// The state of scheduled backups. Times are in seconds since 1970.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct BackupGauges {
+    pub newest_at: i64,
+    /// The time up to which all changes are in backups and increments.
+    pub complete_up_to: i64,
+    pub interval_seconds: i64,
+    /// 0 if increments are off.
+    pub increment_seconds: u64,
+    /// The backups of other incarnations that the leader has found.
+    pub of_others: usize,
+    /// The backups and increments that failed since the start.
+    pub failures: u64,
+}
 
 #[derive(Debug)]
 pub(crate) struct Backups {
@@ -9,7 +25,8 @@ pub(crate) struct Backups {
     interval: IntGauge,
     recovery_point: IntGauge,
     increment_interval: IntGauge,
-    failures: IntCounter,
+    /// Locked during a report, so that two concurrent scrapes do not count the same failures twice.
+    failures: Mutex<IntCounter>,
     foreign: IntGauge,
 }
 
@@ -41,7 +58,8 @@ impl Backups {
                 registry,
                 "guardian_backup_failures_total",
                 "Scheduled backups and increments that failed.",
-            )?,
+            )?
+            .into(),
             foreign: gauge(
                 registry,
                 "guardian_backup_foreign_files",
@@ -51,24 +69,13 @@ impl Backups {
         })
     }
 
-    pub(crate) fn succeeded(&self, at: i64) {
-        self.last_success.set(at);
-    }
-
-    pub(crate) fn scheduled(&self, interval_seconds: i64, increment_seconds: i64) {
-        self.interval.set(interval_seconds);
-        self.increment_interval.set(increment_seconds);
-    }
-
-    pub(crate) fn complete_up_to(&self, at: i64) {
-        self.recovery_point.set(at);
-    }
-
-    pub(crate) fn of_others(&self, count: usize) {
-        self.foreign.set(i64::try_from(count).unwrap_or(i64::MAX));
-    }
-
-    pub(crate) fn failed(&self) {
-        self.failures.inc();
+    pub(crate) fn report(&self, gauges: BackupGauges) {
+        self.last_success.set(gauges.newest_at);
+        self.interval.set(gauges.interval_seconds);
+        self.recovery_point.set(gauges.complete_up_to);
+        set(&self.increment_interval, gauges.increment_seconds);
+        set(&self.foreign, gauges.of_others as u64);
+        let failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
+        failures.inc_by(gauges.failures.saturating_sub(failures.get()));
     }
 }

@@ -1,12 +1,13 @@
 //! All metrics of one node, in a separate registry, so that tests can run several nodes in a process.
 
-use crate::backups::Backups;
+use crate::backups::{BackupGauges, Backups};
 use crate::caches::CacheMetrics;
 use crate::configs::ConfigMetrics;
 use crate::database::{DatabaseGauges, DatabaseMetrics};
 use crate::disk::{DiskGauges, DiskMetrics};
 use crate::http::Http;
 use crate::identity::{IdentityGauges, IdentityMetrics};
+use crate::jobs::{JobGauges, JobMetrics};
 use crate::openmetrics::openmetrics;
 use crate::peers::PeerMetrics;
 use crate::raft::{Raft, RaftGauges};
@@ -31,6 +32,7 @@ pub struct Metrics {
     caches: CacheMetrics,
     certificates: IntGaugeVec,
     backups: Backups,
+    jobs: JobMetrics,
 }
 
 impl Metrics {
@@ -63,6 +65,7 @@ impl Metrics {
                 &[("certificate", &["http", "peer", "authority"])],
             )?,
             backups: Backups::new(&registry)?,
+            jobs: JobMetrics::new(&registry)?,
             registry,
         })
     }
@@ -293,30 +296,19 @@ impl Metrics {
         self.certificates.with_label_values(&[certificate]).set(at);
     }
 
-    /// Sets the time of the newest scheduled backup, in seconds since 1970.
-    pub fn backed_up(&self, at: i64) {
-        self.backups.succeeded(at);
+    /// Sets the metrics of scheduled backups.
+    pub fn backups(&self, gauges: BackupGauges) {
+        self.backups.report(gauges);
     }
 
-    /// Sets the time up to which all changes are in backups and increments, in seconds since 1970.
-    pub fn backups_complete_up_to(&self, at: i64) {
-        self.backups.complete_up_to(at);
+    /// Sets the metrics of a background job.
+    pub fn job(&self, gauges: JobGauges<'_>) {
+        self.jobs.job(gauges);
     }
 
-    /// Sets the intervals of scheduled backups and of increments, in seconds. `increment_seconds` is 0 if increments
-    /// are off.
-    pub fn backups_scheduled(&self, interval_seconds: i64, increment_seconds: i64) {
-        self.backups.scheduled(interval_seconds, increment_seconds);
-    }
-
-    /// Sets the number of backups of other incarnations that the leader has found.
-    pub fn backups_of_others(&self, count: usize) {
-        self.backups.of_others(count);
-    }
-
-    /// Counts a scheduled backup or an increment that failed.
-    pub fn backup_failed(&self) {
-        self.backups.failed();
+    /// Sets how much of a limit is used, and how many requests wait for it.
+    pub fn limit(&self, name: &'static str, used: usize, max: Option<usize>, waiting: usize) {
+        self.jobs.limit(name, used, max, waiting);
     }
 
     /// Every metric in the Prometheus text format 0.0.4 (`text/plain; version=0.0.4`).

@@ -1,8 +1,8 @@
 //! Comparing the configs of two environments.
 
 use super::Configs;
-use crate::core::require_environment;
-use crate::history::{LIST_CONTENT_BYTES_MAX, PageCost};
+use crate::commit::core::require_environment;
+use crate::configs::history::{LIST_CONTENT_BYTES_MAX, PageCost};
 use crate::layers::{content_bytes, list_resolved};
 use crate::ports::Freshness;
 use crate::{ConfigList, Error, KeyFilter, Moment, Page, PageRequest, RequestContext, ResolvedConfig};

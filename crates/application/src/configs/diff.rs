@@ -1,8 +1,9 @@
 //! Reads two versions of a config, to compare them.
 
 use super::Configs;
+use crate::configs::history;
 use crate::ports::Freshness;
-use crate::{AtRevision, Error, RequestContext, Versions, history};
+use crate::{AtRevision, Error, RequestContext, Versions};
 use domain::{ConfigId, Version};
 
 impl Configs {

@@ -2,8 +2,8 @@
 
 use super::Configs;
 use super::rollback::restored_binding;
-use crate::core::require_environment;
-use crate::history::{self, as_of};
+use crate::commit::core::require_environment;
+use crate::configs::history::{self, as_of};
 use crate::ports::{Freshness, View};
 use crate::transactions::{Capacity, unchanged_since};
 use crate::{AtRevision, Error, Moment, RequestContext, RestoreEnvironment, yield_now};

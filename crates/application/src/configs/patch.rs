@@ -2,11 +2,11 @@
 
 use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::attempts::Attempts;
-use crate::core::require_environment;
-use crate::document::{DocumentFault, compact};
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
+use crate::configs::document::{DocumentFault, compact};
 use crate::layers::is_based;
-use crate::ports::{Freshness, View};
+use crate::ports::{Freshness, INLINE_BYTES_MAX, View};
 use crate::yield_now;
 use crate::{ChangeResult, Error, RequestContext};
 use domain::limits::{DOCUMENT_BYTES_MAX, NESTING_MAX};
@@ -18,7 +18,7 @@ use exact_json::{JsonOperations, PatchError, PatchLimits, PatchedDocument, compo
 
 /// Maximum number of operations in one patch.
 pub const PATCH_OPERATIONS_MAX: usize = 128;
-/// Number of operations that a patch applies to a large document in one turn on a blocking thread.
+/// Number of operations that a patch applies in one turn.
 const OPERATIONS_PER_TURN: usize = 16;
 /// The limits that the document must meet after each operation of a patch.
 const PATCH_LIMITS: PatchLimits = PatchLimits { bytes_max: DOCUMENT_BYTES_MAX, nesting_max: NESTING_MAX };
@@ -55,33 +55,40 @@ impl Patch {
         Ok(Self::Operations(content))
     }
 
-    /// Applies the patch to a document.
+    /// Applies the patch to a document, in as many turns as it takes.
     pub async fn apply(&self, ctx: &RequestContext, document: &Content) -> Result<Content, Error> {
-        let (Self::Merge(patch) | Self::Operations(patch)) = self;
-        let mut left = next_turn(ctx, document.as_str().len() + patch.as_str().len()).await?;
-        let target = parse(document.as_str()).ok_or_else(unreadable)?;
+        let (Self::Merge(text) | Self::Operations(text)) = self;
+        let (mut document, mut from) = (document.clone(), 0);
+        loop {
+            let (bytes, patch) = (document.as_str().len() + text.as_str().len(), self.clone());
+            let (patched, next) = ctx.work(bytes, move || patch.turn(&document, from)).await??;
+            let Some(next) = next else { return Ok(patched) };
+            (document, from) = (patched, next);
+            yield_now().await;
+        }
+    }
+
+    /// Applies operations, starting at `from`. Returns the document, and the next operation if any is left. A turn also
+    /// ends once the document is much larger than the turn was taken for.
+    fn turn(&self, document: &Content, from: usize) -> Result<(Content, Option<usize>), Error> {
+        let (target, mut next) = (parse(document.as_str()).ok_or_else(unreadable)?, None);
         let after = match self {
-            Self::Merge(_) => merge(target, parse(patch.as_str()).ok_or_else(unreadable)?),
-            Self::Operations(_) => {
+            Self::Merge(patch) => merge(target, parse(patch.as_str()).ok_or_else(unreadable)?),
+            Self::Operations(patch) => {
                 let mut patched = PatchedDocument::new(target, PATCH_LIMITS);
-                for (at, operation) in operations(patch)?.into_iter().enumerate() {
-                    if left == 0 {
-                        yield_now().await;
-                        left = next_turn(ctx, patched.bytes_at_most()).await?;
+                let bytes_max = INLINE_BYTES_MAX.max(2 * patched.bytes_at_most());
+                for (at, operation) in operations(patch)?.into_iter().enumerate().skip(from) {
+                    if at == from + OPERATIONS_PER_TURN || patched.bytes_at_most() > bytes_max {
+                        next = Some(at);
+                        break;
                     }
                     patched.apply(at, operation)?;
-                    left -= 1;
                 }
                 patched.into_root()
             }
         };
-        Ok(compact("content", &after.text(), DOCUMENT_BYTES_MAX)?)
+        Ok((compact("content", &after.text(), DOCUMENT_BYTES_MAX)?, next))
     }
-}
-
-/// Waits for a turn to work on a document of this size; returns the number of operations that the turn allows.
-async fn next_turn(ctx: &RequestContext, bytes: usize) -> Result<usize, Error> {
-    Ok(if ctx.before_work(bytes).await? { OPERATIONS_PER_TURN } else { 1 })
 }
 
 fn operations(patch: &Content) -> Result<JsonOperations<'_>, Error> {
@@ -190,8 +197,8 @@ async fn patched_layer(ctx: &RequestContext, view: &View, request: &PatchConfig)
     let content = match (&request.patch, layer) {
         (Patch::Merge(patch), None) => patch.clone(),
         (Patch::Merge(patch), Some(_)) if mode == LayerMode::Merge => {
-            ctx.before_work(current.as_str().len() + patch.as_str().len()).await?;
-            composed(&current, patch)?
+            let (bytes, patch) = (current.as_str().len() + patch.as_str().len(), patch.clone());
+            ctx.work(bytes, move || composed(&current, &patch)).await??
         }
         (Patch::Operations(_), None) => return Err(Error::LayerModeRequired(id.clone())),
         (patch, Some(_)) => patch.apply(ctx, &current).await?,

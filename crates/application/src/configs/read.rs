@@ -1,9 +1,9 @@
 //! Reading configs, current and at an earlier moment.
 
 use super::Configs;
-use crate::config_list::require_retained;
-use crate::core::require_environment;
-use crate::history::{self, PageCost};
+use crate::commit::core::require_environment;
+use crate::configs::history::{self, PageCost};
+use crate::configs::list_request::require_retained;
 use crate::layers::{
     effective_history, fingerprint_layered, is_based, list_resolved, past, present, read_error,
 };

@@ -2,11 +2,12 @@
 
 use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::attempts::Attempts;
-use crate::core::require_environment;
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
+use crate::configs::history;
 use crate::layers::is_based;
 use crate::ports::Freshness;
-use crate::{ChangeResult, Error, RequestContext, history};
+use crate::{ChangeResult, Error, RequestContext};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
     Permission, Precondition, Resource, Version,

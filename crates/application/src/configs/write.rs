@@ -2,10 +2,10 @@
 //! checked state has changed in the meantime.
 
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::attempts::Attempts;
-use crate::check::{check_document, keeps_same, resulting_binding};
-use crate::core::require_environment;
-use crate::effects::LayerEffects;
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
+use crate::commit::effects::LayerEffects;
+use crate::configs::schema_check::{check_document, keeps_same, resulting_binding};
 use crate::layers::{CheckedChange, Merger, is_based, present};
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, ChangeResult, CommitMode, Error, RequestContext, ResolvedConfig};

@@ -2,14 +2,14 @@
 
 use crate::ports::identity::{IdentityError, PasswordError, ProviderError};
 use crate::ports::{ArchiveError, CheckFault, ConsensusError, MembershipError, SchemaFault};
-use crate::{Error, ResourceKind};
+use crate::{Error, Overload, ResourceKind};
 
 impl From<ConsensusError> for Error {
     fn from(error: ConsensusError) -> Self {
         match error {
             ConsensusError::NoLeader => Self::NoLeader,
             ConsensusError::Behind { at, wanted } => Self::Behind { at, wanted },
-            ConsensusError::Overloaded => Self::Overloaded,
+            ConsensusError::Overloaded(limit) => Self::Overloaded(limit),
             ConsensusError::DiskFull => Self::DiskFull,
             ConsensusError::OutcomeUnknown => Self::OutcomeUnknown,
             ConsensusError::Failed(source) => Self::Internal(source),
@@ -51,7 +51,7 @@ impl From<IdentityError> for Error {
 impl From<PasswordError> for Error {
     fn from(error: PasswordError) -> Self {
         match error {
-            PasswordError::Busy => Self::Overloaded,
+            PasswordError::Busy => Self::Overloaded(Overload::PasswordHashes),
         }
     }
 }

@@ -100,7 +100,7 @@ impl UserLocks {
             }
             self.compare(&view, None).await?;
         }
-        Err(Error::Overloaded)
+        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
     }
 
     /// The standing of a user, in a database that has at least the version of the view.
@@ -117,7 +117,7 @@ impl UserLocks {
                 self.report(&lost, &locked).await;
             }
         }
-        Err(Error::Overloaded)
+        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
     }
 
     async fn report(&self, lost: &LostRightsChanges, locked: &[UserId]) {

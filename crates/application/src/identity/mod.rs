@@ -47,9 +47,11 @@ mod role_checks;
 mod roles;
 mod rules;
 mod security_keys;
+pub(crate) mod side_effects;
 mod sign_in;
 mod sign_in_guard;
 mod throttle;
+mod upkeep;
 mod users;
 mod views;
 
@@ -83,6 +85,7 @@ pub use sign_in::{
     AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, KeyChallenge, Login,
     PendingLogin, Refresh, Register, SessionTokens, SignIn, SignInCode, SignInEmail, SignInResult,
 };
+pub use upkeep::IdentityHost;
 pub use users::{ChangedUser, CreateUser, PasswordReset, Users};
 
 /// Maximum number of users.

@@ -183,7 +183,7 @@ impl Projector {
             }
             self.project().await?;
         }
-        Err(Error::Overloaded)
+        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
     }
 }
 

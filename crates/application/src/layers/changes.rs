@@ -5,7 +5,7 @@
 
 use super::derived::{ChangeKey, Derivation, DerivedChange, PendingChange};
 use super::{Merger, ResolvedConfig, past};
-use crate::history::Instant;
+use crate::configs::history::Instant;
 use crate::ports::{ChangePosition, ChangeQuery, Changes, ConfigChange, View};
 use crate::{Error, yield_now};
 use domain::{ChangeKind, ConfigId, ConfigRevision, EnvironmentId, Revision};

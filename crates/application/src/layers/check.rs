@@ -4,10 +4,10 @@
 //! document may become invalid. A document that is the same in several environments is checked once.
 
 use super::compare::{ChangeViews, Comparison};
-use crate::core::add_digests;
-use crate::effects::LayerEffects;
+use crate::commit::core::{try_out, with_digests};
+use crate::commit::effects::LayerEffects;
+use crate::commit::trial_archive::TrialArchive;
 use crate::ports::{Archive, SchemaEngine, View};
-use crate::trial_archive::TrialArchive;
 use crate::{BrokenDocuments, Core, DocumentFailure, Error, RequestContext, StepFailure};
 use domain::{
     ChangeKind, Command, ConfigId, DeletionRequest, Event, LayerForm, LayerMode, NewConfigVersion, Operation,
@@ -54,21 +54,19 @@ impl LayerChecks {
         &self,
         ctx: &RequestContext,
         view: &View,
-        mut command: Command,
+        command: Command,
         since: Option<Revision>,
     ) -> Result<CheckedChange, Error> {
         if !concerns_layers(&view.state, &command) || self.is_answered(ctx, view) {
             return Ok(CheckedChange::without_effects(command));
         }
-        add_digests(ctx, &mut command).await?;
+        let command = with_digests(ctx, command).await?;
         let mut command =
             Command::Layered { checked: view.state.revision(), command: Box::new(command), overwrites: None };
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
-        ctx.before_work(command.operations_bytes()).await?;
-        let mut state = State::clone(&view.state);
-        let active = state.header().active_version;
-        let proposal = self.core.env.proposal_in(active, &alone, command.clone());
-        let applied = state.apply(&proposal);
+        let active = view.state.header().active_version;
+        let proposal = Arc::new(self.core.env.proposal_in(active, &alone, command.clone()));
+        let (state, applied) = try_out(ctx, view, &proposal).await?;
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.core.refusal(ctx, rejection).await);
         }

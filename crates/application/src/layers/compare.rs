@@ -9,8 +9,8 @@ mod tolerated;
 
 use super::archive::EffectiveArchive;
 use super::{EffectiveFault, LayerRef, MergeCache, MergeFault, Merger, present};
-use crate::followers::FAILURES_LISTED_MAX;
 use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, View, Violation};
+use crate::schemas::followers::FAILURES_LISTED_MAX;
 use crate::{BrokenDocuments, Core, DocumentFailure, Error, RequestContext, yield_now};
 use domain::{
     Commit, ConfigId, ConfigKey, ConfigTombstone, Content, EnvironmentId, EnvironmentName, Event,

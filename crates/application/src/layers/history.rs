@@ -5,7 +5,7 @@
 
 use super::past::{LayerCause, PastLayers, layers_at};
 use super::{Merger, ResolvedConfig, content_bytes};
-use crate::history::{Instant, PageCost};
+use crate::configs::history::{Instant, PageCost};
 use crate::ports::View;
 use crate::{Error, Page, PageRequest};
 use domain::{BaseLink, ConfigId, ConfigRevision, Content, EnvironmentId, Revision, SchemaRef};

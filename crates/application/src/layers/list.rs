@@ -1,7 +1,7 @@
 //! Lists the configs of environments with a base.
 
 use super::{Merger, ResolvedConfig, base_at, past};
-use crate::history::{self, Instant, PageCost};
+use crate::configs::history::{self, Instant, PageCost};
 use crate::ports::View;
 use crate::{ConfigList, Error, Page, PageRequest};
 use domain::{ConfigId, ConfigKey, Digest, EnvironmentId};

@@ -6,7 +6,7 @@ use super::{MergeCache, ResolvedConfig};
 use crate::ports::ArchiveError;
 use crate::{Core, Error, RequestContext};
 use domain::{ConfigId, ConfigRevision, Content};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 /// The cache and the threads with which a request merges layers.
 #[derive(Clone, Copy)]
@@ -56,23 +56,12 @@ impl Merger<'_> {
         if let Some(content) = self.cache.ready(layers) {
             return Ok(content);
         }
-        let merged = match &self.ctx.threads {
-            None => self.cache.merge(layers),
-            Some(threads) => {
-                let result = Arc::new(OnceLock::new());
-                let (cache, own, slot) = (self.cache.clone(), layers.to_vec(), result.clone());
-                let work = move || {
-                    // Another request may have merged the same layers while this one waited.
-                    let ready = cache.ready(&own);
-                    let is_needed = ready.is_none();
-                    slot.get_or_init(|| ready.map_or_else(|| cache.merge(&own), Ok));
-                    is_needed
-                };
-                threads.run(content_bytes(layers), Box::new(work)).await.map_err(EffectiveFault::Threads)?;
-                let lost = || EffectiveFault::Threads(Error::Internal("a merge has no result".into()));
-                result.get().cloned().ok_or_else(lost)?
-            }
-        };
+        let (cache, own) = (self.cache.clone(), layers.to_vec());
+        // Another request may have merged the same layers while this one waited.
+        let work =
+            move || cache.ready(&own).map_or_else(|| (cache.merge(&own), true), |ready| (Ok(ready), false));
+        let merged =
+            self.ctx.work_if_needed(content_bytes(layers), work).await.map_err(EffectiveFault::Threads)?;
         merged.map_err(|fault| EffectiveFault::Layers(fault.into()))
     }
 }

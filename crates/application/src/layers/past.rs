@@ -3,7 +3,7 @@
 use super::effective::{LayerRevisions, effective};
 use super::{Merger, ResolvedConfig};
 use crate::Error;
-use crate::history::{self, Instant};
+use crate::configs::history::{self, Instant};
 use crate::ports::View;
 use domain::limits::ENVIRONMENTS_PER_CHAIN_MAX;
 use domain::{BaseLink, ChangeKind, ConfigId, ConfigRevision, EnvironmentId, LayerMode, Revision};

@@ -5,7 +5,7 @@
 
 use super::reach::Reach;
 use super::{Overview, ProjectPart};
-use crate::history::{self, Instant};
+use crate::configs::history::{self, Instant};
 use crate::layers::last_cause;
 use crate::ports::{Freshness, View};
 use crate::{ConfigList, EffectiveChange, Error, Page, PageRequest, RequestContext, yield_now};

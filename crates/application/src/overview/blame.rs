@@ -1,8 +1,8 @@
 //! The origin of each value of an effective document: its layer, and the change that set it.
 
 use super::{Overview, compute, preview};
-use crate::core::require_environment;
-use crate::history::Instant;
+use crate::commit::core::require_environment;
+use crate::configs::history::Instant;
 use crate::layers::{effective_history, past};
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, EffectiveChange, Error, PageRequest, RequestContext, ResolvedConfig};

@@ -2,8 +2,8 @@
 
 use super::reach::Reach;
 use super::{Overview, ProjectPart};
-use crate::config_list::require_retained;
-use crate::history::Instant;
+use crate::configs::history::Instant;
+use crate::configs::list_request::require_retained;
 use crate::layers::{candidate_keys, content_bytes, past};
 use crate::ports::{Freshness, View};
 use crate::{ConfigList, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig};

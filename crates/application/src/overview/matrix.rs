@@ -2,7 +2,7 @@
 
 use super::key_walk::KeyWalk;
 use super::{Overview, ProjectPart, preview};
-use crate::history;
+use crate::configs::history;
 use crate::ports::Freshness;
 use crate::{Error, Page, PageRequest, RequestContext, ResolvedConfig};
 use domain::{ConfigKey, Content, EnvironmentName, LayerMode, Version};

@@ -19,7 +19,6 @@ pub use reach::ProjectPart;
 pub use search::{FoundConfig, FoundValue};
 
 use crate::{Core, Error, RequestContext};
-use std::sync::{Arc, Mutex, PoisonError};
 
 /// Maximum length of the preview of a value, in characters.
 const PREVIEW_CHARS_MAX: usize = 200;
@@ -50,18 +49,5 @@ async fn compute<T: Send + 'static>(
     bytes: usize,
     work: impl FnOnce() -> Option<T> + Send + 'static,
 ) -> Result<T, Error> {
-    let result = match &ctx.threads {
-        None => work(),
-        Some(threads) => {
-            let result = Arc::new(Mutex::new(None));
-            let slot = result.clone();
-            let detached = move || {
-                *slot.lock().unwrap_or_else(PoisonError::into_inner) = work();
-                true
-            };
-            threads.run(bytes, Box::new(detached)).await?;
-            result.lock().unwrap_or_else(PoisonError::into_inner).take()
-        }
-    };
-    result.ok_or_else(|| Error::Internal("a document is not JSON".into()))
+    ctx.work(bytes, work).await?.ok_or_else(|| Error::Internal("a document is not JSON".into()))
 }

@@ -38,6 +38,8 @@ pub struct ClusterMember {
     pub release: Option<String>,
     /// The newest format version that the member supports; `None` if it did not answer.
     pub format_version_max: Option<u32>,
+    /// Its background jobs; `None` if it did not answer, or its release does not report them.
+    pub jobs: Option<Vec<crate::jobs::JobStatus>>,
 }
 
 /// The cluster as this node sees it.

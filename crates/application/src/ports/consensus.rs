@@ -16,9 +16,9 @@ pub enum ConsensusError {
         at: Revision,
         wanted: Revision,
     },
-    /// The queue of proposals is full. Nothing was proposed; retry later.
-    #[error("too many proposals are waiting")]
-    Overloaded,
+    /// A queue is full. Nothing was proposed; retry later.
+    #[error("too many requests are waiting at the limit {}", .0.name())]
+    Overloaded(super::Overload),
     /// A member is low on disk space, and the command increases disk use. Nothing was proposed; commands that
     /// do not increase it are still accepted.
     #[error("a member of the cluster is low on disk space")]

@@ -8,11 +8,15 @@ mod consensus;
 pub mod identity;
 mod ids;
 mod key_mint;
+mod overload;
 mod schema_engine;
 mod state_reader;
 mod threads;
 
-pub use backup::{Backup, BackupContent, BackupSource};
+pub use backup::{
+    Backup, BackupContent, BackupHead, BackupLog, BackupName, BackupSource, BackupStore, BackupTimes,
+    Increment,
+};
 pub use changes::{
     CHANGES_READ_BYTES_MAX, CHANGES_READ_MAX, ChangePosition, ChangeQuery, ChangeSelector, ChangeSignal,
     Changes, ConfigChange,
@@ -25,9 +29,10 @@ pub use cluster::{
 pub use consensus::{Consensus, ConsensusError};
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
+pub use overload::Overload;
 pub use schema_engine::{
     CheckFault, CompiledSchema, SchemaEngine, SchemaFault, SchemaWarning, SchemaWarnings, Validator,
     Violation,
 };
 pub use state_reader::{Archive, ArchiveError, Consistency, Freshness, StateReader, View};
-pub use threads::{BlockingThreads, DetachedWork};
+pub use threads::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};

@@ -1,7 +1,7 @@
 //! Use cases for environments and their bases.
 
 use super::Projects;
-use crate::attempts::Attempts;
+use crate::commit::attempts::Attempts;
 use crate::layers::CheckedChange;
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, ChangeResult, Error, Page, PageRequest, RequestContext, ResourceKind};

@@ -160,8 +160,12 @@ impl Consensus for SingleNode {
         }
         match inner.fault {
             Some(InjectedFault::NoLeader) => Err(ConsensusError::NoLeader),
-            Some(InjectedFault::Overloaded) => Err(ConsensusError::Overloaded),
-            Some(InjectedFault::DiskFull) if command.command.grows() => Err(ConsensusError::DiskFull),
+            Some(InjectedFault::Overloaded) => Err(ConsensusError::Overloaded(crate::Overload::Proposals)),
+            Some(InjectedFault::DiskFull)
+                if matches!(command.command.properties().weight, domain::CommandWeight::Grows { .. }) =>
+            {
+                Err(ConsensusError::DiskFull)
+            }
             Some(InjectedFault::OutcomeUnknownLost) => Err(ConsensusError::OutcomeUnknown),
             Some(InjectedFault::OutcomeUnknownApplied) => {
                 self.apply_locked(&mut inner, &command);
@@ -239,6 +243,7 @@ impl ClusterView for SingleNode {
             api_url: "http://127.0.0.1:8080".to_owned(),
             release: Some("1.2.3".to_owned()),
             format_version_max: Some(if outdated { FORMAT_VERSION_MIN } else { FORMAT_VERSION_MAX }),
+            jobs: None,
         };
         let others = inner.others.iter().map(|other| {
             let voter = !inner.learners.contains(&other.id);

@@ -1,8 +1,8 @@
 //! Binding many configs to a schema at once, without sending their documents.
 
 use super::{Capacity, Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
-use crate::attempts::Attempts;
-use crate::core::require_environment;
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
 use crate::ports::{Freshness, View};
 use crate::yield_now;
 use crate::{ChangeResult, Error, KeyFilter, RequestContext};

@@ -2,7 +2,7 @@
 //! still holds.
 
 use crate::Error;
-use crate::document::DocumentFault;
+use crate::configs::document::DocumentFault;
 use crate::ports::View;
 use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::{ConfigId, ConfigKey, Content, Environment, Revision};

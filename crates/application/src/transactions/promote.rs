@@ -9,8 +9,8 @@ mod layer;
 use super::{
     Capacity, Portion, Transact, TransactionResult, Transactions, is_conflict, unchanged, unchanged_since,
 };
-use crate::attempts::Attempts;
-use crate::core::require_environment;
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
 use crate::layers::is_based;
 use crate::ports::{Freshness, View};
 use crate::{
@@ -136,7 +136,11 @@ async fn promoted_steps(ctx: &RequestContext, view: &View, request: &Promote) ->
 fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, Error> {
     let (mut keys, from) = (BTreeSet::new(), &request.from);
     if let Some(revision) = request.expected {
-        crate::history::require_unpurged(view, from, crate::history::Instant { revision, time: None })?;
+        crate::configs::history::require_unpurged(
+            view,
+            from,
+            crate::configs::history::Instant { revision, time: None },
+        )?;
     }
     for range in request.filter.ranges() {
         let Some(start) = range.start(None) else { continue };

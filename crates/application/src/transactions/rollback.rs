@@ -1,7 +1,7 @@
 //! Rollbacks of environments.
 
 use super::{Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
-use crate::attempts::Attempts;
+use crate::commit::attempts::Attempts;
 use crate::ports::Freshness;
 use crate::{ChangeResult, DivergedConfig, Error, RequestContext};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;

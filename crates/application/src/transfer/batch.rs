@@ -4,7 +4,7 @@ use super::import::{Import, PlannedRecord};
 use super::plan::ImportAction;
 use super::series::{ResolvedBinding, VersionSlot};
 use super::{ConfigRecord, SchemaRecord};
-use crate::attempts::Attempts;
+use crate::commit::attempts::Attempts;
 use crate::ports::Freshness;
 use crate::{CreateSchema, Error, Step, Transact, UpdateSchema};
 use domain::limits::SMALL_TRANSACTION_OPERATIONS_MAX;

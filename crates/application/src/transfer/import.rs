@@ -6,8 +6,8 @@
 use super::plan::ImportAction;
 use super::series::ImportIndex;
 use super::{ExportHeader, ExportRecord, ImportReport, SchemaRecord, Totals, Transfer};
+use crate::commit::trial::Trial;
 use crate::ports::{Freshness, View};
-use crate::trial::Trial;
 use crate::yield_now;
 use crate::{
     BaseChange, CreateEnvironment, EffectAction, Error, RequestContext, ResourceKind, UpdateEnvironment,

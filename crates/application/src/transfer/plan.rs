@@ -7,9 +7,9 @@ use super::{
     ConfigRecord, EnvironmentRecord, IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, ImportMode,
     SchemaRecord,
 };
-use crate::check::check_document;
+use crate::commit::trial::Trial;
+use crate::configs::schema_check::check_document;
 use crate::ports::{CompiledSchema, SchemaFault, View};
-use crate::trial::Trial;
 use crate::{
     BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
 };

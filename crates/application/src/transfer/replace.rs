@@ -1,7 +1,7 @@
 //! Deletes entities that are not in the file: configs first, then environments and schemas.
 
 use super::import::Import;
-use crate::attempts::Attempts;
+use crate::commit::attempts::Attempts;
 use crate::ports::{Freshness, View};
 use crate::transactions::is_conflict;
 use crate::{EffectAction, Error, ResourceKind, Step, Transact};

@@ -82,7 +82,7 @@ impl ImportReport {
 fn is_outside(error: &Error) -> bool {
     match error {
         Error::NoLeader
-        | Error::Overloaded
+        | Error::Overloaded(_)
         | Error::ChecksBusy
         | Error::DiskFull
         | Error::Behind { .. }

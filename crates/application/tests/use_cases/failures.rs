@@ -13,7 +13,7 @@ async fn each_failure_of_a_write_has_its_own_error() {
     world.test.node.set_fault(Some(InjectedFault::NoLeader));
     assert!(matches!(put("a").await, Err(Error::NoLeader)));
     world.test.node.set_fault(Some(InjectedFault::Overloaded));
-    assert!(matches!(put("a").await, Err(Error::Overloaded)));
+    assert!(matches!(put("a").await, Err(Error::Overloaded(_))));
     world.test.node.set_fault(Some(InjectedFault::OutcomeUnknownLost));
     assert!(matches!(put("a").await, Err(Error::OutcomeUnknown)));
     assert!(world.test.node.state().config(&config("a")).is_none());

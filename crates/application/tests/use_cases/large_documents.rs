@@ -1,4 +1,4 @@
-//! Work on large documents is announced, so that it can move to a blocking thread.
+//! Work on large documents moves to a blocking thread.
 
 use crate::layered::*;
 use crate::world::*;
@@ -22,13 +22,6 @@ struct FakeThreads(Mutex<Vec<usize>>);
 
 #[async_trait]
 impl BlockingThreads for FakeThreads {
-    async fn enter(&self, bytes: usize) -> Result<bool, Error> {
-        if bytes >= LARGE {
-            self.0.lock().expect("not poisoned").push(bytes / LARGE);
-        }
-        Ok(bytes >= LARGE)
-    }
-
     async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error> {
         tokio::time::sleep(Duration::from_millis(10)).await;
         if work() {

@@ -1,9 +1,9 @@
 //! TLS for the clients of a development cluster: one certificate for this machine, issued by a dedicated CA.
 
 use crate::cluster_files::{MemberPlan, SETTINGS_FILE};
-use crate::pki::ClusterCa;
 use crate::private_file;
 use crate::settings::Settings;
+use adapter_pki::ClusterCa;
 use adapter_system::SystemClock;
 use application::ports::Clock as _;
 use domain::ClusterId;

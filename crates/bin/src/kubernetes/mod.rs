@@ -4,20 +4,17 @@
 //! leaves every pod enough time to load the files of each step. It never overwrites anything except certificates and
 //! their keys, so it is safe to run at any time.
 
-pub(crate) mod account;
-mod api;
 #[cfg(test)]
 mod tests;
 
-use crate::certificate::{self, Certificate};
-use crate::pki::{ClusterCa, Credentials};
-use crate::rotation::{self, RotationStep};
 use crate::terminal;
-use account::ServiceAccount;
+use adapter_kubernetes::{SecretsApi, ServiceAccount, StoredSecret};
+use adapter_pki::certificate::{self, Certificate};
+use adapter_pki::rotation::{self, RotationStep};
+use adapter_pki::{ClusterCa, Credentials};
 use adapter_security::{ApiKeyMint, new_secrets};
 use adapter_system::SystemClock;
 use anyhow::Context as _;
-use api::SecretsApi;
 use application::ports::{Clock as _, KeyMint as _};
 use clap::Args;
 use domain::{ClusterId, Timestamp};
@@ -141,7 +138,7 @@ impl ClusterSecrets<'_> {
         self.change(&peers, &[("ca.crt", &cert_pem)], "the trusted authorities").await
     }
 
-    fn load(&self, ca: &api::StoredSecret) -> anyhow::Result<ClusterCa> {
+    fn load(&self, ca: &StoredSecret) -> anyhow::Result<ClusterCa> {
         Ok(ClusterCa::load(&self.cluster_id, ca.text("ca.crt")?, ca.text("ca.key")?, self.now)?)
     }
 
@@ -153,7 +150,7 @@ impl ClusterSecrets<'_> {
 
     async fn change(
         &self,
-        secret: &api::StoredSecret,
+        secret: &StoredSecret,
         entries: &[(&str, &str)],
         what: &str,
     ) -> anyhow::Result<()> {

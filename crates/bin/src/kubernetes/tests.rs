@@ -1,7 +1,7 @@
 //! Tests with a server that stores Secrets as Kubernetes does.
 
 use super::*;
-use crate::certificate::is_trusted;
+use adapter_pki::certificate::is_trusted;
 use axum::extract::{Path as Name, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};

@@ -3,9 +3,8 @@
 
 use super::fault::Faults;
 use super::formats::{CRON, PATH, PLACE};
-use crate::backup_head::BackupHeads;
-use crate::backup_schedule::BackupSchedule;
-use crate::backup_times::BackupTimes;
+use adapter_backup::{CronTimes, FileStore};
+use application::backups::BackupSchedule;
 use backup_files::{BackupFiles, Keys};
 use domain::ClusterId;
 use schemars::JsonSchema;
@@ -95,14 +94,17 @@ impl BackupSection {
         node_id: u64,
     ) -> Option<BackupSchedule> {
         Some(BackupSchedule {
+            files: Arc::new(FileStore::new(
+                files,
+                adapter_raft::read_backup_head,
+                format!("{cluster_id}-{node_id}"),
+            )),
             cluster_id,
-            node_id,
-            files,
-            times: BackupTimes::parse(&self.schedule)?,
+            times: Arc::new(CronTimes::parse(&self.schedule)?),
             keep: self.keep,
+            retry_after: Duration::from_mins(1),
             increment_every: Duration::from_secs(self.increment_seconds.into()),
             replace_bytes: self.increment_replace_bytes,
-            heads: BackupHeads::default(),
         })
     }
 }

@@ -1,7 +1,7 @@
 //! Conversion of settings to the rules of the HTTP server.
 
 use super::{LimitsSection, Settings};
-use crate::http_server::{ConnectionRules, descriptor_limit};
+use adapter_http::server::{ConnectionRules, descriptor_limit};
 use adapter_http::{EdgeRules, LimitRules, NodeLog, RateLimit, ResponseBudgetRules, SiteRules};
 use reqwest::Url;
 use std::time::Duration;
@@ -20,7 +20,7 @@ impl LimitsSection {
 
 impl Settings {
     /// The rules for requests.
-    pub(crate) fn edge_rules(&self, log: NodeLog) -> EdgeRules {
+    pub(crate) fn edge_rules(&self, log: NodeLog, shares: share::ShareList) -> EdgeRules {
         EdgeRules {
             trusted_proxies: self.http.trusted_proxies,
             cors_origins: self.http.cors_origins.clone(),
@@ -32,6 +32,7 @@ impl Settings {
                 per_principal_bytes: self.limits.answer_mib_per_principal * MIB,
                 total_bytes: self.limits.answer_mib * MIB,
             },
+            shares,
             log,
             settings: self.without_secrets(),
         }
@@ -59,6 +60,7 @@ impl Settings {
             age_max: Duration::from_millis(http.connection_age_max_ms),
             write_timeout: Duration::from_millis(http.write_timeout_ms),
             descriptors: descriptor_limit(),
+            spans: crate::http_server::spans(),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The formats of settings that are strings. An empty string is "not set" and is not checked.
 
-use crate::backup_times::BackupTimes;
+use adapter_backup::CronTimes;
 use domain::{ApiKeyId, ClusterId, Digest, GroupName, KeyRef, MemberId, ProjectName};
 use reqwest::Url;
 use std::net::SocketAddr;
@@ -46,7 +46,7 @@ pub(super) const FORMATS: &[SettingFormat] = &[
     ),
     format(
         CRON,
-        |text| BackupTimes::parse(text).is_some(),
+        |text| CronTimes::parse(text).is_some(),
         "a cron expression with five fields, such as 30 2 * * *, or @hourly, @daily or @weekly",
     ),
     format(GROUP_MAPPING, is_group_mapping, "a pair such as their-group=our-group"),

@@ -93,13 +93,17 @@ fn backups_are_outside_the_data_folder() {
     };
     assert_eq!(fault_keys(load("data/backups")), ["backup.dir"]);
     let schedule = load("backups").expect("valid settings").backups.expect("a schedule");
-    assert_eq!(schedule.files.folder(), Some(&*case.file.with_file_name("backups")));
+    let name = backup_files::BackupName::parse("c-1.backup").expect("a name");
+    assert_eq!(
+        schedule.files.path(&name),
+        case.file.with_file_name("backups").join("c-1.backup").display().to_string()
+    );
     assert!(load("").expect("valid settings").backups.is_none());
     for wrong in ["s3://", "gs://backups/prod"] {
         assert_eq!(fault_keys(load(wrong)), ["backup.dir"], "{wrong}");
     }
     let schedule = load("s3://backups/prod").expect("valid settings").backups.expect("a schedule");
-    assert_eq!((schedule.files.folder(), schedule.keep), (None, 7));
+    assert_eq!((schedule.files.path(&name).starts_with("s3://"), schedule.keep), (true, 7));
     let key = [("backup.key_file".to_owned(), "missing.key".to_owned())];
     assert_eq!(fault_keys(load_with(&case.file, Some(environment(&[])), &key)), ["backup.key_file"]);
 }

@@ -168,6 +168,7 @@ pub fn log_retention(
 }
 
 /// Keeps a [`Replica`] current.
+#[derive(Debug)]
 pub struct Follower<U> {
     /// The source of events.
     pub upstream: U,

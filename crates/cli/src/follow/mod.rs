@@ -8,7 +8,7 @@ mod state;
 mod state_folder;
 
 pub use acceptance::ClusterAcceptance;
-pub use follower::{Events, Follower, Replica, Upstream, log_outages, log_retention};
+pub use follower::{Events, Follower, Replica, UpdateStream, Upstream, log_outages, log_retention};
 pub use outage::{OutageLog, next_event, obstacle};
 pub use pattern::{Pattern, selection};
 #[cfg(test)]

@@ -25,6 +25,13 @@ pub enum ClusterCommand {
     /// List the members
     #[command(after_help = "Example: guardian cluster members -o name")]
     Members,
+    /// List the background jobs with their last and next runs
+    #[command(after_help = "Example: guardian cluster jobs")]
+    Jobs {
+        /// Also list the leader's jobs on the members that do not lead
+        #[arg(long)]
+        all: bool,
+    },
     /// Add a member. The new node must be running with `cluster.join` set
     #[command(after_help = "Example: guardian cluster add @node4.json")]
     Add {
@@ -136,6 +143,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.value(&cluster, &cluster.cluster_id, || status(&cluster, out.width()))
         }
         ClusterCommand::Members => out.list(&members(invocation).await?, &table()),
+        ClusterCommand::Jobs { all } => super::jobs::list(invocation, all).await,
         ClusterCommand::Add { member, learner } => {
             let mut body = new_member(&member)?;
             body.learner |= learner;

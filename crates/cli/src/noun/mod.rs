@@ -11,6 +11,7 @@ pub mod cluster;
 pub mod environment;
 pub mod group;
 pub mod invitation;
+mod jobs;
 pub mod login;
 pub mod member;
 pub mod organisation;

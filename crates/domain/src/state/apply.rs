@@ -1,19 +1,11 @@
 //! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
 //! chain.
 
-use super::{ApplyRules, RowKey, State, decide, evolve, rows};
+use super::{State, decide, evolve};
 use crate::access::identify;
-use crate::limits::{
-    ANSWERS_CLEARED_MAX, ANSWERS_MAX, ANSWERS_PER_PROJECT_MAX, LARGE_ANSWERS_MAX,
-    LARGE_ANSWERS_PER_PROJECT_MAX,
-};
 use crate::{
-    AuditEntry, Command, Commit, ConfigId, ConfigRevision, ConfigTombstone, Digest, Environment, Event,
-    LayerMode, NewConfigVersion, NewEnvironmentVersion, NewKeySecret, NewReceipt, NewSchemaVersion, Outcome,
-    ProjectBounds, Proposal, PrunedVersions, Receipt, Rejection, SchemaId, SchemaRef, SchemaRevision,
-    SchemaVersion, Timestamp, Version, WriteReceipt,
+    AuditEntry, Command, Commit, Event, NewReceipt, Outcome, Proposal, Receipt, Rejection, Timestamp,
 };
-use std::collections::BTreeSet;
 
 /// The result of applying one command.
 #[derive(Clone, Debug)]
@@ -67,12 +59,18 @@ impl State {
                     Event::ReceiptStored(NewReceipt {
                         key: own.key,
                         request: own.request,
-                        project: proposal.command.project().filter(|_| !self.needs_migration()).cloned(),
+                        project: proposal
+                            .command
+                            .properties()
+                            .project
+                            .filter(|_| !self.needs_migration())
+                            .cloned(),
                     })
                 }));
                 let at = self.time_of(proposal.at);
                 let is_recovery = matches!(events.first(), Some(Event::ClusterRestored { .. }));
-                let committed = Commit {
+                let mut committed = Commit {
+                    touched: Vec::new(),
                     revision: if is_recovery { self.revision_after_loss(at) } else { self.revision().next() },
                     at,
                     actor: proposal.actor.clone(),
@@ -81,7 +79,7 @@ impl State {
                     events,
                     rules: self.rules_from(proposal),
                 };
-                let audit = evolve(self, &committed);
+                let audit = evolve(self, &mut committed);
                 let receipt = self.receipt(&committed.events);
                 let outcome = Outcome::Accepted { revision: committed.revision, receipt };
                 ApplyResult { outcome, committed: Some(committed), audit: Some(audit) }
@@ -100,192 +98,13 @@ impl State {
     /// never earlier than the previous command's time, even if a new leader's clock is behind. Expiry is checked
     /// against the leader's clock, not against the recorded time. Otherwise a clock that was once far ahead would push
     /// the recorded time forward for good, and everything would stay expired.
-    pub(super) fn time_of(&self, at: Timestamp) -> Timestamp {
+    pub(crate) fn time_of(&self, at: Timestamp) -> Timestamp {
         self.header.time.map_or(at, |time| at.max(time))
     }
 
-    /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
-    /// as a whole has too many, they are evicted from the project that has the most.
-    fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
-        if proposal.idempotency.is_none() {
-            return Vec::new();
-        }
-        if self.needs_migration() {
-            return self.first_release_evictions(proposal.at);
-        }
-        let expired = |key: &&Digest| self.answer(key, proposal.at).is_none();
-        let oldest = self.answers_by_age.values().take_while(expired).take(ANSWERS_CLEARED_MAX);
-        let mut gone: BTreeSet<Digest> = oldest.copied().collect();
-        let excess = |answers: usize, max: usize| (answers + 1).saturating_sub(max).min(ANSWERS_CLEARED_MAX);
-        let project = proposal.command.project().cloned();
-        if let Some(own) = self.answers_by_project.get(&project) {
-            gone.extend(own.values().take(excess(own.len(), ANSWERS_PER_PROJECT_MAX)));
-        }
-        let many = excess(self.answers.len().saturating_sub(gone.len()), ANSWERS_MAX);
-        if many > 0 {
-            let most = self.answers_by_project.values().max_by_key(|own| own.len());
-            gone.extend(most.into_iter().flat_map(|own| own.values().take(many)));
-        }
-        // The receipts of large transactions have lower limits of their own.
-        if proposal.command.is_large_transaction() {
-            let all = || self.large_answers.values();
-            let own =
-                self.large_answers.get(&project).filter(|own| own.len() >= LARGE_ANSWERS_PER_PROJECT_MAX);
-            let is_full = all().map(imbl::OrdMap::len).sum::<usize>() >= LARGE_ANSWERS_MAX;
-            let losing = own.or_else(|| all().filter(|_| is_full).max_by_key(|own| own.len()));
-            gone.extend(losing.and_then(|own| own.values().next()));
-        }
-        gone.into_iter().map(|key| Event::ReceiptExpired { key }).collect()
-    }
-
     /// The receipt for these events. Call this after the events are folded into the state.
-    pub(super) fn receipt(&self, events: &[Event]) -> Receipt {
-        let written = |event: &Event| match event {
-            Event::ConfigPut(NewConfigVersion { version, .. })
-            | Event::ConfigDeleted(ConfigTombstone { version, .. }) => {
-                Some(WriteReceipt { version: *version, unchanged: false })
-            }
-            Event::ConfigUnchanged { version, .. } => {
-                Some(WriteReceipt { version: *version, unchanged: true })
-            }
-            _ => None,
-        };
-        let writes: Vec<WriteReceipt> = events.iter().filter_map(written).collect();
-        if writes.len() > 1 {
-            return if writes.iter().any(|write| write.unchanged) {
-                Receipt::Writes(writes)
-            } else {
-                Receipt::Versions(writes.iter().map(|write| write.version).collect())
-            };
-        }
-        let receipt = match events.first() {
-            Some(
-                Event::ProjectCreated { name, .. }
-                | Event::ProjectUpdated { name, .. }
-                | Event::PurgePolicySet { project: name, .. }
-                | Event::ProjectBounded(ProjectBounds { name, .. }),
-            ) => self.project(name).cloned().map(Receipt::Project),
-            Some(
-                Event::EnvironmentCreated { id }
-                | Event::EnvironmentDefined(NewEnvironmentVersion { id, .. }),
-            ) => self.environment(id).map(Environment::without_past).map(Receipt::Environment),
-            Some(Event::SchemaRegistered(NewSchemaVersion { id, .. })) => self
-                .schema(id)
-                .cloned()
-                .map(|schema| Receipt::Schema { schema, bound_documents: self.bound_count(id) }),
-            Some(Event::ConfigPut(NewConfigVersion { id, .. })) => {
-                self.config(id).cloned().map(Receipt::Config)
-            }
-            Some(Event::ConfigUnchanged { id, .. }) => self.config(id).cloned().map(Receipt::ConfigUnchanged),
-            Some(Event::ConfigDeleted(ConfigTombstone { version, .. })) => {
-                Some(Receipt::ConfigDeleted(*version))
-            }
-            Some(Event::ConfigPurged(_)) => {
-                let purged = events.iter().filter(|event| matches!(event, Event::ConfigPurged(_)));
-                Some(Receipt::Purged(purged.count() as u64))
-            }
-            Some(Event::ApiKeyCreated { key }) => Some(Receipt::ApiKey(key.clone())),
-            Some(Event::ApiKeyRotated(NewKeySecret { key, .. })) => {
-                self.api_key(key).cloned().map(Receipt::ApiKey)
-            }
-            _ => None,
-        };
-        receipt.unwrap_or(Receipt::Nothing)
-    }
-}
-
-impl Commit {
-    /// The keys of the rows that these events wrote or removed, in no particular order.
-    pub fn touched_rows(&self) -> Vec<RowKey> {
-        rows::touched(self)
-    }
-
-    /// The config versions that these events add to the archive.
-    pub fn config_revisions(&self) -> impl Iterator<Item = ConfigRevision> + '_ {
-        self.events.iter().filter_map(|event| match event {
-            Event::ConfigPut(NewConfigVersion {
-                id,
-                version,
-                kind,
-                schema,
-                content,
-                digest,
-                created_at,
-                message,
-                mode,
-                inherits_binding,
-                ..
-            }) => Some(ConfigRevision {
-                id: id.clone(),
-                version: *version,
-                revision: self.revision,
-                kind: kind.clone(),
-                schema: schema.as_ref().map(|s| SchemaRef { name: s.name.clone(), version: s.version }),
-                content: (*mode != LayerMode::Hide).then(|| content.clone()),
-                digest: *digest,
-                message: message.clone(),
-                at: self.at,
-                created_at: *created_at,
-                by: self.actor.clone(),
-                mode: *mode,
-                inherits_binding: *inherits_binding,
-            }),
-            Event::ConfigDeleted(ConfigTombstone { id, version, created_at, message, .. }) => {
-                Some(ConfigRevision {
-                    id: id.clone(),
-                    version: *version,
-                    revision: self.revision,
-                    kind: crate::ChangeKind::Delete,
-                    schema: None,
-                    content: None,
-                    digest: crate::Digest::default(),
-                    message: message.clone(),
-                    at: self.at,
-                    created_at: *created_at,
-                    by: self.actor.clone(),
-                    mode: LayerMode::Replace,
-                    inherits_binding: false,
-                })
-            }
-            _ => None,
-        })
-    }
-
-    /// The config versions that these events prune: the config, the first pruned version, and the first version that is
-    /// kept.
-    pub fn pruned(&self) -> impl Iterator<Item = (&ConfigId, Version, Version)> + '_ {
-        self.events.iter().filter_map(|event| match event {
-            Event::HistoryPruned(PrunedVersions { id, from, oldest, .. }) => Some((id, *from, *oldest)),
-            Event::ConfigPurged(purged) => Some((&purged.id, Version(1), purged.deletion.version.next())),
-            _ => None,
-        })
-    }
-
-    /// The schemas that these events delete, each with its newest version. The archive removes all versions up to and
-    /// including that version.
-    pub fn schemas_gone(&self) -> impl Iterator<Item = (&SchemaId, SchemaVersion)> + '_ {
-        self.events.iter().filter_map(|event| match event {
-            Event::SchemaDeleted { id, version } if self.rules == ApplyRules::Current => Some((id, *version)),
-            _ => None,
-        })
-    }
-
-    /// The schema versions that these events add to the archive.
-    pub fn schema_revisions(&self) -> impl Iterator<Item = SchemaRevision> + '_ {
-        self.events.iter().filter_map(|event| match event {
-            Event::SchemaRegistered(NewSchemaVersion { id, version, schema, dialect, uses, .. }) => {
-                Some(SchemaRevision {
-                    id: id.clone(),
-                    version: *version,
-                    revision: self.revision,
-                    schema: schema.clone(),
-                    dialect: *dialect,
-                    at: self.at,
-                    by: self.actor.clone(),
-                    uses: uses.clone(),
-                })
-            }
-            _ => None,
-        })
+    pub(crate) fn receipt(&self, events: &[Event]) -> Receipt {
+        let first = events.first().and_then(|first| first.rules(|rules| rules.receipt(self, events)));
+        first.unwrap_or(Receipt::Nothing)
     }
 }

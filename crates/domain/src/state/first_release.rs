@@ -8,30 +8,12 @@
 //! first release is recognised by two things that no later release writes: a header without a time, and a bootstrap
 //! command at the time 0.
 
-use super::State;
+use super::{ApplyRules, State};
 use crate::limits::{ANSWERS_CLEARED_MAX, ANSWERS_MAX, QUOTA_MAX};
 use crate::{
     Command, Digest, Event, FORMAT_VERSION_MIN, Project, ProjectBounds, Proposal, Quotas, Retention,
     Timestamp,
 };
-use serde::{Deserialize, Serialize};
-
-/// The rules by which a command is applied.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ApplyRules {
-    /// The rules of the first release. They differ from the current rules as follows:
-    ///
-    /// - Recorded times may decrease.
-    /// - The history and the schema versions have no quotas, and their sizes are not counted.
-    /// - The versions of a deleted schema stay in the archive.
-    /// - Receipts are limited only in total, and name no project.
-    /// - A principal may revoke an API key that has more rights than the principal.
-    /// - A deleted environment stays in the scopes of API keys.
-    /// - Audit records have a display name in `message`, and the references of a schema in `schema`.
-    FirstRelease,
-    Current,
-}
 
 impl State {
     /// Whether the first release wrote this state, and [`Command::Migrate`] is still to come.
@@ -39,13 +21,18 @@ impl State {
         self.header.time.is_none()
     }
 
+    /// The size to store in a row; `None` under the rules of the first release, which counts no sizes.
+    pub(crate) fn counted(&self, bytes: u64) -> Option<u64> {
+        (!self.needs_migration()).then_some(bytes)
+    }
+
     /// The rules that are in force.
-    pub(super) fn rules(&self) -> ApplyRules {
+    pub(crate) fn rules(&self) -> ApplyRules {
         if self.needs_migration() { ApplyRules::FirstRelease } else { ApplyRules::Current }
     }
 
     /// The rules that apply to this command and, if it is accepted, to the following commands.
-    pub(super) fn rules_from(&self, proposal: &Proposal<Command>) -> ApplyRules {
+    pub(crate) fn rules_from(&self, proposal: &Proposal<Command>) -> ApplyRules {
         match &proposal.command {
             Command::Migrate => ApplyRules::Current,
             Command::Bootstrap(bootstrap)
@@ -59,7 +46,7 @@ impl State {
 
     /// The events of [`Command::Migrate`]: each project gets explicit values where the defaults have changed, so that
     /// no version is pruned and no write is refused because of the upgrade.
-    pub(super) fn migration(&self) -> Vec<Event> {
+    pub(crate) fn migration(&self) -> Vec<Event> {
         let unlimited = Some(QUOTA_MAX);
         let bounds = |project: &Project| ProjectBounds {
             name: project.name.clone(),
@@ -77,7 +64,7 @@ impl State {
 
     /// The receipts that the first release removes before it stores one at the time `at`: the expired receipts, and the
     /// oldest ones if there are too many.
-    pub(super) fn first_release_evictions(&self, at: Timestamp) -> Vec<Event> {
+    pub(crate) fn first_release_evictions(&self, at: Timestamp) -> Vec<Event> {
         let excess = (self.answers.len() + 1).saturating_sub(ANSWERS_MAX);
         let goes = |(rank, key): &(usize, &Digest)| *rank < excess || self.answer(key, at).is_none();
         let oldest = self.answers_by_age.values().enumerate().take_while(goes).take(ANSWERS_CLEARED_MAX);

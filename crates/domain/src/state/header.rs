@@ -1,9 +1,8 @@
 //! The part of the state that is not a table.
 
-use crate::incarnation::INCARNATION_FORMAT_VERSION;
 use crate::{
-    AuditAnchor, ChainAnchor, ClusterId, Commit, Digest, Event, Incarnation, IncarnationId, MemberChanges,
-    NumberGaps, Revision, Timestamp,
+    AuditAnchor, ChainAnchor, ClusterId, Digest, FORMAT_VERSION_MIN, Incarnation, MemberChanges, NumberGaps,
+    Revision, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
@@ -47,6 +46,27 @@ pub struct Header {
     pub member_changes: MemberChanges,
 }
 
+impl Default for Header {
+    fn default() -> Self {
+        Self {
+            cluster_id: None,
+            incarnation: None,
+            revision: Revision(0),
+            audit_head: Digest::default(),
+            // This value must be the same in all releases, because every replica starts from it.
+            active_version: FORMAT_VERSION_MIN,
+            time: Some(Timestamp::default()),
+            audit_anchor: None,
+            audit_retention_ms: None,
+            chain_anchor: None,
+            read_only: false,
+            rights_version: None,
+            member_changes: MemberChanges::default(),
+            gaps: NumberGaps::default(),
+        }
+    }
+}
+
 impl Header {
     /// The revision of the last pruned entry of the audit chain; 0 if no entry was pruned.
     pub fn audit_pruned(&self) -> Revision {
@@ -57,21 +77,21 @@ impl Header {
     pub fn audit_entries(&self) -> u64 {
         self.gaps.rank(self.revision.0).saturating_sub(self.gaps.rank(self.audit_pruned().0))
     }
+}
 
-    /// Gives the incarnation its id, unless it has one. The audit head must include `committed`.
-    pub(super) fn name_incarnation(&mut self, committed: &Commit) {
-        if self.incarnation.is_some() || self.active_version < INCARNATION_FORMAT_VERSION {
-            return;
-        }
-        let begins =
-            |event: &Event| matches!(event, Event::ClusterNamed { .. } | Event::ClusterRestored { .. });
-        let upgraded_at = (!committed.events.iter().any(begins)).then_some(committed.revision);
-        self.incarnation = Some(Incarnation { id: IncarnationId::at(self.audit_head), upgraded_at });
-    }
-
-    /// Mutable access to the member changes. `None` in format version 1: the previous release does not record them, and
-    /// the state must be identical on both releases.
-    pub(super) fn recorded_member_changes(&mut self) -> Option<&mut MemberChanges> {
-        (self.active_version >= 2).then_some(&mut self.member_changes)
-    }
+/// The rules by which a command is applied.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ApplyRules {
+    /// The rules of the first release. They differ from the current rules as follows:
+    ///
+    /// - Recorded times may decrease.
+    /// - The history and the schema versions have no quotas, and their sizes are not counted.
+    /// - The versions of a deleted schema stay in the archive.
+    /// - Receipts are limited only in total, and name no project.
+    /// - A principal may revoke an API key that has more rights than the principal.
+    /// - A deleted environment stays in the scopes of API keys.
+    /// - Audit records have a display name in `message`, and the references of a schema in `schema`.
+    FirstRelease,
+    Current,
 }

@@ -4,8 +4,8 @@ use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
     Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, ConfigTombstone, Content,
-    Event, KeyRef, LayerMode, MemberChanges, Message, NewApiKey, NewConfigVersion, Provenance, RequestId,
-    Revision, Timestamp, Version,
+    Event, KeyRef, LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
+    Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +58,8 @@ impl State {
         let message = message.expect("the constant is valid");
         let removed = self.to_remove(&restore.invalid).into_iter();
         events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, revision, at, &message)));
-        let commit = Commit {
+        let mut commit = Commit {
+            touched: Vec::new(),
             revision,
             at,
             actor: Actor::System,
@@ -67,7 +68,7 @@ impl State {
             events,
             rules: self.rules(),
         };
-        let audit = evolve(self, &commit);
+        let audit = evolve(self, &mut commit);
         Ok((commit, audit))
     }
 
@@ -78,18 +79,6 @@ impl State {
     pub(super) fn revision_after_loss(&self, at: Timestamp) -> Revision {
         let by_time = u64::try_from(at.0).unwrap_or(0).saturating_mul(MICROSECONDS);
         Revision(by_time.max(self.revision().0).saturating_add(RESTORED_REVISIONS_SKIPPED))
-    }
-
-    /// Gives the state a new cluster id and the revision `now`. `from` is the revision of the backup.
-    pub(super) fn begin_anew(&mut self, cluster_id: &ClusterId, from: Revision, now: Revision) {
-        self.header.cluster_id = Some(cluster_id.clone());
-        self.header.incarnation = None;
-        self.header.gaps = self.header.gaps.continued(from.0, now.0);
-        // Drop the anchor, because the audit log in the database may be newer than the backup.
-        self.header.audit_anchor = None;
-        // The maintenance mode and the members of the old cluster do not carry over.
-        self.header.read_only = false;
-        self.header.member_changes = MemberChanges::default();
     }
 
     /// The layers to remove so that the `invalid` configs disappear. The map value is true if the base also has the

@@ -1,4 +1,4 @@
-//! The command line of `agents`. `scripts/bench-agents` adds the paths.
+//! The command line of `agents`. `scripts/bench agents` adds the paths.
 
 use std::path::PathBuf;
 

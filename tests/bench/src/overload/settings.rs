@@ -1,4 +1,4 @@
-//! The command line of `overload`. `scripts/bench-overload` adds the paths.
+//! The command line of `overload`. `scripts/bench overload` adds the paths.
 
 use std::path::PathBuf;
 

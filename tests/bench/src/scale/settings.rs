@@ -1,4 +1,4 @@
-//! The command line of `scale`. `scripts/bench-scale` adds the paths of the programs.
+//! The command line of `scale`. `scripts/bench scale` adds the paths of the programs.
 
 use std::path::PathBuf;
 

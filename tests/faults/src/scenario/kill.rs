@@ -24,7 +24,7 @@ const INSIST_WITHIN: Duration = Duration::from_secs(10);
 /// F1: the leader, a random node and all nodes are killed in turn, under load.
 ///
 /// The longest failover time is recorded. Only a time above `FAIL_OVER_WITHIN` is a violation, because the
-/// machine is shared; `scripts/bench-failover` measures the failover.
+/// machine is shared; `scripts/bench failover` measures the failover.
 pub async fn kill_nine(stage: &mut Stage) -> anyhow::Result<()> {
     let (began, mut longest) = (Instant::now(), Duration::ZERO);
     for round in 0.. {

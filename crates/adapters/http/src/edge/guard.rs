@@ -108,13 +108,12 @@ where
                 trace_span!(target: "spans", "use case", otel.name = operation)
             };
             let answering = answering.instrument(span);
-            let answer = if read_only {
-                timeout(limit, AssertUnwindSafe(answering).catch_unwind()).await.map(Result::ok)
+            let answering = AssertUnwindSafe(answering).catch_unwind().map(Result::ok);
+            // Unlike other changes, an import stops when its client disconnects.
+            let answer = if read_only || import {
+                timeout(limit, answering).await
             } else {
-                let info = info.clone();
-                let change = async move { info.thread_request.run(answering).await };
-                // Unlike other changes, an import stops when its client disconnects.
-                if import { timeout(limit, change).await } else { to_its_end(change, limit).await }
+                to_its_end(answering, limit).await
             };
             let response = match answer {
                 Ok(Some(Ok(response))) if old_forms.extends(&response) => {

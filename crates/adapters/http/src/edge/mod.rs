@@ -15,9 +15,10 @@ pub use guard::ProbesOnly;
 
 use crate::client_address::{ClientAddress, is_forwarded};
 use crate::compress::{self, Coding};
+use crate::extract::asked_wait;
 use crate::problem::Problem;
 use crate::request_info::RequestInfo;
-use crate::response_budget::{ResponseBudget, ResponseReservation};
+use crate::shares::{ResponseBudget, ResponseReservation};
 use crate::state::Api;
 use audit::AuditedRequest;
 use axum::body::HttpBody as _;
@@ -30,6 +31,7 @@ use observe::RequestObserver;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use tokio::time::Instant;
 use tower::{Layer, Service};
 
 /// Maximum length of path and query, in bytes.
@@ -96,8 +98,9 @@ where
         }
         let api = self.api.clone();
         request.extensions_mut().insert(info.clone());
+        let deadline = limiter_deadline(&api, &info, request.uri());
         let answering = self.inner.call(request);
-        Box::pin(async move {
+        Box::pin(share::with_deadline(deadline, async move {
             let Ok(response) = answering.await;
             let response = compress::whole(response, coding).await;
             let response = bounded(&api, &info, read_only, response).await;
@@ -117,8 +120,15 @@ where
                 access.set_response(response.status(), code);
             }
             Ok(response)
-        })
+        }))
     }
+}
+
+/// When all waits of the request for limiters end. That is before its timeout, so the client of a refused change learns
+/// that nothing was changed. `None` for a request with a timeout of its own, such as an import.
+fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<Instant> {
+    let wait = || asked_wait(uri) + api.ports.request_timeout * 3 / 4;
+    info.handling().timeout().is_none().then(|| Instant::now() + wait())
 }
 
 /// The cluster id. It is sent with every revision, because a revision is valid in one cluster only.
@@ -150,9 +160,9 @@ async fn bounded(api: &Api, info: &RequestInfo, read_only: bool, mut response: R
         return response;
     }
     let held = if read_only {
-        api.response_budget.reserve(actor, bytes).await
+        api.response_budget.reserve(actor, info.tenant(), bytes).await
     } else {
-        Ok(api.response_budget.take(actor, bytes))
+        Ok(api.response_budget.take(actor, info.tenant(), bytes))
     };
     match held {
         Ok(held) => {

@@ -1,22 +1,25 @@
 //! JSON bodies: checked for size, time and depth before they are parsed.
 //!
-//! The handler parses the body, so that a document in it is borrowed and not copied.
+//! The handler parses the body. A large body is parsed on another thread, in the turn of the caller's tenant.
 
 use crate::media_type::is_media_type;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
+use crate::shares::TenantThreads;
 use crate::state::Api;
 use crate::strict::Strict;
 use axum::body::BodyDataStream;
 use axum::extract::{FromRequest, Request};
 use bytes::{Bytes, BytesMut};
+use domain::Digest;
 use domain::limits::{COMMAND_CONTENT_BYTES_MAX, NESTING_MAX};
 use exact_json::is_nested_deeper;
 use futures::StreamExt;
 use http::HeaderMap;
 use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT};
-use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::error::Category;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -36,7 +39,7 @@ const BODY_RESERVE_MAX: usize = 64 * 1024;
 
 /// A JSON body of at most `BYTES` bytes. `ENVELOPE` is the number of JSON levels that wrap a document in the body.
 /// These levels do not count towards the document's nesting limit.
-pub(crate) struct BoundedBody<const BYTES: usize, const ENVELOPE: usize>(Bytes);
+pub(crate) struct BoundedBody<const BYTES: usize, const ENVELOPE: usize>(pub(super) ReceivedBody);
 
 /// The body of most changes: a document in an object.
 pub(crate) type JsonBody = BoundedBody<BODY_BYTES_MAX, 1>;
@@ -46,17 +49,56 @@ pub(crate) type TransactionBytes = BoundedBody<TRANSACTION_BYTES_MAX, 3>;
 pub(crate) type PlanBytes = BoundedBody<PLAN_BYTES_MAX, 6>;
 
 impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
-    /// The raw bytes.
-    pub(crate) fn bytes(&self) -> &[u8] {
-        &self.0
+    /// Parses the body as `T`.
+    pub(crate) async fn parse<T: DeserializeOwned + Send + 'static>(&self) -> Result<T, Problem> {
+        self.convert(Ok).await
     }
 
-    /// Parses the body as `T`, which may borrow from it.
-    pub(crate) fn parse<'a, T: Deserialize<'a>>(&'a self) -> Result<T, Problem> {
-        let mut deserializer = serde_json::Deserializer::from_slice(&self.0);
-        let value = serde_path_to_error::deserialize(Strict::new(&mut deserializer))
-            .map_err(|error| refused(&error))?;
-        deserializer.end().map_err(|error| invalid_json(&error))?;
+    /// Parses the body as `T`, and converts it in the same turn. For conversions that compact documents.
+    pub(crate) async fn convert<T: DeserializeOwned, U: Send + 'static>(
+        &self,
+        convert: impl FnOnce(T) -> Result<U, Problem> + Send + 'static,
+    ) -> Result<U, Problem> {
+        self.0.read(|bytes| convert(parse(bytes)?)).await
+    }
+}
+
+fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
+    let mut deserializer = serde_json::Deserializer::from_slice(bytes);
+    let value =
+        serde_path_to_error::deserialize(Strict::new(&mut deserializer)).map_err(|error| refused(&error))?;
+    deserializer.end().map_err(|error| invalid_json(&error))?;
+    Ok(value)
+}
+
+/// A body within its size limit.
+pub(crate) struct ReceivedBody {
+    pub(super) bytes: Bytes,
+    envelope: usize,
+    info: Arc<RequestInfo>,
+    threads: TenantThreads,
+    /// The idempotency digest of the request, once the body was read.
+    pub(super) digest: OnceLock<Digest>,
+}
+
+impl ReceivedBody {
+    /// Checks the depth, computes the digest, and calls `read`, all in one turn.
+    pub(super) async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&[u8]) -> Result<T, Problem> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let (bytes, info, depth_max) = (self.bytes.clone(), self.info.clone(), NESTING_MAX + self.envelope);
+        let reading = self.threads.work(bytes.len(), move || {
+            if is_nested_deeper(&bytes, depth_max) {
+                let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");
+                return Err(Problem::new(Code::NestingTooDeep, detail).with("limit", NESTING_MAX));
+            }
+            Ok((read(&bytes)?, info.head.get().map(|head| Digest::of(&[head, &bytes]))))
+        });
+        let (value, digest) = reading.await??;
+        if let Some(digest) = digest {
+            self.digest.get_or_init(|| digest);
+        }
         Ok(value)
     }
 }
@@ -110,7 +152,7 @@ pub(super) async fn receive(
     api: &Api,
     types: &[&'static str],
     limits: BodyLimits,
-) -> Result<Bytes, Problem> {
+) -> Result<ReceivedBody, Problem> {
     if let Err(problem) = acceptable(request.headers(), types, limits.bytes) {
         let (parts, body) = request.into_parts();
         refuse(&parts.headers, &mut body.into_data_stream()).await;
@@ -123,13 +165,9 @@ pub(super) async fn receive(
     let body = timeout_at(deadline, read(request, limits.bytes)).await.map_err(|_| {
         Problem::new(Code::RequestTimeout, "the body did not arrive in time; nothing was changed")
     })??;
-    api.document_threads.enter(body.len(), info.actor.get(), &info.thread_request, deadline).await?;
     no_mark(&body)?;
-    if is_nested_deeper(&body, NESTING_MAX + limits.envelope) {
-        let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");
-        return Err(Problem::new(Code::NestingTooDeep, detail).with("limit", NESTING_MAX));
-    }
-    Ok(body)
+    let threads = api.document_threads.of(info.tenant());
+    Ok(ReceivedBody { bytes: body, envelope: limits.envelope, info, threads, digest: OnceLock::new() })
 }
 
 fn acceptable(headers: &HeaderMap, types: &[&'static str], bytes_max: usize) -> Result<(), Problem> {

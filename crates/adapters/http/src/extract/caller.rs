@@ -5,12 +5,11 @@ use super::precondition::check_preconditions;
 use super::{asked_wait, check_parameters};
 use crate::client_address::TlsConnection;
 use crate::cookie;
-use crate::large_documents::UseCaseThreads;
 use crate::limit::Class;
 use crate::openapi::Handling;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
-use crate::request_slots::SlotPool;
+use crate::shares::{SlotPool, Tenant};
 use crate::state::Api;
 use application::identity;
 use application::{Error, RequestContext};
@@ -39,11 +38,11 @@ impl FromRequestParts<Api> for Caller {
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
         admit(api, info, &ctx.actor)?;
-        occupy(api, info, &ctx.actor, &parts.uri).await?;
+        let tenant = info.tenant.get_or_init(|| Tenant::of(&ctx, parts.uri.path()));
+        occupy(api, info, &parts.uri).await?;
         info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
         info.operation.map_or(Ok(()), |operation| check_preconditions(operation, parts))?;
-        // Only the handler of a change can move to another thread.
-        ctx.threads = Some(Arc::new(UseCaseThreads::new(api.clone(), info.clone(), !parts.method.is_safe())));
+        ctx.threads = Some(Arc::new(api.document_threads.of(tenant)));
         Ok(Self(ctx))
     }
 }
@@ -139,11 +138,11 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
 
 /// Holds a request slot until the request is answered. Skips watches and imports: they have other limits. Reads with
 /// `wait` manage their own slot.
-async fn occupy(api: &Api, info: &RequestInfo, actor: &Actor, uri: &Uri) -> Result<(), Problem> {
+async fn occupy(api: &Api, info: &RequestInfo, uri: &Uri) -> Result<(), Problem> {
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
         && let Some(slot) =
-            api.request_slots.take(actor, SlotPool::of_query(uri.query().unwrap_or_default())).await?
+            api.request_slots.take(info.tenant(), SlotPool::of_query(uri.query().unwrap_or_default())).await?
     {
         info.keep_slot(slot);
     }

@@ -1,7 +1,9 @@
 //! The context of a change request: caller, dry run, idempotency key.
 
+use super::body::ReceivedBody;
 use super::{BoundedBody, Caller, DryRunQuery, MessageQuery, Query};
 use crate::problem::{Code, Problem};
+use crate::request_info::RequestInfo;
 use crate::resource_path::canonical;
 use crate::state::Api;
 use application::{Origin, RequestContext};
@@ -11,6 +13,7 @@ use domain::{Digest, Idempotency, Message};
 use http::header::{CONTENT_TYPE, IF_MATCH, IF_NONE_MATCH};
 use http::request::Parts;
 use http::{HeaderMap, HeaderName};
+use std::sync::Arc;
 
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
@@ -21,8 +24,7 @@ pub(crate) struct ChangeContext {
     message: Option<Message>,
     ctx: RequestContext,
     key: Option<String>,
-    /// Method, URL and headers, for the idempotency digest; empty without an idempotency key.
-    head: Vec<u8>,
+    info: Arc<RequestInfo>,
 }
 
 impl ChangeContext {
@@ -36,7 +38,7 @@ impl ChangeContext {
 
     /// The context of a request without a body.
     pub(crate) fn alone(self) -> RequestContext {
-        self.with_bytes(&[])
+        self.with_digest(|head| Digest::of(&[head, &[]]))
     }
 
     /// The context of a request with this body.
@@ -44,15 +46,16 @@ impl ChangeContext {
         self,
         body: &BoundedBody<BYTES, ENVELOPE>,
     ) -> RequestContext {
-        self.with_bytes(body.bytes())
+        self.with_received(&body.0)
     }
 
-    /// The context of a request with these body bytes.
-    pub(crate) fn with_bytes(self, body: &[u8]) -> RequestContext {
-        let idempotency = self.key.map(|key| {
-            let request = Digest::of(&[&self.head, body]);
-            Idempotency::new(&self.ctx.actor, &key, request)
-        });
+    pub(crate) fn with_received(self, body: &ReceivedBody) -> RequestContext {
+        self.with_digest(|head| *body.digest.get_or_init(|| Digest::of(&[head, &body.bytes])))
+    }
+
+    fn with_digest(self, digest: impl FnOnce(&[u8]) -> Digest) -> RequestContext {
+        let keyed = self.key.zip(self.info.head.get());
+        let idempotency = keyed.map(|(key, head)| Idempotency::new(&self.ctx.actor, &key, digest(head)));
         RequestContext { idempotency, ..self.ctx }
     }
 }
@@ -68,8 +71,11 @@ impl FromRequestParts<Api> for ChangeContext {
         let key = idempotency_key(&parts.headers)?;
         let origin = Origin { message: message.clone(), ..ctx.origin };
         let ctx = RequestContext { dry_run: trial.dry_run, origin, ..ctx };
-        let head = key.as_ref().map(|_| head(parts)).unwrap_or_default();
-        Ok(Self { message, ctx, key, head })
+        let info = RequestInfo::of(&parts.extensions)?.clone();
+        if key.is_some() {
+            info.head.get_or_init(|| head(parts));
+        }
+        Ok(Self { message, ctx, key, info })
     }
 }
 

@@ -3,6 +3,7 @@
 use super::body::{drain, no_mark, refuse};
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
+use crate::shares::TenantThreads;
 use crate::state::Api;
 use axum::body::BodyDataStream;
 use axum::extract::{FromRequest, Request};
@@ -10,7 +11,6 @@ use bytes::{Bytes, BytesMut};
 use futures::StreamExt;
 use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, EXPECT};
 use http::{HeaderMap, HeaderName};
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
 use tokio_util::codec::{AnyDelimiterCodec, Decoder as _};
@@ -36,8 +36,8 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
 
 /// The lines of a body.
 pub(crate) struct Lines {
-    api: Api,
-    info: Arc<RequestInfo>,
+    /// The threads on which long lines are parsed.
+    pub(crate) threads: TenantThreads,
     chunks: BodyDataStream,
     buffer: BytesMut,
     codec: AnyDelimiterCodec,
@@ -68,8 +68,6 @@ impl Lines {
             };
             self.line += 1;
             if !text.iter().all(u8::is_ascii_whitespace) {
-                let (actor, request) = (self.info.actor.get(), &self.info.thread_request);
-                self.api.document_threads.enter(text.len(), actor, request, self.until).await?;
                 return Ok(Some((self.line, text)));
             }
         }
@@ -153,8 +151,7 @@ impl FromRequest<Api> for Lines {
             return Err(problem);
         }
         Ok(Self {
-            api: api.clone(),
-            info: RequestInfo::of(&parts.extensions)?.clone(),
+            threads: api.document_threads.of(RequestInfo::of(&parts.extensions)?.tenant()),
             chunks,
             buffer: BytesMut::new(),
             codec: AnyDelimiterCodec::new(b"\n".into(), Vec::new()),

@@ -1,13 +1,12 @@
 //! Patch bodies: the format depends on the media type. Refusals list the supported types (RFC 5789).
 
-use super::body::{BODY_BYTES_MAX, BodyLimits, receive};
+use super::body::{BODY_BYTES_MAX, BodyLimits, ReceivedBody, receive};
 use crate::media_type::{JSON_PATCH, MERGE_PATCH, is_media_type};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
 use application::Patch;
 use axum::extract::{FromRequest, Request};
 use axum::response::{IntoResponse, Response};
-use bytes::Bytes;
 use http::header::CONTENT_TYPE;
 use http::{HeaderName, HeaderValue};
 
@@ -20,21 +19,16 @@ const LIMITS: BodyLimits = BodyLimits { bytes: BODY_BYTES_MAX, envelope: 1 };
 
 /// A patch body within the limits, and its format.
 pub(crate) struct PatchBody {
-    bytes: Bytes,
+    pub(crate) received: ReceivedBody,
     is_merge: bool,
 }
 
 impl PatchBody {
-    /// The raw bytes.
-    pub(crate) fn bytes(&self) -> &[u8] {
-        &self.bytes
-    }
-
     /// Parses the body by its format.
-    pub(crate) fn parse(&self) -> Result<Patch, Problem> {
-        let text = std::str::from_utf8(&self.bytes)
-            .map_err(|_| Problem::new(Code::InvalidJson, "the body is not UTF-8"))?;
-        Ok(if self.is_merge { Patch::merge(text)? } else { Patch::operations(text)? })
+    pub(crate) async fn parse(&self) -> Result<Patch, Problem> {
+        let parse = if self.is_merge { Patch::merge } else { Patch::operations };
+        let not_text = |_| Problem::new(Code::InvalidJson, "the body is not UTF-8");
+        self.received.read(move |bytes| Ok(parse(std::str::from_utf8(bytes).map_err(not_text)?)?)).await
     }
 }
 
@@ -45,7 +39,7 @@ impl FromRequest<Api> for PatchBody {
         let kind = request.headers().get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
         let is_merge = is_media_type(kind.unwrap_or_default(), MERGE_PATCH);
         match receive(request, api, &[MERGE_PATCH, JSON_PATCH], LIMITS).await {
-            Ok(bytes) => Ok(Self { bytes, is_merge }),
+            Ok(received) => Ok(Self { received, is_merge }),
             Err(problem) => {
                 let unsupported = problem.code() == Code::UnsupportedMediaType;
                 let mut response = problem.into_response();

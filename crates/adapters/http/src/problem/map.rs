@@ -55,7 +55,7 @@ impl From<Error> for Problem {
             Error::CheckTooExpensive { steps_max } => {
                 Self::new(Code::SchemaCheckTooExpensive, detail).with("limit", steps_max)
             }
-            Error::ChecksBusy => Self::new(Code::SchemaChecksBusy, detail),
+            Error::ChecksBusy => Self::new(Code::SchemaChecksBusy, detail).at_limit("schema_checks"),
             Error::SchemaInvalid(violations) => {
                 Self::new(Code::InvalidSchema, detail).with("errors", errors(&violation_bodies(&violations)))
             }
@@ -110,7 +110,7 @@ impl From<Error> for Problem {
             Error::VersionNotActive { .. } => Self::new(Code::UpgradeIncomplete, detail),
             Error::NoLeader => Self::new(Code::NoLeader, detail),
             Error::DiskFull => Self::new(Code::DiskFull, detail),
-            Error::Overloaded => Self::new(Code::Overloaded, detail),
+            Error::Overloaded(limit) => Self::new(Code::Overloaded, detail).with("limit", limit.name()),
             Error::Behind { at, wanted } => {
                 Self::new(Code::Behind, detail).with("revision", at.0).with("min_revision", wanted.0)
             }

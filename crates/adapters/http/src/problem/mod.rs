@@ -153,6 +153,21 @@ impl Problem {
     }
 }
 
+impl From<share::ShareRefusal> for Problem {
+    fn from(share::ShareRefusal { name, is_of_node, max }: share::ShareRefusal) -> Self {
+        let detail = if is_of_node {
+            format!(
+                "this node has reached its limit of {max} concurrent {name}; try again later, or use another node"
+            )
+        } else {
+            format!(
+                "this node runs at most {max} {name} of a project or a principal at a time; wait until one ends"
+            )
+        };
+        Self::new(Code::Overloaded, detail).with("limit", name)
+    }
+}
+
 impl IntoResponse for Problem {
     /// A response with the problem in its extensions; the edge renders it.
     fn into_response(self) -> Response {

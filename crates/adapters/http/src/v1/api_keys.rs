@@ -88,7 +88,7 @@ async fn create_api_key(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewApiKeyBody = bytes.parse()?;
+    let body: NewApiKeyBody = bytes.parse().await?;
     let location = format!("/api/v1/projects/{}/api-keys", path.project);
     let changed =
         api.app.access.create(&change.with(&bytes), create_api_key_request(body, path.project)?).await?;

@@ -3,12 +3,13 @@
 use super::actors::add_emails;
 use crate::convert::audit::{CSV_HEAD, audit_record_body, verified_body, write_csv};
 use crate::deprecated::audit_line;
-use crate::export_stream::{self, ExportSlot};
+use crate::export_stream;
 use crate::extract::{AuditFormat, AuditSearch, Caller, PageQuery, ProjectPath, Query};
 use crate::openapi::{COMMON, IDENTITY, IN_PROJECT, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::shares::ExportSlot;
 use crate::state::Api;
 use application::RequestContext;
 use application::identity::{Audit, BulkRead, UnversionedPage};
@@ -106,7 +107,7 @@ async fn answer(
     let audit = api.app.identity()?.audit.clone();
     let query = search.query(project);
     if form != AuditFormat::Json {
-        let slot = api.export_slots.enter(&ctx.actor)?;
+        let slot = api.transfer_slots.export(&ctx.actor, None)?;
         let first = audit.search(&ctx, query.clone(), None, BATCH).await?;
         audit
             .record_bulk_read(&ctx, BulkRead::AuditFile(uri.query().unwrap_or_default().to_owned()), project)

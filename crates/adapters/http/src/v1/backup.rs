@@ -37,7 +37,7 @@ async fn backup_cluster(
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
     let (backup, stale_for_ms) = api.app.cluster.back_up(&ctx, read.freshness()).await?;
-    let slot = api.export_slots.enter(&ctx.actor)?;
+    let slot = api.transfer_slots.export(&ctx.actor, None)?;
     if let Ok(identity) = api.app.identity() {
         identity.audit.record_bulk_read(&ctx, BulkRead::Cluster(backup.revision), None).await;
     }

@@ -40,7 +40,7 @@ async fn bind_configs(
     Query(batch): Query<BatchQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: BindingsBody = bytes.parse()?;
+    let body: BindingsBody = bytes.parse().await?;
     let message = change.message(body.message.as_deref())?;
     let (filter, binding) = bindings(body)?;
     let request = BindConfigs { environment: path.id(), filter, binding, portion: batch.portion()?, message };

@@ -91,7 +91,7 @@ async fn add_member(
     Caller(ctx): Caller,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewMemberBody = body.parse()?;
+    let body: NewMemberBody = body.parse().await?;
     let new = new_member(&body)?;
     let location = format!("/api/v1/cluster/members/{}", new.id);
     let replaces = body.replaces.map(|text| member_id("replaces", &text)).transpose()?;
@@ -118,7 +118,7 @@ async fn update_member(
     path: MemberPath,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let change = update_member_request(&body.parse()?, path.member)?;
+    let change = update_member_request(&body.parse().await?, path.member)?;
     let member = api.app.cluster.update_member(&ctx, change).await?;
     Ok(Reply::json(StatusCode::OK, &member_body(&member.item))?.revision(member.revision).done())
 }
@@ -148,7 +148,7 @@ async fn transfer_leadership(
     Caller(ctx): Caller,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let to = transfer_to(&body.parse()?)?;
+    let to = transfer_to(&body.parse().await?)?;
     let transferred = api.app.transfer_leadership(&ctx, to).await?;
     let reply = Reply::json(StatusCode::OK, &LeaderBody { leader_id: transferred.leader.to_string() })?;
     Ok(reply.revision(transferred.revision).done())
@@ -165,7 +165,7 @@ async fn set_read_only(
     Caller(ctx): Caller,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let ReadOnlyChange { read_only } = body.parse()?;
+    let ReadOnlyChange { read_only } = body.parse().await?;
     let revision = api.app.cluster.set_read_only(&ctx, read_only).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).revision(revision).done())
 }
@@ -192,7 +192,7 @@ async fn set_audit_retention(
     Caller(ctx): Caller,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let age_ms = audit_retention_request(&body.parse()?)?;
+    let age_ms = audit_retention_request(&body.parse().await?)?;
     let revision = api.app.cluster.set_audit_retention(&ctx, age_ms).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).revision(revision).done())
 }
@@ -243,7 +243,7 @@ async fn set_log_filter(
     Caller(ctx): Caller,
     body: JsonBody,
 ) -> Result<Response, Problem> {
-    let LogFilterChange { filter } = body.parse()?;
+    let LogFilterChange { filter } = body.parse().await?;
     let revision = api.app.cluster.may_operate(&ctx).await?.state.revision();
     let set = log(&api)?.set(&filter);
     set.map_err(|detail| Problem::new(Code::InvalidBody, detail).with("field", "filter"))?;

@@ -163,16 +163,14 @@ async fn put_config(
     PutPrecondition(expected): PutPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: ConfigPut = bytes.parse()?;
-    let mode = body.mode.map(layer_mode);
-    let request = PutConfig {
-        id: path.id(),
-        content: layer_content("content", mode, Some(&body.content))?,
-        mode,
-        binding: binding_change(body.schema, body.inherit_schema)?,
-        expected,
-        message: change.message(body.message.as_deref())?,
-    };
+    let converted = bytes.convert(|body: ConfigPut| {
+        let mode = body.mode.map(layer_mode);
+        let content = layer_content("content", mode, Some(&body.content))?;
+        Ok((content, mode, binding_change(body.schema, body.inherit_schema)?, body.message))
+    });
+    let (content, mode, binding, message) = converted.await?;
+    let message = change.message(message.as_deref())?;
+    let request = PutConfig { id: path.id(), content, mode, binding, expected, message };
     written(&api.app.configs.put(&change.with(&bytes), request).await?)
 }
 

@@ -2,10 +2,10 @@
 
 use crate::convert::patch::diff_body;
 use crate::extract::{Caller, ConfigPath, DiffQuery, Query, ReadQuery};
-use crate::large_documents::compare_in_turn;
 use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::shares::Tenant;
 use crate::state::Api;
 use application::difference;
 use axum::extract::State;
@@ -38,16 +38,17 @@ async fn diff_config(
     Query(which): Query<DiffQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
+    let threads = api.document_threads.of(&Tenant::in_project(&ctx, &path.project));
     let freshness = read.freshness();
     let seen =
         api.app.configs.versions(&ctx, &path.id(), which.from_version, which.to_version, freshness).await?;
     let (revision, stale_for_ms) = (seen.revision, seen.stale_for_ms);
     let contents = seen.item.from_content.iter().chain(&seen.item.to_content);
     let bytes = contents.map(|content| content.as_str().len()).sum();
-    let comparing = compare_in_turn(&api, &ctx.actor, bytes, move || {
+    let comparing = threads.detached(bytes, move || {
         let found = difference(&seen.item)?;
         Reply::json(StatusCode::OK, &diff_body(&seen.item, &found))
     });
-    let reply = comparing.await?;
+    let reply = comparing.await??;
     Ok(reply.seen(revision, freshness, stale_for_ms).done())
 }

@@ -86,7 +86,7 @@ async fn create_environment(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let new = new_environment(&bytes.parse::<NewEnvironment>()?, path.project)?;
+    let new = new_environment(&bytes.parse::<NewEnvironment>().await?, path.project)?;
     let changed = api.app.projects.create_environment(&change.with(&bytes), new).await?;
     let EnvironmentId { project, name } = &changed.item.id;
     Ok(Reply::changed(StatusCode::CREATED, &environment_body(&changed.item), &changed)?
@@ -134,7 +134,7 @@ async fn update_environment(
     EnvironmentPrecondition(expected): EnvironmentPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = environment_update(&bytes.parse::<EnvironmentChange>()?, path.id(), expected)?;
+    let request = environment_update(&bytes.parse::<EnvironmentChange>().await?, path.id(), expected)?;
     let changed = api.app.projects.update_environment(&change.with(&bytes), request).await?;
     let reply = Reply::changed(StatusCode::OK, &environment_body(&changed.item), &changed)?;
     Ok(reply.etag(changed.item.version).done())

@@ -2,11 +2,12 @@
 
 use crate::compress::{self, AcceptedEncoding, Coding};
 use crate::convert::transfer::write_line;
-use crate::export_stream::{self, ExportSlot};
+use crate::export_stream;
 use crate::extract::{Caller, EnvironmentPath, OwnLayerQuery, ProjectPath, Query, ReadQuery};
 use crate::openapi::{COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, refusals};
 use crate::problem::Problem;
 use crate::reply::Reply;
+use crate::shares::ExportSlot;
 use crate::state::Api;
 use application::identity::BulkRead;
 use application::{Export, RequestContext};
@@ -49,7 +50,7 @@ async fn export_project(
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
     let export = api.app.transfer.export_project(&ctx, &path.project, read.freshness()).await?;
-    let slot = api.export_slots.enter_project(&ctx.actor, &path.project)?;
+    let slot = api.transfer_slots.export(&ctx.actor, Some(&path.project))?;
     noted(&api, &ctx, BulkRead::Project(path.project.clone()), &path.project).await;
     Ok(sent(export, slot, &read, coding))
 }
@@ -72,7 +73,7 @@ async fn export_environment(
 ) -> Result<Response, Problem> {
     let id = path.id();
     let export = api.app.transfer.export_environment(&ctx, &id, which.layer, read.freshness()).await?;
-    let slot = api.export_slots.enter_project(&ctx.actor, &id.project)?;
+    let slot = api.transfer_slots.export(&ctx.actor, Some(&id.project))?;
     noted(&api, &ctx, BulkRead::Environment(id.clone()), &id.project).await;
     Ok(sent(export, slot, &read, coding))
 }

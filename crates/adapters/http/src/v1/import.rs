@@ -2,10 +2,10 @@
 
 use crate::convert::transfer::{LineContent, import_answer, read_line};
 use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query};
-use crate::import_slots::ImportSlot;
 use crate::openapi::{COMMON, IN_PROJECT, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::shares::Tenant;
 use crate::state::Api;
 use application::{
     ChangeResult, CommitMode, ExportHeader, Import, ImportMode, ImportReport, ImportRequest, RequestContext,
@@ -17,6 +17,7 @@ use domain::{Message, ProjectName};
 use guardian_api::ImportReportBody;
 use http::StatusCode;
 use serde_json::Value;
+use share::SharePortion;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -78,7 +79,7 @@ async fn import_project(
             return Err(problem);
         }
     };
-    let (report, refused, broken) = take(import, &mut lines).await;
+    let (report, refused, broken) = Box::pin(take(import, &mut lines)).await;
     if broken.is_some() || report.stopped.is_some() {
         lines.drain().await;
     }
@@ -95,17 +96,18 @@ struct ImportTarget {
 
 /// Starts an import once its first line has arrived. The import takes a slot only after the caller is authorised and
 /// has sent that line. The project slot is taken before the node slot.
-async fn begin<'a>(
-    api: &'a Api,
+async fn begin(
+    api: &Api,
     ctx: &RequestContext,
     asked: ImportTarget,
     lines: &mut Lines,
-) -> Result<(ImportSlot<'a>, Import), Problem> {
+) -> Result<(SharePortion<Tenant>, Import), Problem> {
     let ImportTarget { project, mode, change_bases, message } = asked;
     api.app.transfer.may_import(ctx, &project).await?;
     let first = lines.first().await?;
-    let source = header(first.as_ref().map_or(&[], |(_, text)| text))?;
-    let slot = api.import_slots.acquire(&project).await?;
+    let text = first.map(|(_, text)| text).unwrap_or_default();
+    let source = lines.threads.work(text.len(), move || header(&text)).await??;
+    let slot = api.transfer_slots.import(&project).await?;
     Ok((
         slot,
         api.app.transfer.import(ctx, ImportRequest { project, mode, change_bases, source, message }).await?,
@@ -151,8 +153,12 @@ async fn take(mut import: Import, lines: &mut Lines) -> (ImportReport, RefusedLi
             Ok(None) => break None,
             Err(problem) => break Some(problem),
         };
+        let read = match lines.threads.work(text.len(), move || read_line(&text)).await {
+            Ok(read) => read,
+            Err(error) => break Some(error.into()),
+        };
         let misplaced = |what| Problem::new(Code::InvalidBody, format!("{what} is not expected here"));
-        let fault = match read_line(&text) {
+        let fault = match read {
             _ if end.is_some() => Some(misplaced("a line after the end line")),
             Ok(LineContent::Record(record)) => {
                 import.add(line, record).await;

@@ -11,7 +11,7 @@ use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
-use crate::response_budget::ReservedBytes;
+use crate::shares::{ReservedBytes, Tenant};
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
 use application::{
@@ -168,7 +168,7 @@ async fn read_or_wait(
     wait: &WaitQuery,
 ) -> Result<ListOutcome, Problem> {
     let until = Instant::now() + wait.wait;
-    let slot = first_read(api, &asked.ctx.actor, asked.freshness, wait).await?;
+    let slot = first_read(api, asked.ctx, &asked.environment.project, asked.freshness, wait).await?;
     let mut signal = api.app.watches.follow(asked.environment);
     // Take the fingerprint (a digest of keys and versions) before the read, so that no change is missed.
     let waits = !wait.wait.is_zero() && if_none_match.is_any();
@@ -207,7 +207,11 @@ async fn read(
     let ListRequest { ctx, environment, list, page, .. } = asked;
     // Reserve the maximum size of the documents before reading them.
     let reserved = if list.with_content {
-        Some(api.response_budget.reserve(&ctx.actor, PAGE_BYTES_MAX).await?)
+        Some(
+            api.response_budget
+                .reserve(&ctx.actor, &Tenant::in_project(ctx, &environment.project), PAGE_BYTES_MAX)
+                .await?,
+        )
     } else {
         None
     };

@@ -15,6 +15,7 @@ mod export;
 mod history;
 mod identity;
 mod import;
+mod jobs;
 mod lists;
 mod optional;
 mod overview;
@@ -59,5 +60,6 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(identity::routes())
         .merge(audit::routes())
         .merge(cluster::routes())
+        .merge(jobs::routes())
         .merge(backup::routes())
 }

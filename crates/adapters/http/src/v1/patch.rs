@@ -46,6 +46,6 @@ async fn patch_config(
     body: PatchBody,
 ) -> Result<Response, Problem> {
     let message = change.message(None)?;
-    let request = PatchConfig { id: path.id(), patch: body.parse()?, expected, message };
-    written(&api.app.configs.patch(&change.with_bytes(body.bytes()), request).await?)
+    let request = PatchConfig { id: path.id(), patch: body.parse().await?, expected, message };
+    written(&api.app.configs.patch(&change.with_received(&body.received), request).await?)
 }

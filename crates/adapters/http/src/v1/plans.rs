@@ -39,10 +39,11 @@ async fn check_plan(
     path: ProjectPath,
     bytes: PlanBytes,
 ) -> Result<Response, Problem> {
-    let body: PlanBody = bytes.parse()?;
+    let project = path.project.clone();
     let step =
-        |(number, step)| plan_step(step, &path.project).map_err(|problem| in_step(problem, Some(number)));
-    let steps = body.steps.into_iter().enumerate().map(step).collect::<Result<_, _>>()?;
+        move |(number, step)| plan_step(step, &project).map_err(|problem| in_step(problem, Some(number)));
+    let steps =
+        bytes.convert(|body: PlanBody| body.steps.into_iter().enumerate().map(step).collect()).await?;
     let checked = api.app.plans.check(&change.alone(), &path.project, steps).await;
     let checked = checked.map_err(|refusal| in_step((*refusal.error).into(), refusal.step))?;
     Ok(Reply::json(StatusCode::OK, &plan_check_body(&checked))?.revision(checked.revision).done())

@@ -68,7 +68,7 @@ async fn create_project(
     change: ChangeContext,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewProject = bytes.parse()?;
+    let body: NewProject = bytes.parse().await?;
     let name = ProjectName::parse(&body.name)?;
     let display_name = DisplayName::parse(body.display_name.as_deref().unwrap_or_default())?;
     let changed = api.app.projects.create(&change.with(&bytes), name, display_name).await?;
@@ -105,7 +105,7 @@ async fn update_project(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: ProjectChange = bytes.parse()?;
+    let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
     let changed = api.app.projects.change(&change.with(&bytes), request).await?;
     let project = project_body(&changed.item.project);

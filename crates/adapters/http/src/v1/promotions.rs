@@ -6,11 +6,11 @@ use crate::extract::{
     BatchQuery, Caller, ChangeContext, CompareQuery, JsonBody, KeyQuery, PageQuery, ProjectPath, Query,
     ReadQuery,
 };
-use crate::large_documents::compare_in_turn;
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::shares::Tenant;
 use crate::state::Api;
 use application::{CompareEnvironments, ComparedConfig};
 use axum::extract::{OriginalUri, State};
@@ -65,13 +65,14 @@ async fn compare_environments(
     let next = found.page.next.as_ref().map(ConfigKey::as_str);
     let next_page_token = list.token(next, revision)?;
     let bytes = found.page.items.iter().map(ComparedConfig::bytes).sum();
-    let comparing = compare_in_turn(&api, &ctx.actor, bytes, move || {
+    let threads = api.document_threads.of(&Tenant::in_project(&ctx, &path.project));
+    let comparing = threads.detached(bytes, move || {
         let items = found.page.items.iter().map(|config| difference_body(config, [&from, &to]));
         let items = items.collect::<Result<_, Problem>>()?;
         let equal = which.include.then_some(found.equal);
         Reply::json(StatusCode::OK, &DifferenceList { items, next_page_token, equal })
     });
-    let reply = comparing.await?;
+    let reply = comparing.await??;
     Ok(reply.compressible().seen(revision, freshness, stale_for_ms).done())
 }
 
@@ -93,7 +94,7 @@ async fn promote(
     Query(batch): Query<BatchQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: PromotionBody = bytes.parse()?;
+    let body: PromotionBody = bytes.parse().await?;
     let message = change.message(body.message.as_deref())?;
     let request = promotion(body, &path.project, batch.portion()?, message)?;
     let changed = api.app.transactions.promote(&change.with(&bytes), request).await?;

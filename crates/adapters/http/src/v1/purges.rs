@@ -38,7 +38,7 @@ async fn purge_deleted(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let selection = purge_selection(bytes.parse()?, path.project)?;
+    let selection = purge_selection(bytes.parse().await?, path.project)?;
     let changed = api.app.purges.purge(&change.with(&bytes), &selection).await?;
     let PurgeReport { purged, kept, more } = changed.item;
     Ok(Reply::changed(StatusCode::OK, &PurgeReportBody { purged, kept, more }, &changed)?.done())
@@ -72,7 +72,7 @@ async fn put_purge_policy(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: PurgePolicyChange = bytes.parse()?;
+    let body: PurgePolicyChange = bytes.parse().await?;
     let after_ms = policy_ms(&body)?;
     let changed = api.app.purges.set_policy(&change.with(&bytes), path.project, after_ms).await?;
     Ok(Reply::changed(StatusCode::OK, &body, &changed)?.done())

@@ -45,7 +45,7 @@ async fn rollback_config(
     RollbackPrecondition(expected): RollbackPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: RollbackBody = bytes.parse()?;
+    let body: RollbackBody = bytes.parse().await?;
     let request = Rollback {
         id: path.id(),
         to_version: Version(body.to_version),

@@ -94,11 +94,13 @@ async fn create_schema(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewSchema = bytes.parse()?;
-    let id = SchemaId { project: path.project, name: SchemaName::parse(&body.name)? };
-    let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX).map_err(Problem::from)?;
-    let mode = body.mode.map(schema_mode).unwrap_or_default();
-    let changed = api.app.schemas.create(&change.with(&bytes), CreateSchema { id, schema, mode }).await?;
+    let converted = bytes.convert(|body: NewSchema| {
+        let id = SchemaId { project: path.project, name: SchemaName::parse(&body.name)? };
+        let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX)?;
+        Ok(CreateSchema { id, schema, mode: body.mode.map(schema_mode).unwrap_or_default() })
+    });
+    let request = converted.await?;
+    let changed = api.app.schemas.create(&change.with(&bytes), request).await?;
     let detail = &changed.item;
     let SchemaId { project, name } = &detail.schema.id;
     let location = format!("/api/v1/projects/{project}/schemas/{name}");
@@ -212,9 +214,11 @@ async fn update_schema(
     SchemaPrecondition(expected): SchemaPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: SchemaChange = bytes.parse()?;
-    let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX).map_err(Problem::from)?;
-    let request = UpdateSchema { id: path.id(), schema, mode: body.mode.map(schema_mode), expected };
+    let converted = bytes.convert(move |body: SchemaChange| {
+        let schema = compact("schema", body.schema.as_str(), SCHEMA_BYTES_MAX)?;
+        Ok(UpdateSchema { id: path.id(), schema, mode: body.mode.map(schema_mode), expected })
+    });
+    let request = converted.await?;
     let changed = api.app.schemas.update(&change.with(&bytes), request).await?;
     let detail = &changed.item.detail;
     Ok(Reply::changed(StatusCode::OK, &with_warnings(updated_body(&changed.item), detail), &changed)?

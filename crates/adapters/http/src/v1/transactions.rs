@@ -43,9 +43,10 @@ async fn transact(
     path: ProjectPath,
     bytes: TransactionBytes,
 ) -> Result<Response, Problem> {
-    let body: TransactionBody = bytes.parse()?;
-    let steps = steps(body.operations, &path.project)?;
-    let request = Transact { steps, message: change.message(body.message.as_deref())? };
+    let converted = bytes
+        .convert(move |body: TransactionBody| Ok((steps(body.operations, &path.project)?, body.message)));
+    let (steps, message) = converted.await?;
+    let request = Transact { steps, message: change.message(message.as_deref())? };
     let changed = api.app.transactions.transact(&change.with(&bytes), request).await?;
     let answer = transaction_answer(changed.revision.0, &changed.item);
     Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
@@ -68,7 +69,7 @@ async fn rollback_environment(
     Query(batch): Query<BatchQuery>,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: EnvironmentRollbackBody = bytes.parse()?;
+    let body: EnvironmentRollbackBody = bytes.parse().await?;
     check_prefix(body.prefix.as_deref())?;
     let request = RestoreEnvironment {
         id: path.id(),

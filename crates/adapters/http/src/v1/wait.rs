@@ -3,11 +3,11 @@
 use super::watch::enter;
 use crate::extract::{IfNoneMatch, ReadQuery, WaitQuery};
 use crate::problem::Problem;
-use crate::request_slots::{RequestSlot, SlotPool};
+use crate::shares::{RequestSlot, SlotPool, Tenant};
 use crate::state::Api;
 use application::ports::{Consistency, Freshness};
 use application::{AtRevision, ConfigTag, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
-use domain::{Actor, ConfigId};
+use domain::{ConfigId, ProjectName};
 use tokio::time::{Instant, sleep_until};
 
 /// Reads a config. Waits until the config differs from the client's copy, or until the wait ends.
@@ -20,7 +20,7 @@ pub(super) async fn read(
     if_none_match: &IfNoneMatch,
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
     let (asked, until) = (read.freshness(), Instant::now() + wait.wait);
-    let slot = first_read(api, &ctx.actor, asked, wait).await?;
+    let slot = first_read(api, ctx, &id.project, asked, wait).await?;
     let first = api.app.configs.get(ctx, id, Moment::Now, asked).await;
     if wait.wait.is_zero() || !if_none_match.is_any() || !is_known(&first, if_none_match) {
         return Ok(first?);
@@ -51,14 +51,15 @@ pub(super) async fn read(
 /// waits, the watcher limit applies instead.
 pub(super) async fn first_read(
     api: &Api,
-    actor: &Actor,
+    ctx: &RequestContext,
+    project: &ProjectName,
     asked: Freshness,
     wait: &WaitQuery,
 ) -> Result<Option<RequestSlot>, Problem> {
     if wait.wait.is_zero() {
         return Ok(None);
     }
-    api.request_slots.take(actor, SlotPool::of(asked)).await
+    api.request_slots.take(&Tenant::in_project(ctx, project), SlotPool::of(asked)).await
 }
 
 fn is_known(first: &Result<AtRevision<ResolvedConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {

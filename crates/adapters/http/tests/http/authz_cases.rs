@@ -99,6 +99,7 @@ pub fn case(operation: &str) -> Option<Case> {
         | "remove_member"
         | "write_snapshot"
         | "activate_version"
+        | "list_jobs"
         | "get_audit_retention" => PLAIN,
         "get_log_filter" | "get_diagnostics" => Case { unavailable: true, ..PLAIN },
         "set_log_filter" => Case { unavailable: true, ..body(r#"{"filter":"info"}"#) },

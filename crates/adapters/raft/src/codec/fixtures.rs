@@ -363,7 +363,7 @@ fn every_command_ever_written_still_decodes() {
         assert_eq!(decode_command(&bytes).expect(name), proposal, "{name}");
         // Members that run an older release must decode the commands that this release writes.
         assert_eq!(encode_command(&proposal).expect("encodes"), bytes, "the encoding of {name} has changed");
-        assert_eq!(proposal.command.format_version() > 1, OF_VERSION_2.contains(&name), "{name}");
+        assert_eq!(proposal.command.properties().format_version > 1, OF_VERSION_2.contains(&name), "{name}");
     }
 }
 

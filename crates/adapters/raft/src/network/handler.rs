@@ -53,6 +53,8 @@ pub struct NodeStatus {
     pub format_version_max: u32,
     /// The release that the node runs; empty if the node does not report it.
     pub release: String,
+    /// Its background jobs; `None` if its release does not report them.
+    pub jobs: Option<Vec<application::jobs::JobStatus>>,
 }
 
 /// Handles the peer requests that are not Raft messages.
@@ -121,6 +123,7 @@ impl From<NodeStatus> for proto::StatusReply {
             joining: status.joining,
             format_version_max: status.format_version_max,
             release: status.release,
+            jobs: status.jobs.and_then(|jobs| serde_json::to_vec(&jobs).ok()).unwrap_or_default().into(),
         }
     }
 }
@@ -140,6 +143,7 @@ impl From<proto::StatusReply> for NodeStatus {
             joining: reply.joining,
             format_version_max: reply.format_version_max.max(FORMAT_VERSION_MIN),
             release: reply.release,
+            jobs: serde_json::from_slice(&reply.jobs).ok(),
         }
     }
 }

@@ -39,7 +39,8 @@ pub use self::regression::LostEntries;
 pub use self::server::{PeerService, PeerServiceConfig};
 pub use self::snapshot_file::SnapshotFile;
 pub use self::sockets::{Socket, SocketListener, Sockets, Tcp};
-pub use self::tls::{PeerIdentity, PeerTls, TlsError, peer_dns_name};
+pub use self::tls::{PeerIdentity, PeerTls, TlsError};
+pub(crate) use domain::peer_dns_name;
 
 use crate::type_config::NodeId;
 

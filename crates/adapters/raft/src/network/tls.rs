@@ -14,6 +14,7 @@ use tokio_rustls::TlsConnector;
 
 use super::verifier::MemberVerifier;
 use crate::type_config::NodeId;
+use domain::peer_dns_name;
 
 /// The protocol for ALPN.
 const ALPN_H2: &[u8] = b"h2";
@@ -45,11 +46,6 @@ pub enum TlsError {
         "{0} is not a valid DNS name: are the cluster id and the name made of letters, digits and hyphens?"
     )]
     BadName(String),
-}
-
-/// The DNS name in the certificate of a member. The member name `*` gives a wildcard certificate for all members.
-pub fn peer_dns_name(cluster_id: &str, member: &str) -> String {
-    format!("{member}.{cluster_id}.guardian.internal")
 }
 
 /// The DNS name in older certificates, which name the node id instead of the member. Such certificates are still

@@ -9,6 +9,7 @@ use super::by_name::add;
 use super::{NodeState, RaftNode};
 use crate::network::ANY_NODE;
 use crate::type_config::{NodeId, PeerInfo};
+use application::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
 use domain::{Actor, Command, MemberId, Proposal, Provenance, RequestId};
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver as _;
@@ -16,7 +17,7 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 /// Maximum interval between two checks of the members.
 const INTERVAL_MAX: Duration = Duration::from_secs(10);
@@ -26,16 +27,36 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 const REQUEST: &str = "auto-replace";
 
 impl RaftNode {
-    /// While this node is the leader, replaces each member that has not responded for the duration `after`. A new node
-    /// with the same name and address must be waiting to join. Never returns.
-    pub async fn replace_lost_members(&self, after: Duration) {
-        let interval = (after / 4).min(INTERVAL_MAX);
-        let mut silent = SilentMembers::default();
-        loop {
-            sleep(interval).await;
-            silent.watch(&self.shared).await;
-            silent.replace(&self.shared, after).await;
+    /// The job with which the leader replaces each member that has not responded for the duration `after`. A new node
+    /// with the same name and address must be waiting to join.
+    pub fn replacement_job(&self, after: Duration) -> Box<dyn Job> {
+        Box::new(MemberReplacement { shared: self.shared.clone(), after, silent: SilentMembers::default() })
+    }
+}
+
+struct MemberReplacement {
+    shared: Arc<NodeState>,
+    after: Duration,
+    silent: SilentMembers,
+}
+
+#[async_trait::async_trait]
+impl Job for MemberReplacement {
+    fn plan(&self) -> JobPlan {
+        let interval = (self.after / 4).min(INTERVAL_MAX);
+        JobPlan {
+            name: "replace-members",
+            failure: "lost member not replaced",
+            is_of_leader: false,
+            interval,
         }
+    }
+
+    async fn run(&mut self, _: JobTime, _: &JobHandle) -> JobResult {
+        self.silent.watch(&self.shared).await;
+        self.silent.replace(&self.shared, self.after).await?;
+        let names: Vec<&str> = self.silent.0.values().map(|member| member.info.name.as_str()).collect();
+        Ok((!names.is_empty()).then(|| format!("no response from {}", names.join(", "))))
     }
 }
 
@@ -85,21 +106,20 @@ impl SilentMembers {
 
     /// Starts or resumes replacing each member that has not responded for the duration `after`. Does nothing unless
     /// this node is the leader.
-    pub(super) async fn replace(&mut self, shared: &Arc<NodeState>, after: Duration) {
+    pub(super) async fn replace(&mut self, shared: &Arc<NodeState>, after: Duration) -> Result<(), String> {
         if !shared.raft.is_leader() {
-            return;
+            return Ok(());
         }
-        let mut replaced = Vec::new();
+        let (mut replaced, mut result) = (Vec::new(), Ok(()));
         for (id, member) in self.0.iter().filter(|(_, member)| member.since.elapsed() >= after) {
             match replace(shared, *id, member).await {
                 Ok(true) => replaced.push(*id),
                 Ok(false) => {}
-                Err(error) => {
-                    tracing::warn!(member = member.info.name, %error, "lost member not replaced: retrying");
-                }
+                Err(error) => result = Err(format!("{}: {error}", member.info.name)),
             }
         }
         self.0.retain(|id, _| !replaced.contains(id));
+        result
     }
 }
 

@@ -38,7 +38,9 @@ impl Barrier {
     /// Waits until this node has applied every write that was acknowledged on any node before the call.
     pub(super) async fn pass(&self) -> Result<(), ConsensusError> {
         let (reader, passed) = oneshot::channel();
-        self.readers.try_send(reader).map_err(|_| ConsensusError::Overloaded)?;
+        self.readers
+            .try_send(reader)
+            .map_err(|_| ConsensusError::Overloaded(application::Overload::ReadBarriers))?;
         match passed.await {
             Ok(true) => Ok(()),
             Ok(false) | Err(_) => Err(ConsensusError::NoLeader),

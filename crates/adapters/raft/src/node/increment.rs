@@ -1,44 +1,39 @@
 //! Streams increments for continuous backups. An increment is a file with the log entries after a backup.
 
 use super::{NodeState, RaftNode};
+use crate::store::backup::BackupOrigin;
 use crate::store::increment::IncrementWriter;
-use crate::store::{IncrementOrigin, LiveArchive, LogPosition, PublishedState};
-use application::ports::{Archive as _, ArchiveError, BackupContent};
+use crate::store::{IncrementOrigin, LiveArchive, PublishedState};
+use application::ports::{Archive as _, ArchiveError, BackupContent, BackupLog, BackupName, Increment};
 use async_trait::async_trait;
-use domain::Revision;
-use std::fmt;
+use domain::{LogPosition, Revision, Timestamp};
 use std::io;
+use std::path::Path;
 use std::sync::Arc;
 
-/// An increment that is being made.
-pub struct Increment {
-    /// The position after its last entry.
-    pub end: LogPosition,
-    /// The file.
-    pub content: Box<dyn BackupContent>,
-}
-
-impl fmt::Debug for Increment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Increment").field("end", &self.end).finish_non_exhaustive()
+/// Reads the start of a backup or an increment: the time of its state, and where it ends. `path` is for messages.
+pub fn read_backup_head(
+    bytes: &[u8],
+    name: &BackupName,
+    path: &Path,
+) -> io::Result<(Timestamp, Option<LogPosition>)> {
+    match name.after {
+        None => BackupOrigin::read(bytes, path).map(|origin| (origin.at, origin.position)),
+        Some(_) => IncrementOrigin::read(bytes, path).map(|origin| (origin.end.time, Some(origin.end))),
     }
 }
 
-impl RaftNode {
-    /// The position in the log that this node has applied.
-    pub fn position(&self) -> LogPosition {
+#[async_trait]
+impl BackupLog for RaftNode {
+    fn position(&self) -> LogPosition {
         self.shared.store.published().position()
     }
 
-    /// Whether the history that this node has applied contains the position. After a recovery from quorum loss, the
-    /// history no longer contains the lost changes.
-    pub fn has_position(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
+    fn has_position(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         is_in_history(&self.shared.store.published(), position)
     }
 
-    /// Whether the position is certainly not in the history since the last restore or recovery. A position whose audit
-    /// entry is pruned may be in it.
-    pub fn contradicts(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
+    fn contradicts(&self, position: &LogPosition) -> Result<bool, ArchiveError> {
         let published = self.shared.store.published();
         if !(self.resumed_at()..=published.state.revision()).contains(&position.revision) {
             return Ok(true);
@@ -50,19 +45,22 @@ impl RaftNode {
             .any(|found| found.revision == position.revision && found.head != position.audit_head))
     }
 
-    /// The revision of the last restore or recovery; 0 without one.
-    pub fn resumed_at(&self) -> Revision {
+    fn resumed_at(&self) -> Revision {
         Revision(self.shared.store.published().state.header().gaps.resumed_at())
     }
 
-    /// The log entries that this node has applied after a position. `None` if the log no longer has them, or if the
-    /// position is not in the history of the cluster.
-    pub async fn increment(&self, after: &LogPosition) -> Result<Option<Increment>, ArchiveError> {
+    async fn increment(&self, after: &LogPosition) -> Result<Option<Increment>, ArchiveError> {
         let published = self.shared.store.published();
         if !is_in_history(&published, after)? {
             return Ok(None);
         }
         let (cluster_id, end) = (self.shared.cluster_id.clone(), published.position());
+        #[cfg(feature = "simulation")]
+        let after = if planted::is(planted::Fault::IncrementLate) && end.revision.0.is_multiple_of(3) {
+            &end
+        } else {
+            after
+        };
         let origin = IncrementOrigin { cluster_id, after: after.clone(), end: end.clone() };
         let mut content = IncrementContent {
             shared: self.shared.clone(),
@@ -73,7 +71,7 @@ impl RaftNode {
         // Read the first entries now, in order to return `None` if they are already purged. A later purge makes the
         // stream fail instead.
         let is_complete = content.add_entries().await.map_err(failed)?;
-        Ok(is_complete.then(|| Increment { end, content: Box::new(content) }))
+        Ok(is_complete.then(|| Increment { end: origin.end, content: Box::new(content) }))
     }
 }
 

@@ -1,70 +1,56 @@
 //! Schedules large commands fairly between projects. Otherwise one project's large documents would occupy the disks and
 //! delay small changes in other projects.
 
+use application::Overload;
 use domain::{Command, ProjectName};
-use std::collections::HashMap;
-use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use share::{Share, SharePortion, ShareRefusal, ShareRules};
 use std::time::Duration;
-use tokio::sync::{Mutex as Turns, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore, SemaphorePermit};
-use tokio::time::{Instant, sleep_until, timeout, timeout_at};
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::timeout;
 
 /// Total document size at which a command counts as large and must wait for its turn, in bytes.
 const LARGE_BYTES: usize = 64 * 1024;
 /// The burst window: an idle project may immediately write as many bytes as its rate allows in this time.
 const BURST: Duration = Duration::from_secs(1);
-/// Maximum total size of waiting and running large commands of one project on this node, in KiB.
-const PROJECT_KIB_MAX: usize = 16 * 1024;
-/// Maximum total size of waiting and running large commands of all projects on this node, in KiB.
-const NODE_KIB_MAX: usize = 128 * 1024;
+/// Maximum total size of waiting and running large commands of one project on this node, in bytes.
+const PROJECT_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// Maximum total size of waiting and running large commands of all projects on this node, in bytes.
+const NODE_BYTES_MAX: usize = 128 * 1024 * 1024;
 /// Maximum total size of the large commands that the leader replicates at a time, in KiB. A larger command goes alone.
 const WINDOW_KIB: u32 = 1024;
 /// Maximum wait for room in that window. The command is then proposed anyway, so the window refuses nothing.
 const WINDOW_WAIT: Duration = Duration::from_secs(1);
-/// When the number of tracked projects exceeds this limit, the queues of idle projects are removed.
-const PROJECTS_KEPT: usize = 1024;
 
 /// The queues of all projects that write large documents through this node.
+#[derive(Debug)]
 pub(super) struct LargeCommands {
     /// Rate of large documents for each project, in bytes per second; 0 means unlimited.
     bytes_per_second: u64,
-    projects: Mutex<HashMap<Option<ProjectName>, ProjectQueue>>,
-    /// One permit for each KiB.
-    room: Arc<Semaphore>,
+    /// The bytes of the waiting and running commands.
+    pub(super) queued: Share<Option<ProjectName>>,
+    turns: Share<Option<ProjectName>>,
     /// One permit for each KiB that the leader may replicate.
     window: Semaphore,
 }
 
-/// The state of one project.
-#[derive(Clone)]
-struct ProjectQueue {
-    /// The time at which the project's next large command may start.
-    next: Arc<Turns<Instant>>,
-    /// One permit for each KiB.
-    room: Arc<Semaphore>,
-}
-
-impl fmt::Debug for LargeCommands {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("LargeCommands")
-            .field("bytes_per_second", &self.bytes_per_second)
-            .finish_non_exhaustive()
-    }
-}
-
-/// A guard that holds a project's turn until it is dropped; `None` for a small command.
-pub(super) struct WriteTurn(Option<(OwnedMutexGuard<Instant>, [OwnedSemaphorePermit; 2])>);
-
-impl fmt::Debug for WriteTurn {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("WriteTurn").field(&self.0.is_some()).finish()
-    }
-}
+/// Holds a project's turn until it is dropped; `None` for a small command.
+type WriteTurn = Option<[SharePortion<Option<ProjectName>>; 2]>;
 
 impl LargeCommands {
     pub(super) fn new(bytes_per_second: u64) -> Self {
-        let (room, window) = (Arc::new(Semaphore::new(NODE_KIB_MAX)), Semaphore::new(WINDOW_KIB as usize));
-        Self { bytes_per_second, projects: Mutex::default(), room, window }
+        let name = Overload::LargeCommands.name();
+        let turns = ShareRules {
+            per_second: bytes_per_second,
+            burst: BURST,
+            ..ShareRules::new(name, 1, ShareRules::UNLIMITED)
+        };
+        let queued = Share::new(ShareRules::new(name, PROJECT_BYTES_MAX, NODE_BYTES_MAX));
+        Self {
+            bytes_per_second,
+            queued,
+            turns: Share::new(turns),
+            window: Semaphore::new(WINDOW_KIB as usize),
+        }
     }
 
     /// On the leader, waits until a command with this encoded size may enter the log. Keep the permit until the command
@@ -78,53 +64,18 @@ impl LargeCommands {
         timeout(WINDOW_WAIT, self.window.acquire_many(kib)).await.ok()?.ok()
     }
 
-    /// Waits for the project's turn, in order of arrival. `None` if `deadline` passes first, or if too many bytes are
+    /// Waits for the project's turn, in order of arrival. Fails at the request's deadline, or if too many bytes are
     /// already queued for the project or the node. A small command does not wait.
-    pub(super) async fn turn(&self, command: &Command, deadline: Instant) -> Option<WriteTurn> {
+    pub(super) async fn turn(&self, command: &Command) -> Result<WriteTurn, ShareRefusal> {
+        let command = command.properties();
         let bytes = command.content_bytes() + command.operations_bytes();
         if bytes < LARGE_BYTES || self.bytes_per_second == 0 {
-            return Some(WriteTurn(None));
+            return Ok(None);
         }
-        let (own, room) = self.admit(command.project(), bytes)?;
-        let mut next = timeout_at(deadline, own.next.lock_owned()).await.ok()?;
-        let now = Instant::now();
-        let start = (*next).max(now.checked_sub(BURST).unwrap_or(now));
-        if start > deadline {
-            return None;
-        }
-        sleep_until(start).await;
-        #[expect(clippy::cast_precision_loss, reason = "a second has fewer bytes than 2^52")]
-        let takes = Duration::from_secs_f64(bytes as f64 / self.bytes_per_second as f64);
-        *next = start + takes;
-        Some(WriteTurn(Some((next, room))))
-    }
-
-    /// The project's queue, with permits for this many bytes; `None` if the project or the node has too many bytes in
-    /// progress.
-    fn admit(
-        &self,
-        project: Option<&ProjectName>,
-        bytes: usize,
-    ) -> Option<(ProjectQueue, [OwnedSemaphorePermit; 2])> {
-        let own = self.of(project);
-        let kib = u32::try_from(bytes.div_ceil(1024)).ok()?;
-        let room = |of: &Arc<Semaphore>| of.clone().try_acquire_many_owned(kib).ok();
-        let room = [room(&own.room)?, room(&self.room)?];
-        Some((own, room))
-    }
-
-    fn of(&self, name: Option<&ProjectName>) -> ProjectQueue {
-        let mut projects = self.projects.lock().unwrap_or_else(PoisonError::into_inner);
-        let now = Instant::now();
-        if projects.len() > PROJECTS_KEPT {
-            let waits = |own: &ProjectQueue| own.next.try_lock().is_ok_and(|next| *next > now);
-            projects.retain(|_, own| Arc::strong_count(&own.next) > 1 || waits(own));
-        }
-        let new = || ProjectQueue {
-            next: Arc::new(Turns::new(now.checked_sub(BURST).unwrap_or(now))),
-            room: Arc::new(Semaphore::new(PROJECT_KIB_MAX)),
-        };
-        projects.entry(name.cloned()).or_insert_with(new).clone()
+        let project = command.project.cloned();
+        let portions = [self.queued.try_take(&project, bytes)?, self.turns.take(&project, 1).await?];
+        portions[1].charge(bytes);
+        Ok(Some(portions))
     }
 }
 
@@ -136,7 +87,7 @@ mod tests {
         Precondition,
     };
 
-    const DEADLINE: Duration = Duration::from_secs(5);
+    use tokio::time::Instant;
 
     fn put(project: &str, bytes: usize) -> Command {
         Command::PutConfig {
@@ -162,8 +113,8 @@ mod tests {
     /// The time until `command` has its turn, in milliseconds.
     async fn waits(large: &LargeCommands, command: &Command) -> Option<u128> {
         let began = Instant::now();
-        let turn = large.turn(command, began + DEADLINE).await;
-        turn.map(|_| began.elapsed().as_millis())
+        let turn = large.turn(command).await;
+        turn.ok().map(|_| began.elapsed().as_millis())
     }
 
     #[tokio::test(start_paused = true)]
@@ -184,7 +135,7 @@ mod tests {
     async fn large_commands_of_a_project_run_one_at_a_time() {
         let large = LargeCommands::new(1_000_000);
         let command = put("one", 100_000);
-        let held = large.turn(&command, Instant::now() + DEADLINE).await.expect("the first");
+        let held = large.turn(&command).await.expect("the first");
         assert_eq!(waits(&large, &command).await, None, "the first command is still running");
         drop(held);
         assert!(waits(&large, &command).await.is_some());
@@ -192,7 +143,7 @@ mod tests {
         let mut refused = 0;
         for _ in 0..8 {
             let deadline = Instant::now() + Duration::from_millis(100);
-            refused += usize::from(large.turn(&long, deadline).await.is_none());
+            refused += usize::from(share::with_deadline(Some(deadline), large.turn(&long)).await.is_err());
         }
         assert!(refused > 0, "a turn that comes after the deadline is refused at once");
     }
@@ -214,24 +165,15 @@ mod tests {
     async fn waiting_commands_are_bounded_by_project_and_by_node() {
         const MIB: usize = 1024 * 1024;
         let large = LargeCommands::new(1_000_000);
-        let name = |number: usize| ProjectName::parse(&format!("p{number}")).expect("a name");
-        let project_max = PROJECT_KIB_MAX / 1024;
-        let one: Vec<_> = (0..project_max).map_while(|_| large.admit(Some(&name(0)), MIB)).collect();
-        assert_eq!(one.len(), project_max);
-        assert!(large.admit(Some(&name(0)), MIB).is_none(), "the project has no room");
-        let others: Vec<_> = (project_max..).map_while(|n| large.admit(Some(&name(n)), MIB)).collect();
-        assert_eq!(one.len() + others.len(), NODE_KIB_MAX / 1024, "until the node has no room");
-        drop(one);
-        assert!(large.admit(Some(&name(0)), MIB).is_some(), "there is room again");
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn idle_projects_are_removed() {
-        let large = LargeCommands::new(1_000_000);
-        for number in 0..3 * PROJECTS_KEPT {
-            waits(&large, &put(&format!("p{number}"), LARGE_BYTES)).await;
-            tokio::time::advance(BURST).await;
-        }
-        assert!(large.projects.lock().expect("not poisoned").len() <= PROJECTS_KEPT + 1);
+        let command = put("p0", MIB);
+        let mut turns: Vec<_> =
+            (0..=PROJECT_BYTES_MAX / MIB).map(|_| Box::pin(large.turn(&command))).collect();
+        let polled: Vec<_> = turns.iter_mut().map(futures::FutureExt::now_or_never).collect();
+        let refusals = polled.iter().filter_map(|turn| turn.as_ref()?.as_ref().err());
+        assert_eq!(refusals.map(|refusal| refusal.is_of_node).collect::<Vec<_>>(), [false]);
+        let _others = large.queued.force(&None, NODE_BYTES_MAX - PROJECT_BYTES_MAX);
+        assert!(large.turn(&put("p1", MIB)).await.expect_err("the node has no room").is_of_node);
+        drop((polled, turns));
+        assert!(large.turn(&put("p1", MIB)).await.is_ok(), "there is room again");
     }
 }

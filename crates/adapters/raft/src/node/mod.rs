@@ -10,6 +10,7 @@ mod files;
 mod follow;
 mod identity;
 mod increment;
+mod jobs;
 mod join;
 mod large_commands;
 mod leadership;
@@ -41,7 +42,7 @@ mod tests;
 
 pub use config::{NodeConfig, NodeMember};
 pub use files::StoredBytes;
-pub use increment::Increment;
+pub use increment::read_backup_head;
 pub use platform::{Machine, Platform};
 pub use recover::{Survivor, SurvivorConfig};
 pub use restore::{RestoredMember, restore_member};

@@ -140,6 +140,7 @@ impl PeerHandler for Handler {
             joining: self.0.joining.load(Ordering::Acquire),
             format_version_max: FORMAT_VERSION_MAX,
             release: RELEASE.to_owned(),
+            jobs: Some(self.0.jobs.statuses()),
         }
     }
 }

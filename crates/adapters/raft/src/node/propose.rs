@@ -13,7 +13,7 @@ use crate::observe::child_span;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::{NodeId, Payload};
-use application::ports::{Consensus, ConsensusError};
+use application::ports::{Consensus, ConsensusError, Overload};
 use async_trait::async_trait;
 use bytes::Bytes;
 use domain::{Command, Outcome, Proposal};
@@ -43,6 +43,13 @@ pub(super) async fn propose_here(
     shared.batches.propose(payload, deadline).await
 }
 
+impl RaftNode {
+    /// Adds the limiters of this node to the list.
+    pub fn list_shares(&self, list: &share::ShareList) {
+        list.add(self.shared.large.queued.clone());
+    }
+}
+
 #[async_trait]
 impl Consensus for RaftNode {
     async fn propose(&self, command: Proposal<Command>) -> Result<Outcome, ConsensusError> {
@@ -53,9 +60,10 @@ impl Consensus for RaftNode {
         } else {
             command
         };
-        let turn = shared.large.turn(&command.command, Instant::now() + PROPOSE_TIMEOUT).await;
-        let _turn = turn.ok_or(ConsensusError::Overloaded)?;
-        let _slot = shared.proposals.try_acquire().map_err(|_| ConsensusError::Overloaded)?;
+        let turn = shared.large.turn(&command.command).await;
+        let _turn = turn.map_err(|_| ConsensusError::Overloaded(Overload::LargeCommands))?;
+        let _slot =
+            shared.proposals.try_acquire().map_err(|_| ConsensusError::Overloaded(Overload::Proposals))?;
         let payload =
             Bytes::from(encode_command(&command).map_err(|error| ConsensusError::Failed(error.into()))?);
         if payload.len() > PAYLOAD_BYTES_MAX {

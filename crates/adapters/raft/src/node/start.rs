@@ -156,6 +156,7 @@ impl RaftNode {
             leaving: AtomicBool::new(false),
             missing: MissingMembers::default(),
             forwarded: TaskTracker::new(),
+            jobs: application::jobs::JobBoard::default(),
             large: LargeCommands::new(config.large_bytes_per_second),
             proposals: tokio::sync::Semaphore::new(PROPOSALS_MAX),
             heard_ms: AtomicU64::new(0),

@@ -62,6 +62,8 @@ pub(crate) struct NodeState {
     pub(super) proposals: tokio::sync::Semaphore,
     pub(super) batches: Arc<ProposalBatches>,
     pub(super) large: LargeCommands,
+    /// The background jobs of this node, which it reports to the other members.
+    pub(super) jobs: application::jobs::JobBoard,
     /// The time at which this node last heard from a leader, in milliseconds after `started`; see
     /// `lifecycle`.
     pub(super) heard_ms: AtomicU64,

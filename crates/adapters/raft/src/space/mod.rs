@@ -138,8 +138,10 @@ impl Space {
         level != Level::Ample
             && decode_command(command).is_ok_and(|proposal| match level {
                 Level::Ample => false,
-                Level::Low => proposal.command.grows(),
-                Level::Full => !proposal.command.is_upkeep(),
+                Level::Low => {
+                    matches!(proposal.command.properties().weight, domain::CommandWeight::Grows { .. })
+                }
+                Level::Full => proposal.command.properties().weight != domain::CommandWeight::Upkeep,
             })
     }
 

@@ -5,13 +5,13 @@
 
 use super::audit_chain::AuditChain;
 use super::frames::{FrameFormat, FrameReader, FrameWriter, Record, each_record};
-use super::log_position::LogPosition;
 use super::marker::Marker;
 use super::{Engine, EngineView, Table, snapshot, tables};
 use crate::codec::command::check_supported;
 use crate::codec::row;
 use application::BackupSchemas;
 use application::ports::ChangePosition;
+use domain::LogPosition;
 use domain::{
     ClusterId, ConfigRevision, Content, Digest, Restore, Revision, RowKey, SchemaRevision, State, Timestamp,
 };
@@ -46,7 +46,7 @@ impl BackupOrigin {
         if let Some(header) = tables::header(view)?
             && let Some(cluster_id) = header.cluster_id.clone()
         {
-            let position = Some(LogPosition::new(&tables::marker(view)?, &header));
+            let position = Some(tables::marker(view)?.position(&header));
             return Ok(Self { cluster_id, revision: header.revision, at, position });
         }
         Err(io::Error::other("the cluster is not initialised yet"))
@@ -63,7 +63,7 @@ impl BackupOrigin {
 /// checksums and the digest of the backup; [`BackupReader`] verifies the rest.
 pub(super) fn load(path: &Path, position: &LogPosition, engine: &dyn Engine) -> io::Result<()> {
     let (frames, _) = FrameReader::open(path, &FORMAT)?;
-    snapshot::load(frames, &position.marker(), engine, None)
+    snapshot::load(frames, &Marker::at(position), engine, None)
 }
 
 /// Writes a backup of `view`.
@@ -236,7 +236,7 @@ impl VerifiedBackup {
         let mut state = self.state.clone();
         let (commit, audit) = state.restore(restore).map_err(io::Error::other)?;
         let changed: BTreeMap<Vec<u8>, RowKey> =
-            commit.touched_rows().into_iter().map(|key| (key.to_bytes(), key)).collect();
+            commit.touched.iter().map(|key| (key.to_bytes(), key.clone())).collect();
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;

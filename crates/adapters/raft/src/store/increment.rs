@@ -5,10 +5,10 @@
 //! and an end position, which link consecutive increments. Each position includes the head of the audit chain.
 
 use super::frames::{FrameFormat, FrameReader, KIND_END, KIND_HEAD, KIND_RECORDS, write_frame};
-use super::log_position::LogPosition;
 use crate::codec::{DecodeError, proto};
 use crate::type_config::LogEntry;
 use domain::ClusterId;
+use domain::LogPosition;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

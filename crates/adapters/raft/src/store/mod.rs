@@ -34,7 +34,6 @@ pub use disk_engine::DiskEngine;
 pub use engine::{Batch, Engine, EngineView, Table};
 pub use increment::IncrementOrigin;
 pub use log_item::{ApplyItem, LogContent};
-pub use log_position::LogPosition;
 pub use published::PublishedState;
 
 use crate::codec::command::decode_command;
@@ -194,7 +193,7 @@ impl Store {
                         dirty.extend(tables::reencoded_rows(&state));
                     }
                     if let Some(committed) = &applied.committed {
-                        dirty.extend(committed.touched_rows());
+                        dirty.extend(committed.touched.iter().cloned());
                         touched.by(&state, committed);
                         added.rows(committed);
                         bytes += payload.len();

@@ -2,10 +2,10 @@
 
 use super::backlog::Backlog;
 use super::change_ring::ChangeRing;
-use super::log_position::LogPosition;
 use super::marker::Marker;
 use super::{ApplyProgress, Engine};
 use crate::type_config::LogId;
+use domain::LogPosition;
 use domain::State;
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ impl PublishedState {
 
     /// The position of this state in the log.
     pub fn position(&self) -> LogPosition {
-        LogPosition::new(&self.marker, self.state.header())
+        self.marker.position(self.state.header())
     }
 
     pub(super) fn progress(&self) -> ApplyProgress {

@@ -2,10 +2,10 @@
 
 use super::backup::{self, BackupOrigin, BackupReader};
 use super::increment::IncrementReader;
-use super::log_position::LogPosition;
 use super::{ApplyItem, DiskEngine, LogContent, Store};
 use crate::codec::command::{command_time, decode_command};
 use crate::state_machine::item;
+use domain::LogPosition;
 use domain::{Revision, State, Timestamp};
 use std::fs::File;
 use std::io::{self, BufWriter};

@@ -66,10 +66,27 @@ fn busy() -> Metrics {
     metrics.checkpoint_backlog(40);
     metrics.cache("schemas", 8, 2);
     metrics.certificate_expires("peer", 1_800_000_000);
-    metrics.backed_up(1_700_000_000);
-    metrics.backups_scheduled(86_400, 5);
-    metrics.backups_complete_up_to(1_700_000_001);
-    metrics.backup_failed();
+    metrics.backups(BackupGauges {
+        newest_at: 1_700_000_000,
+        complete_up_to: 1_700_000_001,
+        interval_seconds: 86_400,
+        increment_seconds: 5,
+        of_others: 0,
+        failures: 1,
+    });
+    let (last_run_at, last_success_at, next_run_at) = (1_700_000_000, 1_700_000_001, 0);
+    metrics.job(JobGauges {
+        name: "backup",
+        is_running: true,
+        has_failed: false,
+        successes: 2,
+        failures: 1,
+        last_run_at,
+        last_success_at,
+        next_run_at,
+        progress: 7,
+    });
+    metrics.limit("imports", 1, Some(4), 0);
     metrics.identity(IdentityGauges { available: true, hashes_running: 1, hashes_waiting: 4, audit_lag: 5 });
     metrics.database(DatabaseGauges { open: 5, idle: 3, max: 10 });
     metrics.database_query("select", 0.002);

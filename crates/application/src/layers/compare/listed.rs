@@ -1,7 +1,7 @@
 //! What the response says about the effective documents that a change affects.
 
 use super::{Comparison, DocumentSource};
-use crate::effects::{LayerEffects, add_differences};
+use crate::commit::effects::{LayerEffects, add_differences};
 use crate::ports::View;
 use crate::{Effect, EffectAction, Error, ResourceKind, yield_now};
 use domain::ConfigId;

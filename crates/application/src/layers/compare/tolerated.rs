@@ -1,8 +1,9 @@
 //! Violations that do not refuse a change, because the document had them before.
 
 use super::Comparison;
+use crate::Error;
+use crate::configs::stored_numbers;
 use crate::ports::{Validator, Violation};
-use crate::{Error, stored_numbers};
 use domain::{ConfigId, SchemaRef};
 
 impl Comparison<'_> {

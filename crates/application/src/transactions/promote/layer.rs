@@ -3,7 +3,7 @@
 
 use super::conflicts::ConflictList;
 use super::{Promote, PromotionStrategy};
-use crate::history::{self, Instant};
+use crate::configs::history::{self, Instant};
 use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
 use crate::{Error, RequestContext, Step, yield_now};
@@ -11,6 +11,7 @@ use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Precondition, Version,
 };
 use exact_json::{JsonNode, MergeSide, ThreeVersions, ThreeWayMerge, parse};
+use std::collections::BTreeSet;
 
 /// Number of versions that are read at a time to find the last promotion.
 const VERSIONS_BATCH: usize = 32;
@@ -61,11 +62,15 @@ impl PromotedLayer<'_> {
         {
             return Ok(None);
         }
-        self.ctx.before_work(content_bytes(base.iter().chain([&theirs]).chain(&ours))).await?;
-        let Some((mode, content)) = self.merged(base.as_ref(), &theirs, ours.as_ref(), prefer, conflicts)?
-        else {
-            return Ok(None);
-        };
+        let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
+        let (to, exclude, copies) = (self.to.clone(), self.request.exclude.clone(), self.copies());
+        let (merge, mut listed) = (
+            LayerMerge { to, exclude, copies, prefer, base, theirs, ours: ours.clone() },
+            std::mem::take(conflicts),
+        );
+        let merged;
+        (merged, *conflicts) = self.ctx.work(bytes, move || (merge.merged(&mut listed), listed)).await?;
+        let Some((mode, content)) = merged? else { return Ok(None) };
         if self.copies()
             && ours.as_ref().is_some_and(|ours| ours.mode == mode && ours.content.as_ref() == Some(&content))
         {
@@ -168,16 +173,24 @@ impl PromotedLayer<'_> {
         }
         Ok(Some(Step::Delete { id: self.to.clone(), expected: Precondition::Version(target.version) }))
     }
+}
 
+/// The three-way merge of one layer. It owns its documents, so that it can run on another thread.
+struct LayerMerge {
+    to: ConfigId,
+    exclude: BTreeSet<String>,
+    copies: bool,
+    prefer: Option<MergeSide>,
+    base: Option<ConfigRevision>,
+    theirs: ConfigRevision,
+    ours: Option<ConfigRevision>,
+}
+
+impl LayerMerge {
     /// The layer of the target after the changes; `None` if a conflict concerns the whole layer.
-    fn merged(
-        &self,
-        base: Option<&ConfigRevision>,
-        theirs: &ConfigRevision,
-        ours: Option<&ConfigRevision>,
-        prefer: Option<MergeSide>,
-        conflicts: &mut ConflictList,
-    ) -> Result<Option<(LayerMode, Content)>, Error> {
+    fn merged(&self, conflicts: &mut ConflictList) -> Result<Option<(LayerMode, Content)>, Error> {
+        let (base, theirs, ours, prefer) =
+            (self.base.as_ref(), &self.theirs, self.ours.as_ref(), self.prefer);
         let whole =
             |layer: &ConfigRevision| (layer.mode, layer.content.clone().unwrap_or_else(Content::empty));
         if let Some(ours) = ours.filter(|ours| ours.mode != theirs.mode) {
@@ -197,8 +210,8 @@ impl PromotedLayer<'_> {
             return Ok(Some(whole(theirs)));
         }
         // To copy, use the target as the common ancestor, so that the merge applies every difference.
-        let base = if self.copies() { ours } else { base.filter(|base| base.mode == theirs.mode) };
-        let excluded = self.request.exclude.clone();
+        let base = if self.copies { ours } else { base.filter(|base| base.mode == theirs.mode) };
+        let excluded = self.exclude.clone();
         let mut merge = ThreeWayMerge::new(excluded, prefer).map_err(|(pointer, rule)| Error::Invalid {
             field: "exclude",
             message: format!("{pointer:?} {rule}"),

@@ -295,6 +295,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
     check(Command::DeleteProject { name: p }, &both);
     check(Command::CreateEnvironment { id }, &both);
     check(Command::Transact { operations: vec![delete], message: crate::Message::default() }, &both);
+    // Only the system prunes, so no grant matters.
     check(
         Command::PruneHistory {
             pruned: vec![crate::PruneRange {
@@ -304,7 +305,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
                 bytes: None,
             }],
         },
-        &both,
+        &[&of_platform],
     );
     check(Command::RevokeApiKey { key: key.clone() }, &both);
     check(Command::RevokeApiKey { key: crate::KeyRef { project: None, ..key } }, &both[..1]);

@@ -46,7 +46,10 @@ fn only_a_new_cluster_has_a_default_retention() {
     assert_eq!(upgraded.header().audit_retention_ms, None);
     assert!(!prunes(&mut upgraded, 1, i64::MAX));
     assert_eq!(
-        (prune(1).format_version(), Command::SetAuditRetention { age_ms: None }.format_version()),
+        (
+            prune(1).properties().format_version,
+            Command::SetAuditRetention { age_ms: None }.properties().format_version
+        ),
         (3, 3)
     );
 }

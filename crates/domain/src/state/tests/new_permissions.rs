@@ -69,12 +69,12 @@ fn admin_role(version: u32) -> UserRights {
 
 #[test]
 fn a_key_with_a_new_permission_needs_its_format_version_even_in_a_wrapper() {
-    assert_eq!(create("k", all(2)).format_version(), 1);
-    assert_eq!(create("k", all(3)).format_version(), 3);
+    assert_eq!(create("k", all(2)).properties().format_version, 1);
+    assert_eq!(create("k", all(3)).properties().format_version, 3);
     let wrapped =
         |command| Command::Layered { checked: Revision(1), command: Box::new(command), overwrites: None };
-    assert_eq!(wrapped(create("k", all(2))).format_version(), 2);
-    assert_eq!(wrapped(create("k", all(3))).format_version(), 3);
+    assert_eq!(wrapped(create("k", all(2))).properties().format_version, 2);
+    assert_eq!(wrapped(create("k", all(3))).properties().format_version, 3);
 }
 
 #[test]
@@ -150,4 +150,10 @@ fn a_key_that_could_revoke_the_first_administrator_key_still_can() {
     assert!(is_accepted(&mut state, "second", create("lesser", BuiltInRole::Admin.permissions_in(2))));
     assert!(!is_accepted(&mut state, "lesser", Command::RevokeApiKey { key: key("admin") }));
     assert!(is_accepted(&mut state, "second", Command::RevokeApiKey { key: key("admin") }));
+}
+
+#[test]
+fn the_permissions_that_an_activation_adds_are_stored() {
+    let committed = of_format_2().apply(&by_system(Command::ActivateVersion { version: 3 })).committed;
+    assert_eq!(committed.expect("accepted").touched, [RowKey::Header, RowKey::ApiKey(key("admin"))]);
 }

@@ -60,7 +60,7 @@ proptest! {
         let mut replica = State::default();
         let state = run(&steps, |_, applied, _| {
             if let Some(committed) = &applied.committed {
-                let audit = evolve(&mut replica, committed);
+                let audit = evolve(&mut replica, &mut committed.clone());
                 prop_assert_eq!(Some(audit), applied.audit.clone());
             }
             Ok(())
@@ -111,7 +111,7 @@ proptest! {
     fn touched_rows_cover_every_change(steps in steps()) {
         let mut stored = BTreeMap::new();
         let state = run(&steps, |_, applied, after| {
-            for key in applied.committed.iter().flat_map(crate::Commit::touched_rows) {
+            for key in applied.committed.iter().flat_map(|committed| committed.touched.clone()) {
                 match after.row(&key) {
                     Some(row) => stored.insert(key, row),
                     None => stored.remove(&key),

@@ -136,7 +136,7 @@ fn an_upgraded_cluster_gets_its_incarnation_with_the_activation() {
 
 #[test]
 fn a_recovery_activates_the_format_version_that_it_needs() {
-    let needed = Command::Recover.format_version();
+    let needed = Command::Recover.properties().format_version;
     for (before, after) in [(FORMAT_VERSION_MIN, needed), (needed + 1, needed + 1)] {
         let (cluster_id, admin_key) = (cluster("old"), admin_key(1));
         let mut state = State::default();

@@ -106,7 +106,7 @@ async fn change_password(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = change_password_request(bytes.parse()?);
+    let request = change_password_request(bytes.parse().await?);
     api.app.identity()?.account.change_password(&ctx, request).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }
@@ -122,7 +122,7 @@ async fn reset_password(
     Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = reset_password_request(bytes.parse()?);
+    let request = reset_password_request(bytes.parse().await?);
     api.app.identity()?.account.reset_password(&caller, request).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }

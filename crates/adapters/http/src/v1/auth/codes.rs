@@ -49,7 +49,7 @@ async fn login_with_code(
     if mode.browser() {
         head.check_origin(true)?;
     }
-    let body: CodeLoginBody = bytes.parse()?;
+    let body: CodeLoginBody = bytes.parse().await?;
     let (sign_in, device) = (&api.app.identity()?.sign_in, printable(&body.device));
     signed_with(&sign_in.redeem_code(&caller, body.code.as_ref(), &device).await?, mode.browser())
 }

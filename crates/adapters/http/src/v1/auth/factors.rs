@@ -39,7 +39,7 @@ async fn enrol_second_factor(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: EnrolmentRequestBody = bytes.parse()?;
+    let body: EnrolmentRequestBody = bytes.parse().await?;
     let enrolment =
         api.app.identity()?.factors.begin(&ctx, body.password.as_ref().map(AsRef::as_ref)).await?;
     Ok(Reply::json(StatusCode::CREATED, &enrolment_body(&enrolment))?.done())
@@ -56,7 +56,7 @@ async fn confirm_second_factor(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: SecondFactorCodeBody = bytes.parse()?;
+    let body: SecondFactorCodeBody = bytes.parse().await?;
     let confirmed = api.app.identity()?.factors.confirm(&ctx, body.code.as_ref()).await?;
     Ok(Reply::json(StatusCode::OK, &recovery_body(&confirmed))?.done())
 }
@@ -69,7 +69,7 @@ async fn remove_second_factor(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: PasswordProofBody = bytes.parse()?;
+    let body: PasswordProofBody = bytes.parse().await?;
     api.app.identity()?.factors.remove(&ctx, body.password.as_ref()).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }
@@ -85,7 +85,7 @@ async fn replace_recovery_codes(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: PasswordProofBody = bytes.parse()?;
+    let body: PasswordProofBody = bytes.parse().await?;
     let confirmed = api.app.identity()?.factors.regenerate(&ctx, body.password.as_ref()).await?;
     Ok(Reply::json(StatusCode::OK, &recovery_body(&confirmed))?.done())
 }

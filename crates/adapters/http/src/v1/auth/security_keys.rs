@@ -60,7 +60,7 @@ async fn begin_security_key(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: EnrolmentRequestBody = bytes.parse()?;
+    let body: EnrolmentRequestBody = bytes.parse().await?;
     let options =
         api.app.identity()?.factors.begin_key(&ctx, body.password.as_ref().map(AsRef::as_ref)).await?;
     Ok(Reply::json(StatusCode::OK, &KeyOptionsBody { options: Document::from_checked(options.into()) })?
@@ -77,7 +77,7 @@ async fn add_security_key(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewSecurityKeyBody = bytes.parse()?;
+    let body: NewSecurityKeyBody = bytes.parse().await?;
     let name = KeyLabel::parse(&body.name)?;
     let added = api.app.identity()?.factors.add_key(&ctx, name, body.credential.as_str()).await?;
     let recovery_codes = added.recovery_codes.into_iter().map(Into::into).collect();
@@ -97,7 +97,7 @@ async fn remove_security_key(
     path: SecurityKeyPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: EnrolmentRequestBody = bytes.parse()?;
+    let body: EnrolmentRequestBody = bytes.parse().await?;
     let password = body.password.as_ref().map(AsRef::as_ref);
     api.app.identity()?.factors.remove_key(&ctx, &path.security_key, password).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
@@ -114,7 +114,7 @@ async fn challenge_security_key(
     Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: KeyChallengeRequestBody = bytes.parse()?;
+    let body: KeyChallengeRequestBody = bytes.parse().await?;
     let challenge = api.app.identity()?.sign_in.key_challenge(&caller, body.challenge.as_ref()).await?;
     let options = challenge.options.map(|options| Document::from_checked(options.into()));
     Ok(Reply::json(StatusCode::OK, &KeyChallengeBody { options, totp: challenge.has_totp })?.done())
@@ -134,7 +134,7 @@ async fn verify_security_key(
     if mode.browser() {
         head.check_origin(true)?;
     }
-    let body: KeyResponseBody = bytes.parse()?;
+    let body: KeyResponseBody = bytes.parse().await?;
     let answer = FactorAnswer::Key(body.credential.as_str().to_owned());
     let request = AnswerChallenge { challenge: body.challenge.into(), answer };
     signed_with(&api.app.identity()?.sign_in.second_factor(&caller, request).await?, mode.browser())

@@ -61,7 +61,7 @@ async fn bootstrap(
     Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = bootstrap_request(bytes.parse()?)?;
+    let request = bootstrap_request(bytes.parse().await?)?;
     let user = api.app.identity()?.sign_in.bootstrap(&caller, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
@@ -77,7 +77,7 @@ async fn register(
     Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = register_request(bytes.parse()?)?;
+    let request = register_request(bytes.parse().await?)?;
     let user = api.app.identity()?.sign_in.register(&caller, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())
 }
@@ -101,7 +101,7 @@ async fn login(
     if mode.browser() {
         head.check_origin(true)?;
     }
-    let request = login_request(bytes.parse()?)?;
+    let request = login_request(bytes.parse().await?)?;
     let sign_in = &api.app.identity()?.sign_in;
     let pending = sign_in.look_up(&caller, request).await?;
     if let Some(over_limit) = info.over_limit.get()
@@ -128,7 +128,7 @@ async fn verify_second_factor(
     if mode.browser() {
         head.check_origin(true)?;
     }
-    let request = answer_challenge_request(bytes.parse()?)?;
+    let request = answer_challenge_request(bytes.parse().await?)?;
     let signed = api.app.identity()?.sign_in.second_factor(&caller, request).await?;
     signed_with(&signed, mode.browser())
 }
@@ -146,7 +146,7 @@ async fn refresh(
     head: RequestHead,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: RefreshBody = bytes.parse()?;
+    let body: RefreshBody = bytes.parse().await?;
     let (token, browser) = match (body.refresh_token, cookie::get(&head.headers, cookie::REFRESH)) {
         (Some(token), _) => (token.into(), false),
         (None, Some(token)) => {

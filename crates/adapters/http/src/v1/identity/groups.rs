@@ -64,7 +64,7 @@ async fn put_group(
     path: GroupPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = put_group_request(&bytes.parse()?, path.group)?;
+    let request = put_group_request(&bytes.parse().await?, path.group)?;
     let group = api.app.identity()?.groups.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &group_body(&group))?.done())
 }

@@ -44,7 +44,7 @@ async fn list_invitations(State(api): State<Api>, Caller(ctx): Caller) -> Result
     responses((status = 201, description = "The invitation with its token", body = CreatedInvitationBody),
         CreateRefusals))]
 async fn invite(State(api): State<Api>, Caller(ctx): Caller, bytes: JsonBody) -> Result<Response, Problem> {
-    let request = invite_request(&bytes.parse()?)?;
+    let request = invite_request(&bytes.parse().await?)?;
     let invited = api.app.identity()?.invitations.create(&ctx, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &invited_body(&invited))?.done())
 }

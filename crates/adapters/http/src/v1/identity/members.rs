@@ -96,7 +96,7 @@ async fn put_project_member(
     path: ProjectMemberPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = put_member_request(bytes.parse()?, RoleScope::Project(path.project), path.subject)?;
+    let request = put_member_request(bytes.parse().await?, RoleScope::Project(path.project), path.subject)?;
     let binding = api.app.identity()?.members.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &granted_body(&binding))?.done())
 }
@@ -161,7 +161,7 @@ async fn put_organisation_member(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let request =
-        put_member_request(bytes.parse()?, RoleScope::Organisation(path.organisation), path.subject)?;
+        put_member_request(bytes.parse().await?, RoleScope::Organisation(path.organisation), path.subject)?;
     let binding = api.app.identity()?.members.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &granted_body(&binding))?.done())
 }
@@ -223,7 +223,7 @@ async fn put_platform_member(
     path: PlatformMemberPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = put_member_request(bytes.parse()?, RoleScope::Platform, path.subject)?;
+    let request = put_member_request(bytes.parse().await?, RoleScope::Platform, path.subject)?;
     let binding = api.app.identity()?.members.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &granted_body(&binding))?.done())
 }

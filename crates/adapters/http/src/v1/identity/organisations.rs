@@ -59,7 +59,7 @@ async fn put_organisation(
     path: OrganisationPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = put_organisation_request(&bytes.parse()?, path.organisation)?;
+    let request = put_organisation_request(&bytes.parse().await?, path.organisation)?;
     let organisation = api.app.identity()?.organisations.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &organisation_body(&organisation))?.done())
 }

@@ -58,7 +58,7 @@ async fn put_role(
     path: RolePath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = put_role_request(bytes.parse()?, path.role)?;
+    let request = put_role_request(bytes.parse().await?, path.role)?;
     let role = api.app.identity()?.roles.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &custom_role_body(&role))?.done())
 }

@@ -109,7 +109,7 @@ async fn create_user(
     Caller(ctx): Caller,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let request = create_user_request(bytes.parse()?)?;
+    let request = create_user_request(bytes.parse().await?)?;
     let user = api.app.identity()?.users.create(&ctx, request).await?;
     let reply = Reply::json(StatusCode::CREATED, &user_body(&user))?;
     Ok(reply.location(format!("/api/v1/users/{}", user.id)).done())
@@ -136,7 +136,7 @@ async fn update_user(
     path: UserPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body = bytes.parse::<UserChangeBody>()?;
+    let body = bytes.parse::<UserChangeBody>().await?;
     let revoke = revokes_keys(&body)?;
     let request = change_user_request(&body)?;
     let changed = api.app.identity()?.users.change(&ctx, &path.user, request, revoke).await?;

@@ -149,7 +149,21 @@ async fn a_member_with_a_new_disk_is_replaced_automatically_if_allowed() {
     let mut trio = with_a_lost_disk().await;
     let others = [1, 2].map(|n| trio.nodes[n].clone().expect("runs"));
     let after = Duration::from_millis(400);
-    let replacing = others.map(|node| tokio::spawn(async move { node.replace_lost_members(after).await }));
+    let replacing = others.map(|node| {
+        tokio::spawn(async move {
+            let (mut job, handle) = (node.replacement_job(after), node.jobs().add("test"));
+            loop {
+                tokio::time::sleep(job.plan().interval).await;
+                let time = application::jobs::JobTime {
+                    now: domain::Timestamp(0),
+                    uptime: Duration::ZERO,
+                    rested: Duration::ZERO,
+                    term: None,
+                };
+                drop(job.run(time, &handle).await);
+            }
+        })
+    });
     until("a new member", || trio.node(0).health().bootstrapped).await;
     assert!(has(trio.node(0), "before").await);
     replacing.iter().for_each(tokio::task::JoinHandle::abort);
@@ -178,7 +192,7 @@ async fn the_next_leader_completes_an_automatic_replacement() {
     until("the next leader", || next.shared.raft.is_leader()).await;
     while !next.status().await.members.iter().any(|member| member.id.get() == 44 && member.voter) {
         assert!(Instant::now() < deadline, "the new node has no vote");
-        silent.replace(&next.shared, Duration::ZERO).await;
+        drop(silent.replace(&next.shared, Duration::ZERO).await);
     }
     drop(next);
     for n in 0..3 {

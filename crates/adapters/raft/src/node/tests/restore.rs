@@ -3,6 +3,7 @@
 use super::*;
 use crate::store::backup::{BackupReader, VerifiedBackup};
 use crate::store::replay::{Replay, RestoreTarget};
+use application::ports::BackupLog as _;
 use application::ports::BackupSource as _;
 use domain::{Restore, Revision};
 

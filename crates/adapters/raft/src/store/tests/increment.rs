@@ -5,6 +5,7 @@ use super::super::increment::{IncrementReader, IncrementWriter};
 use super::super::replay::{Replay, RestoreTarget};
 use super::*;
 use crate::type_config::{LogEntry, Payload};
+use domain::LogPosition;
 use domain::Revision;
 use openraft::EntryPayload;
 use std::path::PathBuf;

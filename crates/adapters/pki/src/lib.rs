@@ -1,0 +1,10 @@
+//! Certificates: reading them, the authority of a cluster with its rotation, and the certificate for clients. This crate
+//! opens no connections.
+
+mod authority;
+pub mod certificate;
+mod client_tls;
+pub mod rotation;
+
+pub use authority::{ClusterCa, Credentials, PkiError};
+pub use client_tls::{ClientTls, ClientTlsError, ClientTlsRules};

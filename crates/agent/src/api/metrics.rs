@@ -1,0 +1,57 @@
+//! The metrics of the agent, in the text format of Prometheus.
+
+use super::Source;
+use super::status::{EnvironmentStatus, Status};
+use crate::board::TargetState;
+use prometheus::core::Collector;
+use prometheus::process_collector::ProcessCollector;
+use prometheus::{GaugeVec, IntCounterVec, Opts, Registry, TextEncoder};
+
+/// The current values.
+pub fn text(source: &Source) -> Result<String, prometheus::Error> {
+    let status = Status::of(source);
+    let registry = Registry::new();
+    let gauge = |name: &str, help: &str, labels: &[&str]| {
+        let gauge = GaugeVec::new(Opts::new(format!("guardian_agent_{name}"), help), labels)?;
+        registry.register(Box::new(gauge.clone()) as Box<dyn Collector>).map(|()| gauge)
+    };
+    let state = gauge("target_state", "1 for the current state of a target", &["path", "state"])?;
+    let revision = gauge("target_revision", "Revision of the content of a target", &["path"])?;
+    let help = "Repairs of a target that another process had changed or removed";
+    let repairs = IntCounterVec::new(Opts::new("guardian_agent_target_repairs_total", help), &["path"])?;
+    registry.register(Box::new(repairs.clone()))?;
+    for target in &status.targets {
+        repairs.with_label_values(&[&target.path]).inc_by(target.repairs);
+        for one in TargetState::ALL {
+            state
+                .with_label_values(&[target.path.as_str(), one.name()])
+                .set(f64::from(u8::from(one == target.state)));
+        }
+        revision.with_label_values(&[&target.path]).set(number(target.revision));
+    }
+    let known = gauge("environment_revision", "Revision of the configs of an environment", &["environment"])?;
+    let age =
+        gauge("stale_seconds", "Seconds since the configs were last known to be current", &["environment"])?;
+    let trouble = gauge("environment_failing", "1 if an environment cannot be followed", &["environment"])?;
+    let kept = gauge(
+        "retained_configs",
+        "Configs that are retained although the server lacks them",
+        &["environment"],
+    )?;
+    for EnvironmentStatus { name, revision, stale_for_ms, reason, retained, .. } in &status.environments {
+        kept.with_label_values(&[name]).set(number(retained.len() as u64));
+        known.with_label_values(&[name]).set(number(*revision));
+        trouble.with_label_values(&[name]).set(f64::from(u8::from(reason.is_some())));
+        if let Some(ms) = stale_for_ms {
+            age.with_label_values(&[name]).set(number(*ms) / 1000.0);
+        }
+    }
+    registry.register(Box::new(ProcessCollector::for_self()))?;
+    TextEncoder::new().encode_to_string(&registry.gather())
+}
+
+/// A number as the value of a gauge. Revisions are exact, because they are below 2^53.
+#[expect(clippy::cast_precision_loss, reason = "revisions stay below 2^53")]
+fn number(value: u64) -> f64 {
+    value as f64
+}

@@ -1,0 +1,97 @@
+//! The status of the agent: the followed environments, and the state of each target.
+
+use super::Source;
+use super::answer::{AgentResponse, Refusal};
+use crate::board::{TargetState, TargetStatus};
+use guardian_cli::exit;
+use guardian_cli::failure::Failure;
+use guardian_cli::follow::Replica;
+use guardian_client::api::Code;
+use hyper::StatusCode;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct Status {
+    pub project: String,
+    pub environments: Vec<EnvironmentStatus>,
+    /// The files and folders that the agent writes.
+    pub targets: Vec<TargetStatus>,
+}
+
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct EnvironmentStatus {
+    pub name: String,
+    /// The id of the cluster that sent the configs; empty without configs.
+    pub cluster_id: String,
+    /// The revision of the configs; 0 without configs.
+    pub revision: u64,
+    /// Milliseconds since a node last confirmed the configs, which happens at least every minute.
+    pub stale_for_ms: Option<u64>,
+    /// The reason why the environment cannot be followed.
+    pub reason: Option<String>,
+    /// The configs that the agent retains although the server no longer has them, each with the reason.
+    pub retained: Vec<String>,
+}
+
+impl Status {
+    /// The current status.
+    pub fn of(source: &Source) -> Self {
+        let environments =
+            source.followed.iter().map(|(name, followed)| environment(name, &followed.replica.borrow()));
+        Self {
+            project: source.project.clone(),
+            environments: environments.collect(),
+            targets: targets(source),
+        }
+    }
+}
+
+fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
+    let retained = replica.state.iter().flat_map(|state| &state.retained);
+    EnvironmentStatus {
+        name: name.to_owned(),
+        cluster_id: replica.state.as_ref().map(|state| state.origin.cluster_id.clone()).unwrap_or_default(),
+        revision: replica.state.as_ref().map_or(0, |state| state.revision),
+        stale_for_ms: replica.age().map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
+        reason: replica.trouble.as_ref().map(|trouble| trouble.message().to_owned()),
+        retained: retained.map(|(key, retained)| retained.explain(key)).collect(),
+    }
+}
+
+/// The status of the targets. If the credential is refused, the targets of the environment are `unauthorized`.
+pub fn targets(source: &Source) -> Vec<TargetStatus> {
+    let mut targets: Vec<TargetStatus> =
+        source.board.subscribe().borrow().iter().map(|entry| entry.status.clone()).collect();
+    for followed in source.followed.values() {
+        let trouble = followed.replica.borrow().trouble.clone();
+        // An exceeded quota has the same exit status as a refused credential, but the credential is valid.
+        let is_refused = |trouble: &Arc<Failure>| {
+            trouble.status == exit::FORBIDDEN && trouble.code != Some(Code::QuotaExceeded)
+        };
+        let Some(trouble) = trouble.filter(is_refused) else { continue };
+        for at in &followed.targets {
+            targets[*at].state = TargetState::Unauthorized;
+            targets[*at].reason = Some(trouble.message().to_owned());
+        }
+    }
+    targets
+}
+
+/// Succeeds if every target was written at least once, and the configs of every environment are known.
+pub fn ready(source: &Source) -> Result<AgentResponse, Refusal> {
+    let unknown = source.followed.iter().find(|(_, followed)| followed.replica.borrow().state.is_none());
+    let unknown = unknown.map(|(name, _)| format!("the environment {name} is not known yet"));
+    let entries = source.board.subscribe();
+    let entries = entries.borrow();
+    let unwritten = entries.iter().find(|entry| !entry.is_written).map(|entry| {
+        let reason = entry.status.reason.as_deref().unwrap_or("it is not written yet");
+        format!("{}: {reason}", entry.status.path)
+    });
+    match unwritten.or(unknown) {
+        None => Ok(AgentResponse::text("ok\n")),
+        Some(detail) => {
+            Err(Refusal::new(StatusCode::SERVICE_UNAVAILABLE, "not_ready", "Agent is not ready", detail))
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! The core of the agent: follows environments and updates targets. Network access and processes are injected.
+
+use super::accept::request_file;
+use super::board::Board;
+use super::keep::{Keeper, KeptTarget};
+use super::last_known_good::{LastKnownGood, Saver};
+use super::processes::Processes;
+use super::reload::Reloader;
+use super::target::AgentTarget;
+use guardian_cli::failure::Result;
+use guardian_cli::follow::{
+    ClusterAcceptance, Follower, Pattern, Replica, StateFolder, Upstream, log_outages, log_retention,
+    selection,
+};
+use guardian_cli::output::note;
+use guardian_client::Selection;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+/// Timeout for saving the last known good state at shutdown.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The targets that an agent writes and the configs that it serves.
+#[derive(Debug)]
+pub struct AgentPlan {
+    pub project: String,
+    /// The default environment of targets.
+    pub environment: String,
+    /// The files and folders to update.
+    pub targets: Vec<Arc<AgentTarget>>,
+    /// Additional configs that the local API serves, from the default environment.
+    pub served: Vec<Pattern>,
+    /// Whether a pattern in `served` may become empty. If not, the agent keeps serving the last config that matches the
+    /// pattern, even after the server has deleted that config.
+    pub allow_empty: bool,
+    /// The maximum age of the last known good copy on disk.
+    pub max_stale: Option<Duration>,
+    /// How an operator makes this agent accept a cluster, without the option that names the cluster.
+    pub accept_step: String,
+}
+
+impl AgentPlan {
+    /// The environments that the agent follows.
+    pub fn environments(&self) -> BTreeSet<&str> {
+        let served = (!self.served.is_empty()).then_some(self.environment.as_str());
+        self.targets.iter().map(|target| self.environment_of(target)).chain(served).collect()
+    }
+
+    pub fn environment_of<'a>(&'a self, target: &'a AgentTarget) -> &'a str {
+        target.environment.as_ref().unwrap_or(&self.environment)
+    }
+}
+
+/// A running agent. Dropping it ends the agent.
+#[derive(Debug)]
+pub struct RunningAgent {
+    /// The environments by name.
+    pub followed: BTreeMap<String, FollowedEnvironment>,
+    /// The state of the targets, in the order of the plan.
+    pub board: Arc<Board>,
+    reloaders: Vec<Arc<Reloader>>,
+    tasks: JoinSet<()>,
+    savers: JoinSet<()>,
+    /// Tells the saver tasks to write the last known good state one final time.
+    closing: watch::Sender<bool>,
+    /// Tells the keepers to render and compare their targets again.
+    refresh: watch::Sender<()>,
+}
+
+#[derive(Clone, Debug)]
+pub struct FollowedEnvironment {
+    pub name: String,
+    /// The followed configs.
+    pub patterns: Vec<Pattern>,
+    /// The targets, as indices on the board.
+    pub targets: Vec<usize>,
+    /// The targets that may be held back together, with their indices.
+    pub all_or_nothing: Vec<(usize, Arc<AgentTarget>)>,
+    pub replica: watch::Receiver<Replica>,
+}
+
+/// The data needed to start following an environment.
+struct Start {
+    name: String,
+    /// The targets with their indices.
+    targets: Vec<(usize, Arc<AgentTarget>)>,
+    copy: Option<(LastKnownGood, Duration)>,
+}
+
+impl RunningAgent {
+    /// Starts an agent. `upstream` creates the source of events for an environment.
+    pub fn start<U: Upstream + 'static>(
+        plan: &AgentPlan,
+        folder: &Arc<StateFolder>,
+        processes: &Arc<dyn Processes>,
+        upstream: impl Fn(&str, Selection) -> Result<U>,
+    ) -> Result<Self> {
+        let starts = starts(plan, folder);
+        let mut applied = BTreeMap::new();
+        for Start { targets, copy, .. } in &starts {
+            let Some((copy, _)) = copy else { continue };
+            applied
+                .extend(targets.iter().filter_map(|(index, target)| Some((*index, copy.applied(target)?))));
+        }
+        let entries = plan.targets.iter().enumerate();
+        let entries =
+            entries.map(|(index, target)| (target.path.display().to_string(), applied.get(&index).cloned()));
+        let board = Arc::new(Board::new(entries));
+        let reloaders = reloaders(plan, folder);
+        let (closing, refresh) = (watch::Sender::new(false), watch::Sender::new(()));
+        let (mut tasks, mut savers, mut followed) = (JoinSet::new(), JoinSet::new(), BTreeMap::new());
+        for Start { name, targets, copy } in starts {
+            let served = if name == plan.environment { &plan.served[..] } else { &[] };
+            let patterns: Vec<Pattern> =
+                targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
+            let lasting = targets.iter().filter(|(_, target)| !target.allow_empty);
+            let lasting_served: &[Pattern] = if plan.allow_empty { &[] } else { served };
+            let protected = lasting.flat_map(|(_, target)| &target.patterns);
+            let protected = protected.chain(lasting_served).cloned().collect();
+            let replica = copy.map(|(copy, age)| Replica::from_copy(copy.state, age)).unwrap_or_default();
+            let (replica, receiver) = watch::channel(replica);
+            let upstream = upstream(&name, selection(&patterns)?)?;
+            tasks.spawn(log_outages(name.clone(), receiver.clone()));
+            tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
+            let acceptance =
+                Arc::new(ClusterAcceptance::from_file(request_file(folder.path(), &plan.project, &name)));
+            tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
+            for group in groups(&targets) {
+                let reload = group[0].1.reload.as_ref();
+                let reloader = reload.and_then(|reload| reloaders.iter().find(|one| one.0.does(reload)));
+                let kept = |(index, target)| KeptTarget::new(target, index, applied.remove(&index));
+                let keeper = Keeper {
+                    reloader: reloader.map(|(reloader, _)| reloader.clone()),
+                    targets: group.into_iter().map(kept).collect(),
+                    replica: receiver.clone(),
+                    board: board.clone(),
+                    processes: processes.clone(),
+                    refresh: refresh.subscribe(),
+                    accept_step: plan.accept_step.clone(),
+                };
+                tasks.spawn(keeper.run());
+            }
+            let indices = targets.iter().map(|(index, _)| *index).collect();
+            let all_or_nothing =
+                targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
+            let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
+            let saver = Saver { name: name_of_copy, folder: folder.clone(), replica, targets, acceptance };
+            savers.spawn(saver.run(board.clone(), closing.subscribe()));
+            followed.insert(
+                name.clone(),
+                FollowedEnvironment { name, patterns, targets: indices, all_or_nothing, replica: receiver },
+            );
+        }
+        let mut running = Vec::new();
+        for (reloader, targets) in reloaders {
+            let (processes, board) = (processes.clone(), board.clone());
+            running.push(reloader.clone());
+            let with_configs = |target: usize| {
+                let own = followed
+                    .values()
+                    .find(|followed: &&FollowedEnvironment| followed.targets.contains(&target))?;
+                Some((target, own.replica.clone()))
+            };
+            let targets: Vec<_> = targets.into_iter().filter_map(with_configs).collect();
+            tasks.spawn(async move { reloader.run(processes.as_ref(), &board, &targets).await });
+        }
+        Ok(Self { followed, board, reloaders: running, tasks, savers, closing, refresh })
+    }
+
+    /// Renders every target again, and writes those that differ.
+    pub fn refresh(&self) {
+        self.refresh.send_replace(());
+    }
+
+    /// Waits until a task of the agent ends unexpectedly. Returns the reason.
+    pub async fn ended(&mut self) -> String {
+        match self.tasks.join_next().await {
+            Some(Err(error)) => error.to_string(),
+            _ => "a task of the agent ended unexpectedly".to_owned(),
+        }
+    }
+
+    /// Whether every target has processed the newest state or failure of its environment, and no reload is pending.
+    pub fn is_settled(&self) -> bool {
+        let entries = self.board.subscribe();
+        let entries = entries.borrow();
+        let seen = |followed: &FollowedEnvironment| {
+            let replica = followed.replica.borrow();
+            followed.targets.iter().all(|target| entries[*target].has_handled(&replica))
+        };
+        self.followed.values().all(seen) && self.reloaders.iter().all(|reloader| reloader.is_settled())
+    }
+
+    /// Saves the last known good state, and ends the agent.
+    pub async fn close(mut self) {
+        self.closing.send_replace(true);
+        // If the disk does not respond in time, the previously saved state stays.
+        let _ = timeout(CLOSE_TIMEOUT, async { while self.savers.join_next().await.is_some() {} }).await;
+    }
+}
+
+/// The environments of a plan, each with its last known good state from disk.
+fn starts(plan: &AgentPlan, folder: &StateFolder) -> Vec<Start> {
+    let start = |name: &str| {
+        let targets = plan.targets.iter().cloned().enumerate();
+        let targets = targets.filter(|(_, target)| plan.environment_of(target) == name).collect();
+        let copy =
+            folder.read::<LastKnownGood>(&format!("{}.{name}", plan.project)).unwrap_or_else(|error| {
+                note(&format!("the last known good state of {name} is not used: {error}"));
+                None
+            });
+        let copy = copy.filter(|(_, age)| plan.max_stale.is_none_or(|max| *age <= max));
+        Start { name: name.to_owned(), targets, copy }
+    };
+    plan.environments().into_iter().map(start).collect()
+}
+
+/// The targets that change together: those of a reload with `all_or_nothing`, and each other target alone.
+fn groups(targets: &[(usize, Arc<AgentTarget>)]) -> Vec<Vec<(usize, Arc<AgentTarget>)>> {
+    let mut groups: Vec<Vec<(usize, Arc<AgentTarget>)>> = Vec::new();
+    for (index, target) in targets.iter().cloned() {
+        match groups.iter_mut().find(|group| target.is_all_or_nothing() && group[0].1.reload == target.reload)
+        {
+            Some(group) => group.push((index, target)),
+            None => groups.push(vec![(index, target)]),
+        }
+    }
+    groups
+}
+
+/// One reloader for each distinct `Reload` in the plan, with the indices of the targets that share it.
+fn reloaders(plan: &AgentPlan, folder: &Arc<StateFolder>) -> Vec<(Arc<Reloader>, Vec<usize>)> {
+    let mut reloaders: Vec<(Arc<Reloader>, Vec<usize>)> = Vec::new();
+    for (index, target) in plan.targets.iter().enumerate() {
+        let Some(reload) = &target.reload else { continue };
+        if let Some((_, targets)) = reloaders.iter_mut().find(|(reloader, _)| reloader.does(reload)) {
+            targets.push(index);
+        } else {
+            let reloader = Reloader::new(reload.clone(), folder.clone());
+            reloaders.push((Arc::new(reloader), vec![index]));
+        }
+    }
+    reloaders
+}
+
+#[cfg(test)]
+#[path = "core_tests.rs"]
+mod tests;

@@ -1,0 +1,289 @@
+//! Keeps targets up to date, and repairs those that another process has changed. Targets that share a reload with
+//! `all_or_nothing` have one keeper and change together; every other target has its own.
+
+use super::board::{Board, TargetState, UpdateOutcome};
+use super::inspection::Inspection;
+use super::processes::Processes;
+use super::reload::Reloader;
+use super::replacement::{TargetWrite, WriteFailure, write_all};
+use super::target::AgentTarget;
+use futures_util::FutureExt as _;
+use futures_util::future::select_all;
+use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState};
+use guardian_cli::output::note;
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+/// Minimum delay before rejected content is retried. A retry can succeed, because a full disk or a broken template may
+/// have been fixed meanwhile.
+const RETRY_MIN: Duration = Duration::from_secs(1);
+const RETRY_MAX: Duration = Duration::from_mins(5);
+
+/// Updates targets of one environment: all of them, or none.
+pub struct Keeper {
+    pub targets: Vec<KeptTarget>,
+    pub replica: watch::Receiver<Replica>,
+    /// The board that tracks the state of the targets.
+    pub board: Arc<Board>,
+    /// Runs the commands that check new content.
+    pub processes: Arc<dyn Processes>,
+    /// Reloads the application.
+    pub reloader: Option<Arc<Reloader>>,
+    /// Changes when the content must be rendered and compared again.
+    pub refresh: watch::Receiver<()>,
+    /// How to accept a cluster; see [`ReplicaState::retained_among`].
+    pub accept_step: String,
+}
+
+/// A target, and what its keeper knows about its content.
+pub struct KeptTarget {
+    target: Arc<AgentTarget>,
+    /// The target's index on the board.
+    index: usize,
+    /// The configs of the last accepted content.
+    applied: Option<Arc<ConfigsByKey>>,
+    /// Whether this process has checked that the content on disk matches the configs.
+    verified: bool,
+    inspection: Inspection,
+}
+
+/// The target that prevents an update.
+struct BlockingTarget {
+    /// Its position in the keeper.
+    at: usize,
+    state: TargetState,
+    reason: String,
+}
+
+impl Keeper {
+    /// Keeps the targets up to date until the replica's channel closes.
+    pub async fn run(mut self) {
+        self.restore().await;
+        let mut pause = RETRY_MIN;
+        loop {
+            let replica = self.replica.borrow_and_update().clone();
+            let outcomes = self.update(&replica).await;
+            let rejected = outcomes.iter().any(|outcome| outcome.state == TargetState::Rejected);
+            self.board.set(self.targets.iter().map(|kept| kept.index).zip(outcomes));
+            if !rejected {
+                pause = RETRY_MIN;
+            }
+            tokio::select! {
+                changed = self.replica.changed() => match changed {
+                    Ok(()) => pause = RETRY_MIN,
+                    Err(_) => return,
+                },
+                Ok(()) = self.refresh.changed() => {
+                    let mut differs = false;
+                    for kept in &mut self.targets {
+                        differs |= kept.inspection.differs(&kept.target).await;
+                        kept.verified = false;
+                    }
+                    if differs {
+                        self.repair().await;
+                    }
+                    pause = RETRY_MIN;
+                }
+                () = difference(&mut self.targets) => self.repair().await,
+                () = sleep(pause), if rejected => pause = (pause * 2).min(RETRY_MAX),
+            }
+        }
+    }
+
+    /// Writes the last accepted content again. If that fails, the next update reports the reason.
+    async fn repair(&mut self) {
+        let written = self.write_accepted().await;
+        for (at, kept) in self.targets.iter_mut().enumerate().filter(|(_, kept)| kept.applied.is_some()) {
+            match &written {
+                Ok(changed) if changed.contains(&at) => self.board.repaired(kept.index),
+                Ok(_) => self.board.restored(kept.index),
+                Err(_) => {
+                    kept.verified = false;
+                    if !kept.target.exists() {
+                        self.board.lost(kept.index);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Restores the last accepted content if a path is missing, for example on a tmpfs after a reboot. The newest
+    /// content is not used here, because it might fail the check and leave the application without a file.
+    async fn restore(&mut self) {
+        let is_lost = self.targets.iter().any(|kept| kept.applied.is_some() && !kept.target.exists());
+        let is_written = (is_lost || self.is_torn()) && self.write_accepted().await.is_ok();
+        for kept in self.targets.iter_mut().filter(|kept| kept.applied.is_some()) {
+            if is_written || kept.target.exists() {
+                self.board.restored(kept.index);
+            } else {
+                kept.applied = None;
+            }
+        }
+    }
+
+    /// Updates the targets to the state of the environment. Returns an outcome for each.
+    async fn update(&mut self, replica: &Replica) -> Vec<UpdateOutcome> {
+        let handled = replica.generation();
+        let outcome = |state, reason| UpdateOutcome { state, reason, applied: None, handled };
+        let Some(state) = &replica.state else {
+            let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
+            return vec![outcome(TargetState::Pending, reason); self.targets.len()];
+        };
+        let wanted: Vec<_> = self.targets.iter().map(|kept| kept.select(state)).collect();
+        let blocking = self.apply(state, &wanted, replica.is_confirmed()).await.err();
+        let outcomes =
+            self.targets.iter().zip(wanted).enumerate().map(|(at, (kept, configs))| match &blocking {
+                Some(own) if own.at == at => outcome(own.state, Some(own.reason.clone())),
+                Some(other) if !kept.has(&configs) => {
+                    let (path, state) = (self.targets[other.at].target.path.display(), other.state.name());
+                    outcome(TargetState::Pending, Some(format!("it is held back, because {path} is {state}")))
+                }
+                _ => {
+                    let reason = state.retained_among(&configs, &self.accept_step);
+                    let applied = Some((state.revision, kept.target.version(&configs), configs));
+                    let state = if reason.is_some() { TargetState::Pending } else { TargetState::Applied };
+                    UpdateOutcome { state, reason, applied, handled }
+                }
+            });
+        outcomes.collect()
+    }
+
+    /// Gives each target the content for its `wanted` configs, or none of them.
+    async fn apply(
+        &mut self,
+        state: &ReplicaState,
+        wanted: &[Arc<ConfigsByKey>],
+        is_confirmed: bool,
+    ) -> Result<(), BlockingTarget> {
+        let is_change = self.targets.iter().zip(wanted).any(|(kept, configs)| !kept.is_made_from(configs));
+        let mut due = Vec::new();
+        for (at, (kept, configs)) in self.targets.iter().zip(wanted).enumerate() {
+            let waits = |reason| Err(BlockingTarget { at, state: TargetState::Pending, reason });
+            if configs.is_empty() && !kept.target.allow_empty {
+                let names: Vec<String> = kept.target.patterns.iter().map(ToString::to_string).collect();
+                return waits(format!("there is no config {}", names.join(", ")));
+            }
+            // A retained config is from an older revision than the other configs.
+            if is_change
+                && kept.target.is_all_or_nothing()
+                && let Some(reason) = state.retained_among(configs, &self.accept_step)
+            {
+                return waits(reason);
+            }
+            if kept.has(configs) && !self.is_torn() {
+                continue;
+            }
+            // If the agent was killed, its last known good copy may be older than the target file. So do not overwrite
+            // the file until a server has confirmed the configs.
+            let is_known = is_confirmed || kept.inspection.expected.is_some();
+            if !is_known && kept.target.exists() && !kept.is_on_disk(configs).await {
+                return waits(
+                    "it differs from the saved copy, and is kept until a node can be reached".to_owned(),
+                );
+            }
+            due.push((at, kept.write(configs, true)));
+        }
+        let changed = match self.write(due).await {
+            Ok(changed) => changed,
+            Err(WriteFailure { at, reason }) => {
+                if self.is_torn() {
+                    // If this fails too, the application is not reloaded until a later attempt succeeds.
+                    let _ = self.write_accepted().await;
+                }
+                let reason = format!("revision {}: {reason}", state.revision);
+                return Err(BlockingTarget { at, state: TargetState::Rejected, reason });
+            }
+        };
+        for (at, (kept, configs)) in self.targets.iter_mut().zip(wanted).enumerate() {
+            if changed.contains(&at) && kept.is_made_from(configs) {
+                note(&format!("{}: written again", kept.target.path.display()));
+            }
+            (kept.applied, kept.verified) = (Some(configs.clone()), true);
+        }
+        Ok(())
+    }
+
+    /// Writes the last accepted content of the targets that have one. Only a template is checked again.
+    async fn write_accepted(&mut self) -> Result<Vec<usize>, WriteFailure> {
+        let accepted = self.targets.iter().enumerate().filter_map(|(at, kept)| {
+            let write = kept.write(kept.applied.as_ref()?, kept.target.has_template());
+            Some((at, TargetWrite { previous: None, ..write }))
+        });
+        let accepted = accepted.collect();
+        self.write(accepted).await
+    }
+
+    /// Writes the targets at these positions. Returns the positions of those that have changed.
+    async fn write(&mut self, writes: Vec<(usize, TargetWrite)>) -> Result<Vec<usize>, WriteFailure> {
+        let (positions, writes): (Vec<usize>, Vec<_>) = writes.into_iter().unzip();
+        if writes.is_empty() {
+            return Ok(Vec::new());
+        }
+        let written = write_all(writes, self.processes.as_ref(), self.reloader.clone()).await;
+        let written = written.map_err(|failure| WriteFailure { at: positions[failure.at], ..failure })?;
+        if let Some(reloader) = self.reloader.as_ref().filter(|_| positions.len() == self.targets.len()) {
+            reloader.set_torn(false);
+        }
+        let mut changed = Vec::new();
+        for (at, target) in positions.into_iter().zip(written) {
+            self.targets[at].inspection.expected = Some(target.fingerprint);
+            changed.extend(target.has_changed.then_some(at));
+        }
+        Ok(changed)
+    }
+
+    fn is_torn(&self) -> bool {
+        self.reloader.as_ref().is_some_and(|reloader| reloader.is_torn())
+    }
+}
+
+impl KeptTarget {
+    /// `applied` has the configs that the previous run wrote.
+    pub fn new(target: Arc<AgentTarget>, index: usize, applied: Option<Arc<ConfigsByKey>>) -> Self {
+        Self { target, index, applied, verified: false, inspection: Inspection::default() }
+    }
+
+    /// The target's configs in a state. Equal configs keep their `Arc`, because changes are detected by its address.
+    fn select(&self, state: &ReplicaState) -> Arc<ConfigsByKey> {
+        let configs = state.select(&self.target.patterns);
+        self.applied.clone().filter(|applied| **applied == configs).unwrap_or_else(|| Arc::new(configs))
+    }
+
+    fn is_made_from(&self, configs: &Arc<ConfigsByKey>) -> bool {
+        self.applied.as_ref().is_some_and(|applied| Arc::ptr_eq(applied, configs))
+    }
+
+    /// Whether the target is known to have the content for these configs.
+    fn has(&self, configs: &Arc<ConfigsByKey>) -> bool {
+        self.verified && self.is_made_from(configs)
+    }
+
+    async fn is_on_disk(&self, configs: &Arc<ConfigsByKey>) -> bool {
+        let (target, configs) = (self.target.clone(), configs.clone());
+        let compare = move || {
+            target.content(&configs, None).is_ok_and(|content| content.is_at(&target.path, target.attributes))
+        };
+        spawn_blocking(compare).await.unwrap_or_default()
+    }
+
+    fn write(&self, configs: &Arc<ConfigsByKey>, is_checked: bool) -> TargetWrite {
+        let previous = self.applied.clone().filter(|_| self.verified).zip(self.inspection.expected);
+        TargetWrite { target: self.target.clone(), configs: configs.clone(), is_checked, previous }
+    }
+}
+
+/// Waits until a target differs from its accepted content.
+async fn difference(targets: &mut [KeptTarget]) {
+    let mut waits = Vec::new();
+    for kept in targets.iter_mut().filter(|kept| kept.applied.is_some()) {
+        waits.push(kept.inspection.difference(&kept.target).boxed());
+    }
+    if waits.is_empty() {
+        return pending().await;
+    }
+    select_all(waits).await;
+}

@@ -1,0 +1,126 @@
+//! The last known good state: a copy of an environment on disk. It holds the newest configs and, for each target, the
+//! configs from which the target was last written.
+
+use super::board::{Board, Entry};
+use super::target::AgentTarget;
+use guardian_cli::follow::{ClusterAcceptance, ConfigsByKey, Replica, ReplicaState, StateFolder};
+use guardian_cli::output::note;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::{sleep, timeout};
+
+/// How long to collect further changes before the copy is written. Writes are expensive: each one stores all configs.
+const COLLECT_TIME: Duration = Duration::from_secs(1);
+/// Interval at which the stored age of the copy is updated.
+const CONFIRM: Duration = Duration::from_secs(30);
+
+/// The copy of an environment.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
+pub struct LastKnownGood {
+    /// The newest state.
+    pub state: ReplicaState,
+    /// The paths of the targets that were made from the newest state.
+    newest: BTreeSet<String>,
+    /// The configs of the other targets, whose newest content was rejected.
+    older: BTreeMap<String, ConfigsByKey>,
+}
+
+impl LastKnownGood {
+    /// The configs from which a target was made; `None` if it was never written.
+    pub fn applied(&self, target: &AgentTarget) -> Option<Arc<ConfigsByKey>> {
+        let path = target.path.display().to_string();
+        if self.newest.contains(&path) {
+            // If the target's settings have changed, its patterns may match none of the stored configs.
+            let configs = self.state.select(&target.patterns);
+            return Some(Arc::new(configs)).filter(|configs| !configs.is_empty() || target.allow_empty);
+        }
+        self.older.get(&path).cloned().map(Arc::new)
+    }
+
+    /// Whether the two copies are equal, ignoring the revision.
+    fn has_configs_of(&self, other: &Self) -> bool {
+        let ReplicaState { origin, configs, retained, .. } = &self.state;
+        (origin, configs, retained) == (&other.state.origin, &other.state.configs, &other.state.retained)
+            && (&self.newest, &self.older) == (&other.newest, &other.older)
+    }
+
+    fn new(state: &ReplicaState, targets: &[(usize, Arc<AgentTarget>)], entries: &[Entry]) -> Self {
+        let mut copy = Self { state: state.clone(), ..Self::default() };
+        for (index, target) in targets {
+            let Some(applied) = &entries[*index].applied else { continue };
+            let path = target.path.display().to_string();
+            if **applied == state.select(&target.patterns) {
+                copy.newest.insert(path);
+            } else {
+                copy.older.insert(path, applied.as_ref().clone());
+            }
+        }
+        copy
+    }
+}
+
+/// Writes the copy of an environment.
+pub struct Saver {
+    /// The name of the copy.
+    pub name: String,
+    pub folder: Arc<StateFolder>,
+    pub replica: watch::Receiver<Replica>,
+    /// The targets of the environment, with their indices on the board.
+    pub targets: Vec<(usize, Arc<AgentTarget>)>,
+    pub acceptance: Arc<ClusterAcceptance>,
+}
+
+impl Saver {
+    /// Writes the copy after changes, until the agent closes. After an error, the previous copy stays.
+    pub async fn run(mut self, board: Arc<Board>, mut closing: watch::Receiver<bool>) {
+        let (mut entries, mut written, mut failing) = (board.subscribe(), None, false);
+        loop {
+            let last = *closing.borrow_and_update();
+            // Read before the replica, which then has the accepted state.
+            let is_accepted = self.acceptance.is_applied();
+            let replica = self.replica.borrow_and_update().clone();
+            if let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) {
+                let copy = LastKnownGood::new(state, &self.targets, &entries.borrow_and_update());
+                // The age of the copy is the time since a server last confirmed the configs.
+                let age = replica.age().unwrap_or_default();
+                let result = if written.as_ref().is_some_and(|written| copy.has_configs_of(written)) {
+                    self.folder.set_age(&self.name, age)
+                } else {
+                    self.write(copy.clone(), age).await.map(|()| written = Some(copy))
+                };
+                if let (Err(error), false) = (&result, failing) {
+                    note(&format!("the last known good state cannot be stored: {error}"));
+                }
+                failing = result.is_err();
+                if failing {
+                    written = None;
+                } else if is_accepted {
+                    self.acceptance.finish();
+                }
+            }
+            if last {
+                return;
+            }
+            // Errors are ignored: the senders are dropped only when the agent stops.
+            let changed = async {
+                tokio::select! { _ = self.replica.changed() => {}, _ = entries.changed() => {} }
+            };
+            let pause = async {
+                if timeout(CONFIRM, changed).await.is_ok() {
+                    sleep(COLLECT_TIME).await;
+                }
+            };
+            tokio::select! { () = pause => {}, _ = closing.changed() => {} }
+        }
+    }
+
+    async fn write(&self, copy: LastKnownGood, age: Duration) -> io::Result<()> {
+        let (folder, name) = (self.folder.clone(), self.name.clone());
+        spawn_blocking(move || folder.write(&name, &copy, age)).await?
+    }
+}

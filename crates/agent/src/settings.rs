@@ -1,0 +1,121 @@
+//! The format of the agent's settings file.
+
+use super::format::TargetFormat;
+use guardian_cli::context::Context;
+use guardian_cli::failure::Result;
+use serde::Deserialize;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use user_files::Syntax;
+
+/// The settings of the agent. Paths are relative to the folder of the file.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AgentSettings {
+    /// The servers, the project, the environment and the credential. Default: the values from the command line.
+    pub context: Option<Context>,
+    /// The folder with the last known good state. Default: the name of the settings file with the extension `.state`.
+    pub state_dir: Option<PathBuf>,
+    /// The maximum age of the last known good state. Default: no limit.
+    pub max_stale_seconds: Option<u64>,
+    /// The local API.
+    pub api: Option<ApiSettings>,
+    /// Configs that are written to files.
+    #[serde(default, rename = "file")]
+    pub files: Vec<TargetSettings>,
+    /// Configs that are written to folders.
+    #[serde(default, rename = "tree")]
+    pub trees: Vec<TargetSettings>,
+    /// Templates that are written to files.
+    #[serde(default, rename = "template")]
+    pub templates: Vec<TargetSettings>,
+}
+
+/// The local API.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ApiSettings {
+    /// The path of a Unix socket.
+    pub socket: Option<PathBuf>,
+    pub socket_mode: Option<String>,
+    /// The owner of the socket: `user`, `user:group` or `:group`.
+    pub socket_owner: Option<String>,
+    /// A TCP address on this machine.
+    pub listen: Option<SocketAddr>,
+    /// A file with the token that TCP clients must send.
+    pub token_file: Option<PathBuf>,
+    /// Whether every process on this machine may read over TCP without a token.
+    #[serde(default)]
+    pub unauthenticated: bool,
+    /// An address that serves only probes and metrics. It may be reachable from other machines.
+    pub metrics_listen: Option<SocketAddr>,
+    /// Additional configs to serve: keys, or prefixes followed by a star.
+    #[serde(default)]
+    pub configs: Vec<String>,
+    /// Whether an entry of `configs` may become empty. If false, the agent keeps serving the entry's last config after
+    /// the server deletes that config.
+    #[serde(default)]
+    pub allow_empty: bool,
+}
+
+/// A file or a folder to write. The required fields depend on its kind.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TargetSettings {
+    /// The path to write.
+    pub path: PathBuf,
+    /// For a file: the key of its config.
+    pub key: Option<String>,
+    /// For a tree: the prefix of the keys.
+    pub prefix: Option<String>,
+    /// For a template: the template file.
+    pub template: Option<PathBuf>,
+    /// For a template: the configs that it uses, as keys or as prefixes followed by a star.
+    pub configs: Option<Vec<String>>,
+    /// The environment. Default: the environment of the context.
+    pub environment: Option<String>,
+    /// The format. Default: the format for the extension of the path; JSON for a tree.
+    pub format: Option<TargetFormat>,
+    /// The mode of files, in octal digits.
+    pub mode: Option<String>,
+    /// The owner of files: `user`, `user:group` or `:group`.
+    pub owner: Option<String>,
+    /// Whether the target is removed or emptied when the server deletes its last config.
+    #[serde(default)]
+    pub allow_empty: bool,
+    /// A command that must succeed before the new content replaces the old content. `{path}` stands for the path of the
+    /// new content.
+    #[serde(default)]
+    pub check: Vec<String>,
+    /// The time limit of the check.
+    pub check_timeout_ms: Option<u64>,
+    /// The reload of the application after a change.
+    pub reload: Option<ReloadSettings>,
+}
+
+/// The reload of an application: a signal or a command.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq)]
+#[serde(deny_unknown_fields)]
+pub struct ReloadSettings {
+    /// A signal, such as `HUP`.
+    pub signal: Option<String>,
+    /// The file with the id of the process that receives the signal.
+    pub pid_file: Option<PathBuf>,
+    /// A command instead of a signal.
+    #[serde(default)]
+    pub command: Vec<String>,
+    /// The time limit of the command.
+    pub timeout_ms: Option<u64>,
+    /// The shortest time between two reloads.
+    pub debounce_ms: Option<u64>,
+    /// Whether all targets with this reload keep their old content while one of them cannot get the new content.
+    #[serde(default)]
+    pub all_or_nothing: bool,
+}
+
+impl AgentSettings {
+    /// Parses the text of the file at `path`.
+    pub fn parse(text: &str, path: &Path) -> Result<Self> {
+        Ok(user_files::deserialize(text, Syntax::Toml).map_err(|error| error.in_file(path.display()))?)
+    }
+}

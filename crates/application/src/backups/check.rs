@@ -1,0 +1,219 @@
+//! Checks the documents of a backup before a restore: no effective document may break its schema.
+
+use crate::debug::debug_by_name;
+use crate::layers::EffectiveArchive;
+use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, SchemaEngine, View, Violation};
+use crate::{DocumentFailure, Error, LayerRef};
+use domain::{
+    AuditEntry, Config, ConfigId, ConfigRevision, Revision, SchemaId, SchemaMode, SchemaRef, SchemaRevision,
+    SchemaVersion, State, Version,
+};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Number of documents that are checked in one batch.
+const BATCH_DOCUMENTS: usize = 512;
+
+/// A schema version.
+type SchemaKey = (SchemaId, SchemaVersion);
+/// The documents that must satisfy each schema version.
+type BoundDocuments = BTreeMap<SchemaKey, Vec<(ConfigId, Version)>>;
+
+/// The layers of each config in a tree of environments: a root environment and all that inherit from it. The map key is
+/// the config id in the root environment.
+type LayersByRoot = BTreeMap<ConfigId, Vec<ConfigRevision>>;
+
+/// The schema versions of a backup.
+pub type BackupSchemas = BTreeMap<SchemaKey, SchemaRevision>;
+
+/// Checks the documents of a backup in batches, while the backup is being read.
+pub struct BackupCheck {
+    engine: Arc<dyn SchemaEngine>,
+    /// The layers read so far, for each config that still has unread layers. The key is the config id in the root
+    /// environment. All layers of a config are needed to build its effective documents.
+    waiting: LayersByRoot,
+    failures: Vec<DocumentFailure>,
+}
+
+debug_by_name!(BackupCheck);
+
+impl BackupCheck {
+    /// Begins a check.
+    pub fn new(engine: Arc<dyn SchemaEngine>) -> Self {
+        Self { engine, waiting: LayersByRoot::new(), failures: Vec::new() }
+    }
+
+    /// The number of documents that are kept in memory until the other layers of their configs are read.
+    pub fn waiting(&self) -> usize {
+        self.waiting.values().map(Vec::len).sum()
+    }
+
+    /// Checks the next batch of current documents. `state` and `schemas` come from the backup.
+    pub async fn add(
+        &mut self,
+        state: &State,
+        schemas: &Arc<BackupSchemas>,
+        documents: Vec<ConfigRevision>,
+    ) -> Result<(), Error> {
+        let (mut alone, mut complete) = (Vec::new(), LayersByRoot::new());
+        for document in documents {
+            if state.is_layered(&document.id.environment_id()) {
+                complete.extend(self.complete(state, document));
+            } else {
+                alone.push(document);
+            }
+        }
+        self.check_layers(state, schemas, complete).await?;
+        let mut bound = BoundDocuments::new();
+        for document in &alone {
+            if let Some(schema) = required(state, &document.id, document.schema.as_ref()) {
+                bound.entry(schema).or_default().push((document.id.clone(), document.version));
+            }
+        }
+        self.check(state, &archive(schemas, alone), bound).await
+    }
+
+    /// Checks the remaining documents. Returns the documents that break their schemas.
+    pub async fn finish(
+        mut self,
+        state: &State,
+        schemas: &Arc<BackupSchemas>,
+    ) -> Result<Vec<DocumentFailure>, Error> {
+        let rest = std::mem::take(&mut self.waiting);
+        self.check_layers(state, schemas, rest).await?;
+        self.failures.sort_by(|one, other| one.id.cmp(&other.id));
+        Ok(self.failures)
+    }
+
+    /// Adds a layer. If it is the last layer of its config, returns all layers of that config. Drops configs without a
+    /// binding.
+    fn complete(&mut self, state: &State, layer: ConfigRevision) -> Option<(ConfigId, Vec<ConfigRevision>)> {
+        let root = state.chain(&layer.id.environment_id()).pop()?;
+        let configs = state.subtree(&root).into_iter().map(|one| one.config(&layer.id.key));
+        let all: Vec<&Config> = configs.filter_map(|id| state.config(&id)).collect();
+        if all.iter().all(|config| config.binding.is_none()) {
+            return None;
+        }
+        let root = root.config(&layer.id.key);
+        let read = self.waiting.entry(root.clone()).or_default();
+        read.push(layer);
+        if read.len() == all.len() { self.waiting.remove_entry(&root) } else { None }
+    }
+
+    /// Checks the effective documents of configs in all environments of their trees.
+    async fn check_layers(
+        &mut self,
+        state: &State,
+        schemas: &Arc<BackupSchemas>,
+        layers: LayersByRoot,
+    ) -> Result<(), Error> {
+        let mut bound = BoundDocuments::new();
+        for root in layers.keys() {
+            let tree = state.subtree(&root.environment_id()).into_iter();
+            let configs = tree.filter(|one| !state.is_abstract(one)).map(|one| one.config(&root.key));
+            for id in configs.filter(|id| state.stack(id).exists()) {
+                // `required` returns `None` for an unpinned binding to a schema in ratchet mode, so such an effective
+                // document is skipped. It may legitimately be invalid: a change to its base is accepted if the document
+                // was already failing.
+                if let Some(schema) = required(state, &id, None) {
+                    let version = state.config(&id).map(|layer| layer.version).unwrap_or_default();
+                    bound.entry(schema).or_default().push((id, version));
+                }
+            }
+        }
+        if bound.is_empty() {
+            return Ok(());
+        }
+        let archive = archive(schemas, layers.into_values().flatten().collect());
+        let view = View { state: Arc::new(state.clone()), archive, stale_for_ms: None };
+        let effective: Arc<dyn Archive> = Arc::new(EffectiveArchive { view, cache: Arc::default() });
+        self.check(state, &effective, bound).await
+    }
+
+    async fn check(
+        &mut self,
+        state: &State,
+        archive: &Arc<dyn Archive>,
+        bound: BoundDocuments,
+    ) -> Result<(), Error> {
+        for ((schema, version), documents) in bound {
+            let validator = self.engine.committed(&schema, version, &**archive).await?;
+            for batch in documents.chunks(BATCH_DOCUMENTS) {
+                let found = crate::configs::stored_numbers::survey(&*validator, archive, batch).await?;
+                for ((id, version), violations) in batch.iter().zip(found) {
+                    let violations = violations.unwrap_or_default();
+                    if !violations.is_empty() {
+                        self.failures.push(failure(state, id, *version, violations));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn failure(state: &State, id: &ConfigId, version: Version, violations: Vec<Violation>) -> DocumentFailure {
+    let layers = if state.is_layered(&id.environment_id()) {
+        state.stack(id).layers.into_iter().map(LayerRef::from).collect()
+    } else {
+        Vec::new()
+    };
+    DocumentFailure { id: id.clone(), version, layers, violations }
+}
+
+/// The schema version that a document must satisfy; `None` without a binding. Under [`SchemaMode::Ratchet`], a document
+/// may fail the newest version until it is written again, but must satisfy the version it was `checked` against.
+fn required(state: &State, id: &ConfigId, checked: Option<&SchemaRef>) -> Option<SchemaKey> {
+    let binding = state.stack(id).binding()?;
+    let schema = id.schema_id(&binding.schema);
+    let newest = state.schema(&schema).filter(|schema| schema.mode == SchemaMode::Strict);
+    let version =
+        binding.pinned.or(newest.map(|schema| schema.latest)).or(checked.map(|checked| checked.version))?;
+    Some((schema, version))
+}
+
+fn archive(schemas: &Arc<BackupSchemas>, documents: Vec<ConfigRevision>) -> Arc<dyn Archive> {
+    let documents = documents.into_iter().map(|one| ((one.id.clone(), one.version), one)).collect();
+    Arc::new(BackupArchive { schemas: schemas.clone(), documents })
+}
+
+/// All schemas of a backup, and some of its documents.
+struct BackupArchive {
+    schemas: Arc<BackupSchemas>,
+    documents: BTreeMap<(ConfigId, Version), ConfigRevision>,
+}
+
+impl Archive for BackupArchive {
+    fn config_revision(
+        &self,
+        id: &ConfigId,
+        version: Version,
+    ) -> Result<Option<ConfigRevision>, ArchiveError> {
+        Ok(self.documents.get(&(id.clone(), version)).cloned())
+    }
+
+    fn config_history(
+        &self,
+        _: &ConfigId,
+        _: Option<Version>,
+        _: usize,
+    ) -> Result<Vec<ConfigRevision>, ArchiveError> {
+        Ok(Vec::new())
+    }
+
+    fn config_changes(&self, _: &ChangeQuery<'_>) -> Result<Changes, ArchiveError> {
+        Ok(Changes::Gone)
+    }
+
+    fn schema_revision(
+        &self,
+        id: &SchemaId,
+        version: SchemaVersion,
+    ) -> Result<Option<SchemaRevision>, ArchiveError> {
+        Ok(self.schemas.get(&(id.clone(), version)).cloned())
+    }
+
+    fn audit_entries(&self, _: Revision, _: usize) -> Result<Vec<AuditEntry>, ArchiveError> {
+        Ok(Vec::new())
+    }
+}

@@ -1,0 +1,64 @@
+//! The result of a change: committed, replayed, or a dry run.
+
+use crate::commit::effects::LayerEffects;
+use crate::{Effect, Error, ResourceKind};
+use domain::{ConfigId, Receipt, Revision};
+use std::collections::BTreeMap;
+
+#[derive(Clone, Debug)]
+pub struct ChangeResult<T> {
+    /// The changed entity.
+    pub item: T,
+    /// The revision of the change. In a dry run, the revision that it was evaluated on.
+    pub revision: Revision,
+    /// Whether the change was committed, replayed, or a dry run.
+    pub mode: CommitMode,
+    /// Configs in inheriting environments that lose their inherited schema. The list is truncated, and has only configs
+    /// that the caller may read.
+    pub unbound: Vec<ConfigId>,
+}
+
+/// How a change was made.
+#[derive(Clone, Debug)]
+pub enum CommitMode {
+    /// The change was committed.
+    Committed,
+    /// An earlier request with the same idempotency key committed the change.
+    Replayed,
+    /// Nothing was committed; these are the changes that the request would make.
+    DryRun(Vec<Effect>),
+}
+
+impl<T> ChangeResult<T> {
+    /// The same result with another entity.
+    pub(crate) fn map<U>(self, form: impl FnOnce(T) -> Result<U, Error>) -> Result<ChangeResult<U>, Error> {
+        let Self { item, revision, mode, unbound } = self;
+        Ok(ChangeResult { item: form(item)?, revision, mode, unbound })
+    }
+
+    /// Adds the effects on effective documents to the result.
+    pub(crate) fn with_layers(mut self, found: LayerEffects) -> Self {
+        self.unbound = found.unbound;
+        if let CommitMode::DryRun(effects) = &mut self.mode {
+            let configs = effects.iter().enumerate().filter(|(_, own)| own.kind == ResourceKind::Config);
+            let places: BTreeMap<String, usize> = configs.map(|(at, own)| (own.name.clone(), at)).collect();
+            for effect in found.effects {
+                // The existing effect describes only the layer, so replace it with the effect on the effective
+                // document.
+                match places.get(&effect.name) {
+                    Some(at) => effects[*at] = effect,
+                    None => effects.push(effect),
+                }
+            }
+        }
+        self
+    }
+}
+
+impl ChangeResult<Receipt> {
+    /// The same result without the entity.
+    pub(crate) fn done(self) -> ChangeResult<()> {
+        let Self { revision, mode, unbound, .. } = self;
+        ChangeResult { item: (), revision, mode, unbound }
+    }
+}

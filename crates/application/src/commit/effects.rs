@@ -1,0 +1,133 @@
+//! The effects of a dry run, limited to what the caller may read.
+
+use crate::ports::View;
+use crate::{Difference, Error, ResourceKind, Versions, difference};
+use domain::{
+    ArchivedContent, Command, Commit, ConfigId, Content, EffectAction, NamedEffects, Permission, Resource,
+    Version,
+};
+
+/// Maximum total size of the contents that a dry run compares, in bytes. Comparing more would take too long.
+const COMPARED_BYTES_MAX: usize = 256 * 1024;
+/// Once the earlier documents in the dry run of a large transaction reach this size, in bytes, further effects have
+/// none. The size of the request does not limit them.
+const EARLIER_BYTES_MAX: usize = 16 * 1024 * 1024;
+
+/// A change that a dry run would make.
+#[derive(Clone, Debug)]
+pub struct Effect {
+    pub action: EffectAction,
+    pub kind: ResourceKind,
+    /// The name of the entity with its owners, such as `demo/default/checkout.limits`.
+    pub name: String,
+    /// The version before; 0 if the entity does not exist, `None` if it has no versions.
+    pub from_version: Option<Version>,
+    /// The version afterwards.
+    pub to_version: Option<Version>,
+    /// The content before, if any.
+    pub before: Option<Content>,
+    /// The content afterwards, if any.
+    pub after: Option<Content>,
+    /// The diff of the contents; `None` if the total content of the dry run is too large to compare.
+    pub difference: Option<Difference>,
+    /// Whether the config loses the schema that it inherited.
+    pub unbound: bool,
+    /// The number of inherited documents that would change and that the caller may not read. If it is not 0, the effect
+    /// stands for all of them.
+    pub unreadable: u64,
+}
+
+/// The effects of a change on effective documents, in the changed environment and in those that inherit from it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct LayerEffects {
+    /// The changed documents; only in a dry run.
+    pub(crate) effects: Vec<Effect>,
+    /// The first few configs that lose their inherited schema. Lists only configs that the caller may read.
+    pub(crate) unbound: Vec<ConfigId>,
+}
+
+/// Whether the caller has a permission on a resource.
+pub(crate) type MayRead<'a> = dyn Fn(Permission, Resource<'_>) -> bool + Sync + 'a;
+
+/// The changes that the events would make, limited to what the caller may read. If the caller may not read an entity
+/// that the request names, the entity is listed without stored values. Other entities that the caller may not read are
+/// left out.
+pub(crate) fn effects(
+    view: &View,
+    command: &Command,
+    committed: Option<&Commit>,
+    may_read: &MayRead<'_>,
+) -> Result<Vec<Effect>, Error> {
+    let (command, mut effects, mut bytes) = (command.properties(), Vec::new(), 0);
+    let events = committed.into_iter().flat_map(|committed| &committed.events);
+    for found in events.filter_map(|event| event.effect(&view.state)) {
+        let is_readable = found.needs.is_none_or(|(permission, resource)| may_read(permission, resource));
+        if !is_readable && ![NamedEffects::All, NamedEffects::Only(found.kind)].contains(&command.named) {
+            continue;
+        }
+        let has_room = bytes < EARLIER_BYTES_MAX || !command.is_large_transaction();
+        let before = match found.before.filter(|_| is_readable && has_room) {
+            Some(ArchivedContent::Config(id, version)) => {
+                view.archive.config_revision(id, version)?.and_then(|found| found.content)
+            }
+            Some(ArchivedContent::Schema(id, version)) => {
+                view.archive.schema_revision(id, version)?.map(|found| found.schema)
+            }
+            None => None,
+        };
+        bytes += before.as_ref().map_or(0, |before| before.as_str().len());
+        effects.push(Effect {
+            from_version: found.from_version.filter(|_| is_readable),
+            to_version: found.to_version.filter(|_| is_readable || found.action != EffectAction::Delete),
+            before,
+            after: found.after.cloned(),
+            ..Effect::plain(found.action, found.kind, found.name)
+        });
+    }
+    add_differences(&mut effects)?;
+    Ok(effects)
+}
+
+/// Adds the diffs, unless the contents are too large.
+pub(crate) fn add_differences(effects: &mut [Effect]) -> Result<(), Error> {
+    let bytes = |content: &Option<Content>| content.as_ref().map_or(0, |content| content.as_str().len());
+    let all: usize = effects.iter().map(|effect| bytes(&effect.before) + bytes(&effect.after)).sum();
+    if all <= COMPARED_BYTES_MAX {
+        for effect in effects {
+            effect.difference = compared(effect)?;
+        }
+    }
+    Ok(())
+}
+
+fn compared(effect: &Effect) -> Result<Option<Difference>, Error> {
+    // An effect without `from_version` withholds the stored content, so there is nothing to compare.
+    if effect.from_version.is_none() || (effect.before.is_none() && effect.after.is_none()) {
+        return Ok(None);
+    }
+    let versions = Versions {
+        from: effect.from_version.unwrap_or_default(),
+        from_content: effect.before.clone(),
+        to: effect.to_version.unwrap_or_default(),
+        to_content: effect.after.clone(),
+    };
+    difference(&versions).map(Some)
+}
+
+impl Effect {
+    /// An effect without versions and contents.
+    pub(crate) fn plain(action: EffectAction, kind: ResourceKind, name: String) -> Self {
+        Self {
+            action,
+            kind,
+            name,
+            from_version: None,
+            to_version: None,
+            before: None,
+            after: None,
+            difference: None,
+            unbound: false,
+            unreadable: 0,
+        }
+    }
+}

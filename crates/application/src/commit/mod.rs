@@ -1,0 +1,9 @@
+//! The way of a command into the replicated state, which all use cases share: attempts, dry runs and commits.
+
+pub(crate) mod attempts;
+pub(crate) mod change_result;
+pub(crate) mod core;
+pub(crate) mod effects;
+pub(crate) mod trial;
+pub(crate) mod trial_archive;
+pub(crate) mod write_queues;

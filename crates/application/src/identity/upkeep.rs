@@ -1,0 +1,123 @@
+//! The background job of the identity services: it invalidates the access tokens of users whose rights were revoked,
+//! writes audit records of changes and refusals, and removes expired records.
+
+use super::Identity;
+use crate::Error;
+use crate::jobs::{Job, JobError, JobHandle, JobPlan, JobResult, JobTime};
+use async_trait::async_trait;
+use domain::AuditAnchor;
+use std::time::Duration;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+/// Interval between two removals of expired records.
+const TIDY_INTERVAL: Duration = Duration::from_mins(1);
+/// A follower also does the leader's work, in case the leader cannot reach the database, but only once in this many
+/// runs.
+const FOLLOWER_EVERY: u64 = 5;
+/// Maximum number of batches of changes that one run copies to the audit log, so that a large backlog does not delay
+/// the other work.
+const PROJECTED_AT_ONCE: u64 = 50;
+
+/// What the job needs of the node that it runs on.
+#[async_trait]
+pub trait IdentityHost: Send + Sync {
+    /// Checks the connection to the database, and returns whether it is usable. Logs why not.
+    async fn is_usable(&mut self) -> bool;
+
+    /// Stores the anchor outside the database, for a verification without a running cluster.
+    fn store_anchor(&self, anchor: &AuditAnchor) -> Result<(), JobError>;
+}
+
+impl Identity {
+    /// One job, because nothing may be written to a database before it is compared with the cluster.
+    pub fn job(&self, host: Box<dyn IdentityHost>) -> Box<dyn Job> {
+        Box::new(IdentityUpkeep {
+            identity: Box::new(self.clone()),
+            host,
+            anchor: None,
+            runs: 0,
+            tidied: Duration::ZERO,
+        })
+    }
+}
+
+struct IdentityUpkeep {
+    identity: Box<Identity>,
+    host: Box<dyn IdentityHost>,
+    /// The stored anchor.
+    anchor: Option<AuditAnchor>,
+    runs: u64,
+    /// The uptime of the last removal of expired records.
+    tidied: Duration,
+}
+
+/// A step of a run failed.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct FailedStep(&'static str, #[source] JobError);
+
+fn step<T>(what: &'static str, result: Result<T, impl Into<JobError>>) -> Result<(), FailedStep> {
+    result.map(drop).map_err(|error| FailedStep(what, error.into()))
+}
+
+impl IdentityUpkeep {
+    async fn keep_anchor(&mut self) -> Result<(), JobError> {
+        if let Some(anchor) =
+            self.identity.audit.anchor_here().await?.filter(|anchor| self.anchor != Some(*anchor))
+        {
+            self.host.store_anchor(&anchor)?;
+            self.anchor = Some(anchor);
+        }
+        Ok(())
+    }
+
+    async fn project(&self, handle: &JobHandle) -> Result<(), Error> {
+        for batches in 1..=PROJECTED_AT_ONCE {
+            if !self.identity.projector.run().await? {
+                break;
+            }
+            handle.report(batches, None, "batches of audit records");
+        }
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl Job for IdentityUpkeep {
+    fn plan(&self) -> JobPlan {
+        JobPlan {
+            name: "identity",
+            failure: "identity upkeep not done",
+            is_of_leader: false,
+            interval: INTERVAL,
+        }
+    }
+
+    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
+        let acts = time.term.is_some() || self.runs.is_multiple_of(FOLLOWER_EVERY);
+        self.runs += 1;
+        if !self.host.is_usable().await {
+            return Err("the identity database is not usable; the log has the cause".into());
+        }
+        // Nothing is written to a database that is older than the cluster until its users are locked.
+        step("identity database not compared with the cluster", self.identity.locks.watch().await)?;
+        // A failed step does not hold up the others.
+        let mut steps = vec![step("audit anchor not written to the data folder", self.keep_anchor().await)];
+        let identity = &self.identity;
+        steps.push(step("audit records of refused requests not written", identity.audit.flush().await));
+        steps.push(step("last uses of API keys not saved", identity.key_uses.save().await));
+        if acts {
+            steps.push(step("token epochs not raised", identity.epochs.drain().await));
+            steps.push(step("audit records of changes not written", self.project(handle).await));
+        } else {
+            steps.push(step("audit position not read", identity.projector.read_progress().await));
+        }
+        if time.left(self.tidied, TIDY_INTERVAL).is_zero() {
+            self.tidied = time.uptime;
+            steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
+        }
+        let failed = steps.into_iter().filter_map(Result::err).map(|step| crate::jobs::with_causes(&step));
+        let failed: Vec<String> = failed.collect();
+        if failed.is_empty() { Ok(None) } else { Err(failed.join("; ").into()) }
+    }
+}

@@ -1,0 +1,172 @@
+//! The context of a request: the first parameter of every use case.
+
+use crate::ports::{BlockingThreads, INLINE_BYTES_MAX, View};
+use crate::{Error, KeyFilter};
+use domain::access::{Denial, Principal, authorize, identify};
+use domain::{
+    Actor, ConfigId, Digest, EnvironmentId, Idempotency, Message, Permission, Provenance, RequestId,
+    Resource, SessionId, Timestamp, TraceId, UserRights,
+};
+use std::sync::Arc;
+
+/// The origin of a request, for the audit.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Origin {
+    /// The client's address, as reported by the trusted proxies; may be empty.
+    pub address: String,
+    /// The user agent; the audit stores the first 256 bytes.
+    pub user_agent: String,
+    /// The trace (W3C trace context, 32 hexadecimal digits); may be empty.
+    pub trace_id: String,
+    /// The change message, if the request passed it outside the body.
+    pub message: Option<Message>,
+}
+
+impl Origin {
+    /// The part that is stored in the replicated state.
+    pub fn provenance(&self) -> Provenance {
+        Provenance {
+            address: self.address.parse().ok(),
+            trace_id: TraceId::parse(&self.trace_id).ok(),
+            message: self.message.clone(),
+        }
+    }
+}
+
+/// The caller and the request.
+#[derive(Clone, Debug)]
+pub struct RequestContext {
+    pub actor: Actor,
+    pub request_id: RequestId,
+    /// Whether a change is a dry run: all checks run, and nothing is committed.
+    pub dry_run: bool,
+    /// The resolved rights of a user; `None` for other actors.
+    pub user_rights: Option<Arc<UserRights>>,
+    /// The session of a user; `None` for other actors.
+    pub session: Option<SessionId>,
+    pub origin: Origin,
+    /// The time at which the credential expires.
+    pub expires_at: Option<Timestamp>,
+    /// The digest of the presented secret. Once that secret is no longer valid, the request fails.
+    pub credential: Option<Digest>,
+    /// The idempotency key, if the request has one.
+    pub idempotency: Option<Idempotency>,
+    /// The threads for work on large documents. With `None`, that work stays on the caller's thread.
+    pub threads: Option<Arc<dyn BlockingThreads>>,
+}
+
+impl RequestContext {
+    /// A request without options: no dry run, no idempotency key.
+    pub fn new(actor: Actor, request_id: RequestId) -> Self {
+        Self {
+            actor,
+            request_id,
+            dry_run: false,
+            user_rights: None,
+            session: None,
+            origin: Origin::default(),
+            expires_at: None,
+            credential: None,
+            idempotency: None,
+            threads: None,
+        }
+    }
+
+    /// Runs work on `bytes` of documents. Large work leaves the threads that serve requests, in the tenant's turn.
+    pub(crate) async fn work<T: Send + 'static>(
+        &self,
+        bytes: usize,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        self.work_if_needed(bytes, move || (work(), true)).await
+    }
+
+    /// As [`Self::work`], but the work also returns whether it was needed. If not, it costs the tenant nothing.
+    pub(crate) async fn work_if_needed<T: Send + 'static>(
+        &self,
+        bytes: usize,
+        work: impl FnOnce() -> (T, bool) + Send + 'static,
+    ) -> Result<T, Error> {
+        let Some(threads) = self.threads.as_ref().filter(|_| bytes > INLINE_BYTES_MAX) else {
+            return Ok(work().0);
+        };
+        let (sender, receiver) = std::sync::mpsc::sync_channel(1);
+        let detached = move || {
+            let (result, was_needed) = work();
+            // Fails if the request has ended.
+            drop(sender.send(result));
+            was_needed
+        };
+        threads.run(bytes, Box::new(detached)).await?;
+        receiver.try_recv().map_err(|error| Error::Internal(error.into()))
+    }
+
+    /// The principal: the actor with its rights.
+    pub fn principal(&self) -> Principal<'_> {
+        Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }
+    }
+
+    /// Checks in this view that the presented credential is valid.
+    pub fn check_credential(&self, view: &View, now: Timestamp) -> Result<(), Error> {
+        if self.credential.is_some_and(|hash| view.state.api_key_by_secret(&hash, now).is_none()) {
+            return Err(Denial::UnknownKey.into());
+        }
+        if self.expires_at.is_some_and(|expiry| expiry <= now) {
+            return Err(Error::Unauthenticated("the access token has expired; refresh it".to_owned()));
+        }
+        identify(&view.state, self.principal(), now).map_err(Error::from)
+    }
+
+    /// Checks in this view that the caller has `permission` on `resource`.
+    pub fn require(
+        &self,
+        view: &View,
+        permission: Permission,
+        resource: Resource<'_>,
+        now: Timestamp,
+    ) -> Result<(), Error> {
+        self.check_credential(view, now)?;
+        let (needed, active) = (permission.format_version(), view.state.header().active_version);
+        if needed > active {
+            return Err(Error::VersionNotActive { needed, active });
+        }
+        authorize(&view.state, self.principal(), permission, resource, now).map_err(Error::from)
+    }
+
+    /// Checks in this view that the caller has `permission` on all keys of the set in the environment.
+    pub(crate) fn require_keys(
+        &self,
+        keys: &KeyFilter,
+        view: &View,
+        permission: Permission,
+        environment: &EnvironmentId,
+        now: Timestamp,
+    ) -> Result<(), Error> {
+        if keys.is_everything() {
+            return self.require(view, permission, Resource::Configs(environment, ""), now);
+        }
+        for prefix in keys.prefixes() {
+            self.require(view, permission, Resource::Configs(environment, prefix), now)?;
+        }
+        for key in keys.keys() {
+            let (project, environment) = (environment.project.clone(), environment.name.clone());
+            let id = ConfigId { project, environment, key: key.clone() };
+            self.require(view, permission, Resource::Config(&id), now)?;
+        }
+        Ok(())
+    }
+}
+
+impl From<Denial> for Error {
+    fn from(denied: Denial) -> Self {
+        match denied {
+            Denial::UnknownKey | Denial::ExpiredKey | Denial::Outdated => {
+                Self::Unauthenticated(denied.to_string())
+            }
+            Denial::MissingPermission(_)
+            | Denial::OutOfScope
+            | Denial::InheritedBinding(_)
+            | Denial::InheritedBindings => Self::Forbidden(denied),
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The clock and the id generator: the only sources of time and randomness.
+
+use crate::RequestContext;
+use crate::debug::debug_by_name;
+use crate::ports::{Clock, IdGenerator};
+use domain::{Command, Proposal};
+use std::sync::Arc;
+
+/// The sources of time and ids for use cases.
+#[derive(Clone)]
+pub struct Env {
+    pub clock: Arc<dyn Clock>,
+    pub ids: Arc<dyn IdGenerator>,
+}
+
+debug_by_name!(Env);
+
+impl Env {
+    /// The proposal of a command, in the oldest format version that has the command.
+    pub fn proposal(&self, ctx: &RequestContext, command: Command) -> Proposal<Command> {
+        self.proposal_in(command.properties().format_version, ctx, command)
+    }
+
+    /// Adds the actor, the time, and the id and origin of the request to a command. A user's rights lose the
+    /// permissions that are newer than the format version `active`, because some members could not decode them.
+    pub(crate) fn proposal_in(
+        &self,
+        active: u32,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Proposal<Command> {
+        let user_rights = ctx.user_rights.as_ref().map(|all| Arc::new(all.about(&command).in_format(active)));
+        Proposal {
+            command,
+            actor: ctx.actor.clone(),
+            request_id: ctx.request_id.clone(),
+            at: self.clock.now(),
+            idempotency: ctx.idempotency.filter(|_| !ctx.dry_run),
+            user_rights,
+            provenance: ctx.origin.provenance(),
+        }
+    }
+}

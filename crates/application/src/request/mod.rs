@@ -1,0 +1,7 @@
+//! What every use case is given and returns, whatever its area: the caller, the clock, pages and revisions.
+
+pub(crate) mod at_revision;
+pub(crate) mod context;
+pub(crate) mod env;
+pub(crate) mod paging;
+pub(crate) mod yield_now;

@@ -1,0 +1,154 @@
+//! One change in a record of the audit chain. The fields of each type are in alphabetical order, as canonical JSON
+//! requires.
+
+use crate::{
+    ApiKey, ApplyRules, ChangeAction, Digest, EnvironmentName, LayerMode, Permission, Quotas, Retention,
+};
+use serde::Serialize;
+use std::collections::BTreeSet;
+
+/// One change in the record. Large values appear as digests.
+#[derive(Serialize)]
+pub(crate) struct AuditChange<'a> {
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) r#abstract: bool,
+    pub(crate) action: ChangeAction,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) base: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) binding: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) bounds: Option<BoundsContent>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) description: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) digest: Option<Digest>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) display_name: Option<&'a str>,
+    /// The deleted environment that an API key can no longer access.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) environment: Option<&'a EnvironmentName>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) from_environment: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) from_version: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) grant: Option<GrantContent<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) message: Option<&'a str>,
+    #[serde(skip_serializing_if = "LayerMode::is_replace")]
+    pub(crate) mode: LayerMode,
+    /// How long after its deletion a config is purged; absent for never.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) purge_after_ms: Option<i64>,
+    /// The schema versions to which the references of a schema resolve, each as `name@version`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) references: Option<Vec<String>>,
+    pub(crate) resource: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) schema: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) version: Option<u64>,
+}
+
+impl AuditChange<'_> {
+    /// A change without details.
+    pub(crate) fn new(action: ChangeAction, resource: &(impl ToString + ?Sized)) -> Self {
+        Self {
+            r#abstract: false,
+            action,
+            base: None,
+            binding: None,
+            bounds: None,
+            description: None,
+            digest: None,
+            display_name: None,
+            environment: None,
+            from_environment: None,
+            from_version: None,
+            grant: None,
+            message: None,
+            mode: LayerMode::Replace,
+            purge_after_ms: None,
+            references: None,
+            resource: resource.to_string(),
+            schema: None,
+            version: None,
+        }
+    }
+
+    /// The change with the version that it made.
+    pub(crate) fn at(self, version: u64) -> Self {
+        Self { version: Some(version), ..self }
+    }
+
+    /// The change as these rules record it.
+    pub(crate) fn under(mut self, rules: ApplyRules) -> Self {
+        if rules == ApplyRules::FirstRelease {
+            self.message = self.display_name.take().or(self.message);
+            self.schema = self.references.take().map(|names| names.join(" ")).or(self.schema);
+        }
+        self
+    }
+}
+
+/// The quotas and retention of a project; `null` means the default.
+#[derive(Serialize)]
+pub(crate) struct BoundsContent {
+    api_keys: Option<u64>,
+    bytes: Option<u64>,
+    documents: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    effective_documents: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    history_bytes: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    history_versions: Option<u64>,
+    retention_age_ms: Option<i64>,
+    retention_versions: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    schema_bytes: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    schema_versions: Option<u64>,
+    watchers: Option<u64>,
+}
+
+impl BoundsContent {
+    pub(crate) fn new(quotas: &Quotas, retention: &Retention) -> Self {
+        Self {
+            api_keys: quotas.api_keys,
+            bytes: quotas.bytes,
+            documents: quotas.documents,
+            effective_documents: quotas.effective_documents,
+            history_bytes: quotas.history_bytes,
+            history_versions: quotas.history_versions,
+            retention_age_ms: retention.age_ms,
+            retention_versions: retention.versions,
+            schema_bytes: quotas.schema_bytes,
+            schema_versions: quotas.schema_versions,
+            watchers: quotas.watchers,
+        }
+    }
+}
+
+/// The permissions and scope of a new API key.
+#[derive(Serialize)]
+pub(crate) struct GrantContent<'a> {
+    environments: &'a Option<BTreeSet<EnvironmentName>>,
+    expires_at: Option<i64>,
+    key_prefixes: &'a Option<BTreeSet<String>>,
+    name: &'a str,
+    permissions: &'a BTreeSet<Permission>,
+}
+
+impl<'a> GrantContent<'a> {
+    pub(crate) fn of(key: &'a ApiKey) -> Self {
+        Self {
+            environments: &key.environments,
+            expires_at: key.expires_at.map(|at| at.0),
+            key_prefixes: &key.key_prefixes,
+            name: key.name.as_str(),
+            permissions: &key.permissions,
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! The commands of API keys.
+
+use crate::access::{holds, may_grant};
+use crate::entities::ApiKeyCommands;
+use crate::entities::rules::{Decision, EntityCommand};
+use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
+use crate::{
+    Actor, ApiKey, CommandProperties, CommandWeight, Event, KeyRef, KeyRotation, Limit, NewApiKey,
+    NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp, UserId,
+};
+
+/// Maximum number of keys that the search for the origin of a new key follows. Only keys of format version 1 need more
+/// than one step.
+const CHAIN_KEYS_MAX: usize = 100;
+
+impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
+    fn properties(&self) -> CommandProperties<'a> {
+        let (project, weight, version) = match *self {
+            Self::CreateApiKey { project, key } => (
+                project,
+                CommandWeight::Grows { content_bytes: 0 },
+                Permission::format_version_of(&key.permissions),
+            ),
+            Self::RevokeApiKey { key } => (&key.project, CommandWeight::Upkeep, 1),
+            Self::RotateApiKey(rotation) => (&rotation.key.project, CommandWeight::Steady, 1),
+        };
+        CommandProperties::new(project.as_ref(), weight, version)
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        match *self {
+            Self::CreateApiKey { project, key } => decision.create_api_key(project.as_ref(), key),
+            Self::RevokeApiKey { key } => decision.revoke_api_key(key),
+            Self::RotateApiKey(rotation) => decision.rotate_api_key(rotation),
+        }
+    }
+}
+
+impl Decision<'_> {
+    fn create_api_key(
+        &self,
+        project: Option<&ProjectName>,
+        new: &NewApiKey,
+    ) -> Result<Vec<Event>, Rejection> {
+        self.require(Permission::KeyWrite, owner(project))?;
+        if let Some(name) = project {
+            self.existing_project(name)?;
+        }
+        let key = self.free_api_key(project.cloned(), new)?;
+        self.room_for_api_key(project)?;
+        self.within_own_rights(&key)?;
+        Ok(vec![Event::ApiKeyCreated { key }])
+    }
+
+    fn room_for_api_key(&self, project: Option<&ProjectName>) -> Result<(), Rejection> {
+        let used = self.state.api_keys(project).count() as u64;
+        let Some(project) = project.and_then(|name| self.state.project(name)) else {
+            let (limit, max) = (Limit::ApiKeys, API_KEYS_PER_PROJECT_DEFAULT);
+            return if used < max { Ok(()) } else { Err(Rejection::LimitReached { limit, max }) };
+        };
+        let max = project.quotas.api_keys();
+        if used < max {
+            return Ok(());
+        }
+        let (project, limit) = (project.name.clone(), Limit::ApiKeys);
+        Err(Rejection::QuotaExceeded { project, limit, max, used })
+    }
+
+    /// To revoke a key, the principal must have all rights that the key has, as for [`Self::rotate_api_key`].
+    fn revoke_api_key(&self, key: &KeyRef) -> Result<Vec<Event>, Rejection> {
+        self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
+        if let Some(name) = &key.project {
+            self.existing_project(name)?;
+        }
+        let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
+        if !self.state.needs_migration() {
+            self.within_own_rights(present)?;
+        }
+        Ok(vec![Event::ApiKeyRevoked { key: key.clone() }])
+    }
+
+    /// The new secret grants all rights of the key, so the principal must already have these rights.
+    fn rotate_api_key(&self, rotation: &KeyRotation) -> Result<Vec<Event>, Rejection> {
+        let KeyRotation { ref key, hash, ref prefix, overlap_ms } = *rotation;
+        self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
+        if let Some(name) = &key.project {
+            self.existing_project(name)?;
+        }
+        let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
+        if self.state.api_key_by_hash(&hash).is_some() {
+            return Err(Rejection::ApiKeyExists(key.id.clone()));
+        }
+        self.within_own_rights(present)?;
+        if overlap_ms > API_KEY_OVERLAP_MS_MAX {
+            let (limit, max) = (Limit::OverlapMs, API_KEY_OVERLAP_MS_MAX);
+            return Err(Rejection::LimitReached { limit, max });
+        }
+        let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
+        let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
+        let (key, prefix) = (key.clone(), prefix.clone());
+        Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
+    }
+
+    fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
+        let (state, who, at) = (self.state, self.proposal.principal(), self.proposal.at);
+        // The first administrator key grows like a built-in role. Whoever could revoke or rotate it still can.
+        let may = if key.is_first_administrator() && key.expires_at.is_none() {
+            holds(state, who, &key.permissions, key.scope(), at)
+        } else {
+            may_grant(state, who, key, at)
+        };
+        if may.map_err(Rejection::Denied)? { Ok(()) } else { Err(Rejection::GrantExceedsOwn) }
+    }
+
+    /// Builds the new key. Fails if its id or its secret is already in use.
+    pub(crate) fn free_api_key(
+        &self,
+        project: Option<ProjectName>,
+        new: &NewApiKey,
+    ) -> Result<ApiKey, Rejection> {
+        let key = self.api_key(project, new);
+        if self.state.api_key(&key.key).is_some() || self.state.api_key_by_hash(&key.hash).is_some() {
+            return Err(Rejection::ApiKeyExists(new.id.clone()));
+        }
+        Ok(key)
+    }
+
+    fn api_key(&self, project: Option<ProjectName>, new: &NewApiKey) -> ApiKey {
+        ApiKey {
+            key: KeyRef { project, id: new.id.clone() },
+            name: new.name.clone(),
+            hash: new.hash,
+            prefix: new.prefix.clone(),
+            permissions: new.permissions.clone(),
+            environments: new.environments.clone(),
+            key_prefixes: new.key_prefixes.clone(),
+            expires_at: new.expires_at,
+            created_at: self.proposal.at,
+            created_by: self.proposal.actor.clone(),
+            origin: self.origin(),
+            revision: self.state.revision().next(),
+            previous: None,
+        }
+    }
+
+    /// See [`ApiKey::origin`].
+    pub(crate) fn origin(&self) -> Option<UserId> {
+        // A member with the previous release would not store the field, so the states would differ.
+        if self.state.header().active_version < 2 {
+            return None;
+        }
+        let key_of = |actor: &Actor| match actor {
+            Actor::ApiKey(key) => self.state.api_key(key),
+            Actor::System | Actor::User(_) => None,
+        };
+        let chain = std::iter::successors(key_of(&self.proposal.actor), |key| key_of(&key.created_by));
+        chain.take(CHAIN_KEYS_MAX).find_map(|key| match &key.created_by {
+            Actor::User(user) => Some(user.clone()),
+            Actor::System | Actor::ApiKey(_) => key.origin.clone(),
+        })
+    }
+}
+
+fn owner(project: Option<&ProjectName>) -> Resource<'_> {
+    project.map_or(Resource::Platform, Resource::Project)
+}

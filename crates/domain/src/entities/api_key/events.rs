@@ -1,0 +1,80 @@
+//! The events of API keys.
+
+use crate::audit::change::{AuditChange, GrantContent};
+use crate::entities::ApiKeyEvents;
+use crate::entities::rules::EntityEvent;
+use crate::{
+    ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef, NewKeySecret,
+    Permission, PreviousSecret, Receipt, Resource, ResourceKind, State,
+};
+
+impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
+    fn evolve(&self, state: &mut State, committed: &Commit) {
+        match *self {
+            Self::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
+            Self::ApiKeyRevoked { key } => drop(state.remove_api_key(key)),
+            Self::ApiKeyRotated(secret) => rotate_api_key(state, committed, secret),
+            Self::ApiKeyNarrowed { key, environment } => state.narrow_api_key(key, environment),
+        }
+    }
+
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        Some(match *self {
+            Self::ApiKeyCreated { key } => AuditChange {
+                digest: Some(key.hash),
+                grant: Some(GrantContent::of(key)),
+                ..AuditChange::new(ChangeAction::ApiKeyCreate, &key.key)
+            },
+            Self::ApiKeyRevoked { key } => AuditChange::new(ChangeAction::ApiKeyRevoke, key),
+            Self::ApiKeyRotated(NewKeySecret { key, hash, .. }) => {
+                AuditChange { digest: Some(*hash), ..AuditChange::new(ChangeAction::ApiKeyRotate, key) }
+            }
+            Self::ApiKeyNarrowed { key, environment } => AuditChange {
+                environment: Some(environment),
+                ..AuditChange::new(ChangeAction::ApiKeyNarrow, key)
+            },
+        })
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        let (action, key) = match *self {
+            Self::ApiKeyCreated { key } => (EffectAction::Create, &key.key),
+            Self::ApiKeyRevoked { key } => (EffectAction::Delete, key),
+            Self::ApiKeyRotated(NewKeySecret { key, .. }) | Self::ApiKeyNarrowed { key, .. } => {
+                (EffectAction::Update, key)
+            }
+        };
+        let owner = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
+        Some(EventEffect::new(action, ResourceKind::ApiKey, &key.id, Some((Permission::KeyRead, owner))))
+    }
+
+    fn receipt(&self, after: &State, _: &[Event]) -> Option<Receipt> {
+        match *self {
+            Self::ApiKeyCreated { key } => Some(Receipt::ApiKey(key.clone())),
+            Self::ApiKeyRotated(secret) => after.api_key(&secret.key).cloned().map(Receipt::ApiKey),
+            Self::ApiKeyRevoked { .. } | Self::ApiKeyNarrowed { .. } => None,
+        }
+    }
+}
+
+fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) {
+    if let Some(mut key) = state.remove_api_key(&secret.key) {
+        key.previous = secret.previous_until.map(|ends_at| PreviousSecret { hash: key.hash, ends_at });
+        key.hash = secret.hash;
+        key.prefix.clone_from(&secret.prefix);
+        key.revision = committed.revision;
+        state.insert_api_key(key);
+    }
+}
+
+impl State {
+    /// Removes an environment from the scope of an API key.
+    fn narrow_api_key(&mut self, key: &KeyRef, environment: &EnvironmentName) {
+        if let Some(mut narrowed) = self.remove_api_key(key) {
+            if let Some(named) = &mut narrowed.environments {
+                named.remove(environment);
+            }
+            self.insert_api_key(narrowed);
+        }
+    }
+}

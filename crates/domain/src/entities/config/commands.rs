@@ -1,0 +1,369 @@
+//! The commands of configs: preconditions, and whether the document was checked against the current schema.
+
+use crate::entities::ConfigCommands;
+use crate::entities::rules::{Decision, EntityCommand};
+use crate::large_transaction::LARGE_TRANSACTIONS_VERSION;
+use crate::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
+use crate::{
+    Binding, BindingChange, ChangeKind, Command, CommandProperties, CommandWeight, Config, ConfigId,
+    ConfigTombstone, ConfigWrite, DeletionRequest, Environment, Event, LayerMode, Limit, Message,
+    NewConfigVersion, Operation, Permission, Precondition, Rejection, Resource, SchemaRef, State, Version,
+};
+use std::collections::BTreeSet;
+
+impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
+    fn properties(&self) -> CommandProperties<'a> {
+        let steady = |project, version| CommandProperties::new(Some(project), CommandWeight::Steady, version);
+        match *self {
+            Self::PutConfig { write, .. } => {
+                let weight = CommandWeight::Grows { content_bytes: write.content.as_str().len() };
+                CommandProperties::new(Some(&write.id.project), weight, write_version(write))
+            }
+            Self::DeleteConfig(deletion) => {
+                steady(&deletion.id.project, precondition_version(deletion.expected))
+            }
+            Self::Transact { operations, .. } => transaction_properties(operations),
+            Self::Layered { command, overwrites, .. } => {
+                let inner = command.properties();
+                let own = if overwrites.is_some() { 3 } else { 2 };
+                CommandProperties { format_version: inner.format_version.max(own), ..inner }
+            }
+            Self::HoldLayers { project, .. } => steady(project, 2),
+            Self::HoldKey { id, .. } => steady(&id.project, 3),
+        }
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        match *self {
+            Self::PutConfig { write, message } => decision.put_config(write, message),
+            Self::DeleteConfig(deletion) => decision.delete_config(deletion),
+            Self::Transact { operations, message } => decision.transact(operations, message),
+            Self::Layered { checked, command, overwrites } => {
+                let overwrites =
+                    overwrites.as_ref().filter(|_| matches!(**command, Command::PutConfig { .. }));
+                Decision { checked: Some(*checked), overwrites, ..*decision }.events(command)
+            }
+            Self::HoldLayers { project, hold } => decision.hold_layers(project, *hold),
+            Self::HoldKey { id, hold } => decision.hold_key(id, *hold),
+        }
+    }
+}
+
+fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
+    let is_large = operations.len() > SMALL_TRANSACTION_OPERATIONS_MAX;
+    let (mut bytes, mut version) = (None, if is_large { LARGE_TRANSACTIONS_VERSION } else { 1 });
+    for operation in operations {
+        version = version.max(match operation {
+            Operation::Put(write) => {
+                *bytes.get_or_insert(0) += write.content.as_str().len();
+                write_version(write)
+            }
+            Operation::Check { expected, .. } | Operation::Delete { expected, .. } => {
+                precondition_version(*expected)
+            }
+        });
+    }
+    let weight = bytes.map_or(CommandWeight::Steady, |content_bytes| CommandWeight::Grows { content_bytes });
+    let project = operations.first().map(|first| &first.id().project);
+    CommandProperties { operations, ..CommandProperties::new(project, weight, version) }
+}
+
+/// The features for environments with a base need format version 2.
+fn write_version(write: &ConfigWrite) -> u32 {
+    let is_layered = write.mode != LayerMode::Replace
+        || write.binding == BindingChange::Inherit
+        || matches!(write.kind, ChangeKind::Promote { .. });
+    if is_layered { 2 } else { precondition_version(write.expected) }
+}
+
+fn precondition_version(expected: Precondition) -> u32 {
+    if matches!(expected, Precondition::Tag(_)) { 2 } else { 1 }
+}
+
+impl Command {
+    /// The writes of documents, to which a proposer may add digests. Without them, every node computes the digests.
+    pub fn writes_mut(&mut self) -> Vec<&mut ConfigWrite> {
+        match self {
+            Self::PutConfig { write, .. } => vec![write],
+            Self::Transact { operations, .. } => operations
+                .iter_mut()
+                .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
+                .collect(),
+            Self::Layered { command, .. } => command.writes_mut(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Decision<'_> {
+    fn put_config(&self, write: &ConfigWrite, message: &Message) -> Result<Vec<Event>, Rejection> {
+        let events = vec![self.put(write, message)?];
+        if write.mode == LayerMode::Hide && !write.kind.copies() {
+            self.has_something_to_hide(&write.id)?;
+        }
+        self.within_quotas(&events)?;
+        Ok(events)
+    }
+
+    /// Every operation sees the state as it was before the transaction, so two operations must not concern the same
+    /// config.
+    pub(crate) fn transact(
+        &self,
+        operations: &[Operation],
+        message: &Message,
+    ) -> Result<Vec<Event>, Rejection> {
+        let max = self.state.header.transaction_operations_max();
+        if operations.len() > max {
+            return Err(Rejection::LimitReached { limit: Limit::OperationsPerTransaction, max: max as u64 });
+        }
+        let (mut events, mut seen) = (Vec::with_capacity(operations.len()), BTreeSet::new());
+        for (number, operation) in operations.iter().enumerate() {
+            let decided = if seen.insert(operation.id()) {
+                self.operation(operation, message)
+            } else {
+                Err(Rejection::ConfigRepeated(operation.id().clone()))
+            };
+            let refused = |rejection| Rejection::Operation {
+                operation: u32::try_from(number).unwrap_or(u32::MAX),
+                rejection: Box::new(rejection),
+            };
+            events.extend(decided.map_err(refused)?);
+        }
+        self.within_quotas(&events)?;
+        Ok(events)
+    }
+
+    fn operation(&self, operation: &Operation, message: &Message) -> Result<Option<Event>, Rejection> {
+        match operation {
+            Operation::Check { id, expected } => {
+                self.require(Permission::DocumentRead, Resource::Config(id))?;
+                let environment = self.existing_environment(&id.environment_id())?;
+                self.met(environment, id, *expected).map(|_| None)
+            }
+            Operation::Put(write) => self.put(write, message).map(Some),
+            Operation::Delete { id, expected } => self.deletion(id, *expected, message).map(Some),
+        }
+    }
+
+    fn put(&self, write: &ConfigWrite, message: &Message) -> Result<Event, Rejection> {
+        let id = &write.id;
+        let hides = write.mode == LayerMode::Hide;
+        let permission = if hides { Permission::DocumentDelete } else { Permission::DocumentWrite };
+        self.require(permission, Resource::Config(id))?;
+        let environment = self.existing_environment(&id.environment_id())?;
+        self.has_same_base(environment, id)?;
+        let current = self.met(environment, id, write.expected)?;
+        Self::may_have_mode(environment, id, write.mode)?;
+        let (binding, inherits_binding) = match &write.binding {
+            _ if hides => (None, true),
+            BindingChange::Keep => match current {
+                Some(config) => (config.binding.clone(), config.inherits_binding),
+                None => (None, environment.base().is_some()),
+            },
+            BindingChange::Set(binding) => (binding.clone(), false),
+            BindingChange::Inherit => (None, environment.base().is_some()),
+        };
+        let schema = self.state.effective_schema(id, binding.as_ref())?;
+        // Another request may be blocking config changes in the project. The block applies even if this environment has
+        // no base and is not a base itself, because that request may be about to make it a base.
+        self.not_held(id)?;
+        let near = if self.is_layered(environment) {
+            self.near_schemas(id, binding.as_ref())?
+        } else {
+            self.checked_against(write, binding.as_ref(), schema.as_ref())?;
+            BTreeSet::new()
+        };
+        let digest = write.digest.unwrap_or_else(|| write.content.digest());
+        let same = |config: &&Config| {
+            (config.digest, &config.binding) == (digest, &binding)
+                && (config.mode, config.inherits_binding) == (write.mode, inherits_binding)
+        };
+        if let Some(config) = current.filter(same).filter(|_| write.keep_same) {
+            return Ok(Event::ConfigUnchanged { id: id.clone(), version: config.version });
+        }
+        Ok(Event::ConfigPut(NewConfigVersion {
+            id: id.clone(),
+            version: self.next_version(id, current),
+            kind: match (current, &write.kind) {
+                (_, kind @ (ChangeKind::Import | ChangeKind::Promote { .. }))
+                | (None, kind @ ChangeKind::Undelete { .. })
+                | (Some(_), kind @ (ChangeKind::Rollback { .. } | ChangeKind::Patch)) => kind.clone(),
+                (None, _) => ChangeKind::Create,
+                (Some(_), _) => ChangeKind::Update,
+            },
+            binding,
+            schema,
+            content: write.content.clone(),
+            digest,
+            created_at: current
+                .map_or_else(|| self.state.time_of(self.proposal.at), |config| config.created_at),
+            message: message.clone(),
+            mode: write.mode,
+            inherits_binding,
+            near,
+        }))
+    }
+
+    /// Rejects the write unless its document was checked against the schema version that its binding now resolves to.
+    fn checked_against(
+        &self,
+        write: &ConfigWrite,
+        binding: Option<&Binding>,
+        schema: Option<&SchemaRef>,
+    ) -> Result<(), Rejection> {
+        if schema != write.checked.as_ref() {
+            return Err(Rejection::CheckOutdated(write.id.clone()));
+        }
+        let followed = binding.filter(|binding| binding.pinned.is_none());
+        let series = followed.and_then(|binding| self.state.schema(&write.id.schema_id(&binding.schema)));
+        match series.filter(|schema| schema.is_held(self.proposal.at)) {
+            Some(schema) => Err(Rejection::SchemaHeld(schema.id.clone())),
+            None => Ok(()),
+        }
+    }
+
+    fn delete_config(&self, deletion: &DeletionRequest) -> Result<Vec<Event>, Rejection> {
+        Ok(vec![self.deletion(&deletion.id, deletion.expected, &deletion.message)?])
+    }
+
+    pub(crate) fn deletion(
+        &self,
+        id: &ConfigId,
+        expected: Precondition,
+        message: &Message,
+    ) -> Result<Event, Rejection> {
+        let current = self.state.config(id);
+        // Deleting a layer that hides a config makes the config visible again, so it needs the permission to write.
+        let hides = current.is_some_and(|layer| layer.mode == LayerMode::Hide);
+        let permission = if hides { Permission::DocumentWrite } else { Permission::DocumentDelete };
+        self.require(permission, Resource::Config(id))?;
+        let environment = self.existing_environment(&id.environment_id())?;
+        self.has_same_base(environment, id)?;
+        let Some(current) = current else {
+            let inherited = environment.base().is_some() && self.state.stack(id).exists();
+            let rejection = if inherited { Rejection::Inherited } else { Rejection::ConfigNotFound };
+            return Err(rejection(id.clone()));
+        };
+        if expected != Precondition::Present {
+            self.met(environment, id, expected)?;
+        }
+        self.not_held(id)?;
+        Ok(Event::ConfigDeleted(ConfigTombstone {
+            id: id.clone(),
+            version: Version(self.state.next_number(current.version.0)),
+            created_at: current.created_at,
+            message: message.clone(),
+            near: if self.is_layered(environment) { self.near_schemas(id, None)? } else { BTreeSet::new() },
+        }))
+    }
+
+    fn next_version(&self, id: &ConfigId, current: Option<&Config>) -> Version {
+        let last = current
+            .map(|config| config.version)
+            .or_else(|| self.state.retired_config(id).map(|retired| retired.version))
+            // The key may have belonged to a purged config.
+            .or_else(|| self.state.purge_mark(&id.environment_id()).map(|mark| mark.version));
+        Version(self.state.next_number(last.unwrap_or_default().0))
+    }
+
+    /// Checks the precondition and returns the current config. In an environment with a base, returns the environment's
+    /// own layer.
+    fn met(
+        &self,
+        environment: &Environment,
+        id: &ConfigId,
+        expected: Precondition,
+    ) -> Result<Option<&Config>, Rejection> {
+        let current = self.state.config(id);
+        let holds = match expected {
+            _ if environment.base().is_some() => self.met_by_layers(id, expected),
+            Precondition::Tag(_) => false,
+            Precondition::Absent => current.is_none(),
+            Precondition::Present => current.is_some(),
+            Precondition::Version(version) => current.is_some_and(|config| config.version == version),
+            Precondition::Any => true,
+        };
+        if holds {
+            return Ok(current);
+        }
+        Err(Rejection::VersionConflict {
+            id: id.clone(),
+            expected: expected.version(),
+            current: current.map(|config| config.version).unwrap_or_default(),
+            updated_by: current.map(|config| config.updated_by.clone()),
+            updated_at: current.map(|config| config.updated_at),
+        })
+    }
+}
+
+impl State {
+    /// The schema version that a config with this binding must satisfy now; `None` without a binding.
+    pub fn effective_schema(
+        &self,
+        id: &ConfigId,
+        binding: Option<&Binding>,
+    ) -> Result<Option<SchemaRef>, Rejection> {
+        let Some(binding) = binding else { return Ok(None) };
+        let schema_id = id.schema_id(&binding.schema);
+        let unknown = || Rejection::BindingUnknown { id: schema_id.clone(), version: binding.pinned };
+        let schema = self.schema(&schema_id).ok_or_else(unknown)?;
+        let version = binding.pinned.unwrap_or(schema.latest);
+        if !schema.has(version) {
+            return Err(unknown());
+        }
+        Ok(Some(SchemaRef { name: binding.schema.clone(), version }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        ConfigId, ConfigKey, Content, EnvironmentName, LayerTag, Message, ProjectName, Revision, Version,
+    };
+
+    fn write() -> ConfigWrite {
+        ConfigWrite {
+            id: ConfigId {
+                project: ProjectName::parse("shop").expect("a name"),
+                environment: EnvironmentName::parse("prod").expect("a name"),
+                key: ConfigKey::parse("web").expect("a key"),
+            },
+            content: Content::from_compact("1").expect("small"),
+            binding: BindingChange::Keep,
+            checked: None,
+            expected: Precondition::Any,
+            kind: ChangeKind::Update,
+            keep_same: false,
+            mode: LayerMode::Replace,
+            digest: None,
+        }
+    }
+
+    /// Checks the format version that a put requires, alone and in a transaction.
+    fn check(write: ConfigWrite, version: u32) {
+        let operations = vec![Operation::Put(write.clone())];
+        let transaction = Command::Transact { operations, message: Message::default() };
+        assert_eq!(transaction.properties().format_version, version, "{write:?} in a transaction");
+        assert_eq!(
+            Command::PutConfig { write, message: Message::default() }.properties().format_version,
+            version
+        );
+    }
+
+    #[test]
+    fn only_writes_for_layers_need_version_2() {
+        check(write(), 1);
+        check(ConfigWrite { mode: LayerMode::Merge, ..write() }, 2);
+        check(ConfigWrite { binding: BindingChange::Inherit, ..write() }, 2);
+        let environment = EnvironmentName::parse("staging").expect("a name");
+        check(ConfigWrite { kind: ChangeKind::Promote { environment, from: Version(1) }, ..write() }, 2);
+        let tag = Precondition::Tag(LayerTag { version: Version(1), revision: Revision(2) });
+        check(ConfigWrite { expected: tag, ..write() }, 2);
+        let deletion = |expected| {
+            Command::DeleteConfig(DeletionRequest { id: write().id, expected, message: Message::default() })
+        };
+        assert_eq!(deletion(Precondition::Present).properties().format_version, 1);
+        assert_eq!(deletion(tag).properties().format_version, 2);
+    }
+}

@@ -1,0 +1,56 @@
+//! Projects, with their quotas and their retention.
+
+mod commands;
+mod events;
+mod quotas;
+pub(crate) mod usage;
+
+use crate::{ConfigKey, DisplayName, LayersHold, ProjectName, Quotas, Retention, Revision, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// A project: the unit of tenancy, which owns environments, schemas and API keys.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Project {
+    /// The name, as used in paths.
+    pub name: ProjectName,
+    pub display_name: DisplayName,
+    pub created_at: Timestamp,
+    pub updated_at: Timestamp,
+    /// The revision that created the project. Older history belongs to an earlier project of the same name and is not
+    /// returned.
+    pub created_revision: Revision,
+    /// The revision that last changed it.
+    pub revision: Revision,
+    #[serde(default)]
+    pub quotas: Quotas,
+    /// The retention of its history.
+    #[serde(default)]
+    pub retention: Retention,
+    /// Set while one request blocks config changes by all other requests in the project.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layers_hold: Option<LayersHold>,
+    /// How long after its deletion a config is purged, in milliseconds; `None` means never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purge_after_ms: Option<i64>,
+    /// The config keys to which one request blocks changes by all other requests, in every layered environment.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub key_holds: BTreeMap<ConfigKey, LayersHold>,
+}
+
+/// A change to a project. `None` leaves a value unchanged.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ProjectUpdate {
+    pub name: ProjectName,
+    pub display_name: Option<DisplayName>,
+    pub quotas: Option<Quotas>,
+    pub retention: Option<Retention>,
+}
+
+/// The quotas and the retention of a project after a change.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ProjectBounds {
+    pub name: ProjectName,
+    pub quotas: Quotas,
+    pub retention: Retention,
+}

@@ -1,0 +1,108 @@
+//! The events and the table of stored receipts.
+
+use crate::audit::change::AuditChange;
+use crate::entities::ReceiptEvents;
+use crate::entities::rules::EntityEvent;
+use crate::limits::{
+    ANSWERS_CLEARED_MAX, ANSWERS_MAX, ANSWERS_PER_PROJECT_MAX, LARGE_ANSWERS_MAX,
+    LARGE_ANSWERS_PER_PROJECT_MAX, RECEIPT_LIFETIME_MS,
+};
+use crate::{
+    Command, Commit, Digest, Event, EventEffect, NewReceipt, Proposal, Receipt, State, StoredReceipt,
+    Timestamp,
+};
+use std::collections::BTreeSet;
+
+impl<'a> EntityEvent<'a> for ReceiptEvents<'a> {
+    fn evolve(&self, state: &mut State, committed: &Commit) {
+        match *self {
+            Self::ReceiptStored(NewReceipt { key, request, project }) => {
+                let (receipt, revision, at) =
+                    (state.receipt(&committed.events), committed.revision, committed.at);
+                state.remove_receipt(key);
+                state.insert_receipt(
+                    *key,
+                    StoredReceipt { request: *request, revision, at, receipt, project: project.clone() },
+                );
+            }
+            Self::ReceiptExpired { key } => state.remove_receipt(key),
+        }
+    }
+
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        None
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        None
+    }
+
+    fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
+        None
+    }
+}
+
+impl State {
+    /// The stored receipt for an idempotency key, unless it has expired at the time `at`.
+    pub fn answer(&self, key: &Digest, at: Timestamp) -> Option<&StoredReceipt> {
+        self.answers.get(key).filter(|answer| answer.at.0.saturating_add(RECEIPT_LIFETIME_MS) > at.0)
+    }
+
+    /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
+    /// as a whole has too many, they are evicted from the project that has the most.
+    pub(crate) fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
+        if proposal.idempotency.is_none() {
+            return Vec::new();
+        }
+        if self.needs_migration() {
+            return self.first_release_evictions(proposal.at);
+        }
+        let expired = |key: &&Digest| self.answer(key, proposal.at).is_none();
+        let oldest = self.answers_by_age.values().take_while(expired).take(ANSWERS_CLEARED_MAX);
+        let mut gone: BTreeSet<Digest> = oldest.copied().collect();
+        let excess = |answers: usize, max: usize| (answers + 1).saturating_sub(max).min(ANSWERS_CLEARED_MAX);
+        let project = proposal.command.properties().project.cloned();
+        if let Some(own) = self.answers_by_project.get(&project) {
+            gone.extend(own.values().take(excess(own.len(), ANSWERS_PER_PROJECT_MAX)));
+        }
+        let many = excess(self.answers.len().saturating_sub(gone.len()), ANSWERS_MAX);
+        if many > 0 {
+            let most = self.answers_by_project.values().max_by_key(|own| own.len());
+            gone.extend(most.into_iter().flat_map(|own| own.values().take(many)));
+        }
+        // The receipts of large transactions have lower limits of their own.
+        if proposal.command.properties().is_large_transaction() {
+            let all = || self.large_answers.values();
+            let own =
+                self.large_answers.get(&project).filter(|own| own.len() >= LARGE_ANSWERS_PER_PROJECT_MAX);
+            let is_full = all().map(imbl::OrdMap::len).sum::<usize>() >= LARGE_ANSWERS_MAX;
+            let losing = own.or_else(|| all().filter(|_| is_full).max_by_key(|own| own.len()));
+            gone.extend(losing.and_then(|own| own.values().next()));
+        }
+        gone.into_iter().map(|key| Event::ReceiptExpired { key }).collect()
+    }
+
+    pub(crate) fn insert_receipt(&mut self, key: Digest, answer: StoredReceipt) {
+        self.answers_by_age.insert(answer.revision, key);
+        let own = self.answers_by_project.entry(answer.project.clone()).or_default();
+        own.insert(answer.revision, key);
+        if answer.receipt.is_large() {
+            self.large_answers.entry(answer.project.clone()).or_default().insert(answer.revision, key);
+        }
+        self.answers.insert(key, answer);
+    }
+
+    pub(crate) fn remove_receipt(&mut self, key: &Digest) {
+        if let Some(answer) = self.answers.remove(key) {
+            self.answers_by_age.remove(&answer.revision);
+            for index in [&mut self.answers_by_project, &mut self.large_answers] {
+                if let Some(own) = index.get_mut(&answer.project) {
+                    own.remove(&answer.revision);
+                    if own.is_empty() {
+                        index.remove(&answer.project);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! The composite ids by which the entities are sorted, and with which permissions name them.
+
+use crate::{ApiKeyId, ConfigKey, EnvironmentName, ProjectName, SchemaName};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Identifies an environment.
+#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct EnvironmentId {
+    /// The owning project.
+    pub project: ProjectName,
+    /// The name within the project.
+    pub name: EnvironmentName,
+}
+
+impl EnvironmentId {
+    /// The environment with this name in the same project.
+    #[must_use]
+    pub fn sibling(&self, name: &EnvironmentName) -> Self {
+        Self { project: self.project.clone(), name: name.clone() }
+    }
+
+    /// The id of the config with this key in this environment.
+    #[must_use]
+    pub fn config(&self, key: &ConfigKey) -> ConfigId {
+        ConfigId { project: self.project.clone(), environment: self.name.clone(), key: key.clone() }
+    }
+}
+
+impl fmt::Display for EnvironmentId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.project, self.name)
+    }
+}
+
+/// Identifies a schema.
+#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct SchemaId {
+    /// The owning project.
+    pub project: ProjectName,
+    /// The name within the project.
+    pub name: SchemaName,
+}
+
+impl fmt::Display for SchemaId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.project, self.name)
+    }
+}
+
+/// Identifies a config.
+#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct ConfigId {
+    /// The owning project.
+    pub project: ProjectName,
+    pub environment: EnvironmentName,
+    pub key: ConfigKey,
+}
+
+impl ConfigId {
+    /// The id that sorts before all others: names sort by bytes, and "0" is the smallest.
+    pub(crate) fn smallest() -> Self {
+        Self { project: ProjectName::min(), environment: EnvironmentName::min(), key: ConfigKey::min() }
+    }
+
+    /// The id of the config's environment.
+    pub fn environment_id(&self) -> EnvironmentId {
+        EnvironmentId { project: self.project.clone(), name: self.environment.clone() }
+    }
+
+    /// The id of the schema `name` in the config's project.
+    pub fn schema_id(&self, name: &SchemaName) -> SchemaId {
+        SchemaId { project: self.project.clone(), name: name.clone() }
+    }
+}
+
+impl fmt::Display for ConfigId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}/{}", self.project, self.environment, self.key)
+    }
+}
+
+/// Identifies an API key by its owner (a project or the platform) and its id.
+#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct KeyRef {
+    /// The owning project; `None` for a key of the platform.
+    pub project: Option<ProjectName>,
+    /// The id within the owner.
+    pub id: ApiKeyId,
+}
+
+impl fmt::Display for KeyRef {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.project {
+            Some(project) => write!(f, "{project}/{}", self.id),
+            None => self.id.fmt(f),
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! Tests of the limiter, in virtual time.
+
+use super::*;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::task::{JoinSet, yield_now};
+use tokio::time::{Instant, sleep};
+
+const SECOND: Duration = Duration::from_secs(1);
+
+fn share(key_max: usize, node_max: usize) -> Share<u32> {
+    Share::new(ShareRules::new("things", key_max, node_max))
+}
+
+fn refusal(is_of_node: bool, max: usize) -> ShareRefusal {
+    ShareRefusal { name: "things", is_of_node, max }
+}
+
+#[test]
+fn the_limit_of_a_key_applies_before_that_of_the_node() {
+    let share = share(4, 6);
+    let mut first = share.try_take(&1, 4).expect("free");
+    assert_eq!(share.try_take(&1, 3).expect_err("full"), refusal(false, 4));
+    assert_eq!(share.try_take(&2, 3).expect_err("full"), refusal(true, 6));
+    assert_eq!(share.try_take_within(&2, 1, |_| 0).expect_err("no quota"), refusal(false, 0));
+    first.shrink(3);
+    let held = [first, share.try_take(&2, 3).expect("free"), share.force(&2, 10)];
+    assert_eq!(share.load(), ShareLoad { name: "things", used: 16, max: Some(6), waiting: 0 });
+    drop(held);
+    assert_eq!((share.load().used, share.keys()), (0, 0));
+    assert!(share.try_take(&1, 100).is_ok(), "an amount above the limits goes alone");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_waits_behind_only_one_request_of_another() {
+    let (share, order, mut tasks) = (share(3, 1), Arc::new(Mutex::new(Vec::new())), JoinSet::new());
+    for (key, number) in [(1, 0), (1, 1), (1, 2), (1, 3), (2, 0)] {
+        let (share, order) = (share.clone(), order.clone());
+        tasks.spawn(async move {
+            let _portion = share.take(&key, 1).await.expect("in time");
+            order.lock().expect("not poisoned").push((key, number));
+            sleep(SECOND).await;
+        });
+        yield_now().await;
+    }
+    assert_eq!(share.load().waiting, 4);
+    tasks.join_all().await;
+    assert_eq!(*order.lock().expect("not poisoned"), [(1, 0), (1, 1), (2, 0), (1, 2), (1, 3)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn all_waits_of_a_request_end_at_one_deadline() {
+    let (share, began) = (share(1, 1), Instant::now());
+    let held = share.try_take(&1, 1).expect("free");
+    let waits = async { [share.take(&1, 1).await.err(), share.take(&2, 1).await.err()] };
+    let refused = with_deadline(Some(began + 2 * SECOND), waits).await;
+    assert_eq!((refused, began.elapsed()), ([Some(refusal(false, 1)), Some(refusal(true, 1))], 2 * SECOND));
+    drop(held);
+    assert_eq!((share.load().used, share.load().waiting, share.keys()), (0, 0, 0), "waiters leave nothing");
+    assert!(with_deadline(Some(began), share.take(&2, 1)).await.is_ok(), "what is free needs no time");
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_key_has_its_own_rate() {
+    let share = Share::new(ShareRules { per_second: 10, burst: SECOND, ..ShareRules::new("things", 1, 9) });
+    let waits = async |key: u32, units| {
+        let began = Instant::now();
+        share.take(&key, 1).await.map(|portion| portion.charge(units)).map(|()| began.elapsed().as_secs())
+    };
+    assert_eq!([waits(1, 10).await, waits(1, 30).await, waits(2, 10).await], [Ok(0); 3]);
+    assert_eq!(waits(1, 1000).await, Ok(3));
+    let began = Instant::now();
+    assert_eq!((waits(1, 1).await, began.elapsed()), (Err(refusal(false, 1)), Duration::ZERO));
+    for key in 10..1000 {
+        assert_eq!(waits(key, 1).await, Ok(0));
+        sleep(SECOND).await;
+    }
+    assert!(share.keys() <= 64, "idle keys are removed");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_waiter_is_forgotten_and_no_limit_is_passed() {
+    let (share, mut tasks) = (share(2, 3), JoinSet::new());
+    for task in 0..32 {
+        let share = share.clone();
+        tasks.spawn(with_deadline(Some(Instant::now() + 120 * SECOND), async move {
+            for turn in 0..200 {
+                let key = task % 4;
+                tokio::select! {
+                    biased;
+                    portion = share.take(&key, 1) => {
+                        let _portion = portion.expect("in time");
+                        assert!(share.load().used <= 3);
+                        yield_now().await;
+                    }
+                    () = yield_now(), if turn % 5 == 0 => {}
+                }
+            }
+        }));
+    }
+    tasks.join_all().await;
+    assert_eq!((share.load().used, share.load().waiting, share.keys()), (0, 0, 0));
+}
