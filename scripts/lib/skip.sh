@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by scripts with a check that cannot run on every machine. tests/kit/src/skip.rs does the same for tests.
+# Sourced by scripts with a check that cannot run on every machine. tests/support/kit/src/skip.rs does the same for tests.
 
 # skip WHAT WHY: reports a check that does not run. With CI=true, ends the script with a failure. Otherwise, the line
 # also goes to the file GUARDIAN_SKIPS, from which the calling script prints its summary.
