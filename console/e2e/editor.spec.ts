@@ -38,12 +38,18 @@ test('the text editor completes from the schema, and marks errors in place', asy
   await openAs(page, demo, 'ben', editor('orders.service', 'staging'));
   await button(page, 'JSON').click();
   await replaceText(field(page, 'Document'), '{}');
+  // On a slow machine, keys arrive before the page has rendered the previous ones.
+  const browser = await page.context().newCDPSession(page);
+  await browser.send('Emulation.setCPUThrottlingRate', { rate: 4 });
   await page.keyboard.press('ArrowLeft');
-  await page.keyboard.type('"repl');
+  await page.keyboard.type('"r');
+  await expect(page.getByRole('option', { name: /"replicas"/ })).toBeVisible();
+  await page.keyboard.type('epl');
   await page.getByRole('option', { name: /"replicas"/ }).click();
   await page.keyboard.type('99');
 
   await expect(field(page, 'Document')).toHaveText('{"replicas": 99}');
+  await browser.detach();
   await expect(page.locator('.cm-lintRange-error')).toHaveText('99');
   await page.keyboard.type(',');
   await expect(button(page, 'Review')).toHaveAccessibleDescription('Correct the syntax first.');

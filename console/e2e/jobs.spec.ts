@@ -214,5 +214,8 @@ test('watch the leader die, and another take over', async ({ own, page, clicks }
   await expect(leaders).toContainText(
     new RegExp(own.dev.nodes.flatMap((node) => (node === first ? [] : node.name)).join('|')),
   );
-  await expect(page.getByRole('row', { name: first.name })).toContainText('unreachable');
+  await expect(page.getByRole('row', { name: first.name }).first()).toContainText('unreachable');
+  await expect(page.getByText(`No jobs are known of ${first.name}`)).toBeVisible();
+  // Until the new leader takes the job over, each member shows it in standby.
+  await expect(page.getByRole('row', { name: 'prune-history' })).toHaveText([/ok/]);
 });

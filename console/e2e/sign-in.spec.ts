@@ -134,7 +134,7 @@ test('single sign-on returns to the page, below a path prefix', async ({ own, pa
   const port = await freePorts();
   const redirect = `http://localhost:${port}/guardian/api/v1/auth/providers/corp/callback`;
   const provider = spawn('node', [
-    join(ROOT, 'tests/kit/src/provider.mjs'),
+    join(ROOT, 'tests/support/kit/src/provider.mjs'),
     join(ROOT, 'target/oidc-provider'),
     redirect,
   ]);

@@ -8,6 +8,7 @@ import { CopyAs } from '../ui/CopyAs';
 import { ask } from '../ui/dialogs';
 import { Facts, PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
+import { Jobs } from './Jobs';
 import { NodeHealth } from './NodeHealth';
 import './cluster.css';
 
@@ -108,6 +109,7 @@ export default function ClusterPage(): ReactElement {
         )}
       </PageHead>
       <Loaded query={cluster}>{({ body }) => <Members cluster={body} refusal={refusal} />}</Loaded>
+      {state && <Jobs />}
       {state && <NodeHealth name={state.members.find(({ id }) => id === state.node_id)?.name} />}
     </>
   );

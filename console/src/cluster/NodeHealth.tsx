@@ -1,10 +1,10 @@
-// The node that answers: its traffic, disk, certificates, backups and background jobs, from its metrics.
+// The node that answers: its traffic, disk, certificates and backups, from its metrics.
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
 import { SERVER } from '../api/transport';
 import { Badge, When } from '../ui/controls';
 import { bytes, counted } from '../ui/format';
-import { Facts, Section, Table } from '../ui/layout';
+import { Facts, Section } from '../ui/layout';
 import { Loaded } from '../ui/states';
 import { Chart, SPAN_S } from './Chart';
 import { between, parseMetrics, total, trafficOf, type Point, type Sample, type Traffic } from './metrics';
@@ -38,6 +38,16 @@ function usePoints(samples: Sample[] | undefined): Point[] {
   return points;
 }
 
+function backups(interval: number, savedUntil: number): ReactNode {
+  if (!interval) return 'None are scheduled. Set backup.dir.';
+  if (!savedUntil) return 'The leader writes them';
+  return (
+    <>
+      Changes saved until <When at={savedUntil * 1000} />
+    </>
+  );
+}
+
 function facts(samples: Sample[]): Record<string, ReactNode> {
   const of = (name: string): number => total(samples, `guardian_${name}`) ?? 0;
   const certificates = samples.filter(
@@ -51,6 +61,14 @@ function facts(samples: Sample[]): Record<string, ReactNode> {
     ),
     'Data on disk': bytes(of('storage_bytes')),
     Watchers: of('watchers'),
+    Backups: backups(
+      of('backup_interval_seconds'),
+      of('backup_recovery_point_timestamp_seconds') || of('backup_last_success_timestamp_seconds'),
+    ),
+    'Copy to the audit': of('identity_available')
+      ? `${counted(of('audit_lag_revisions'), 'revision')} behind`
+      : 'The identity database is not available',
+    'Audit chain': `${of('audit_chain_entries').toLocaleString('en')} entries`,
     ...Object.fromEntries(
       certificates.map(({ labels, value }) => [
         `Certificate (${labels.certificate})`,
@@ -60,71 +78,6 @@ function facts(samples: Sample[]): Record<string, ReactNode> {
       ]),
     ),
   };
-}
-
-interface Job {
-  name: string;
-  state: ReactNode;
-  /** Absent if the job is turned off. */
-  isWell?: boolean;
-}
-
-function jobs(samples: Sample[]): Job[] {
-  const of = (name: string): number => total(samples, `guardian_${name}`) ?? 0;
-  const [backup, point, failures] = [
-    of('backup_last_success_timestamp_seconds'),
-    of('backup_recovery_point_timestamp_seconds'),
-    of('backup_failures_total'),
-  ];
-  const retention = of('audit_chain_retention_seconds');
-  return [
-    of('backup_interval_seconds') === 0
-      ? { name: 'Backups', state: 'None are scheduled. Set backup.dir.' }
-      : {
-          name: 'Backups',
-          isWell: failures === 0,
-          state: (
-            <>
-              {backup ? (
-                <>
-                  Last one <When at={backup * 1000} />, changes saved until <When at={(point || backup) * 1000} />
-                </>
-              ) : (
-                'The leader writes them'
-              )}
-              ; {counted(failures, 'failure')}
-            </>
-          ),
-        },
-    {
-      name: 'Checkpoints',
-      isWell: of('disk_full') === 0,
-      state: `${bytes(of('checkpoint_backlog_bytes'))} wait for the next one`,
-    },
-    {
-      name: 'Snapshots',
-      isWell: true,
-      state: `${of('raft_snapshots_total')} written and ${of('raft_snapshots_installed_total')} installed since the start`,
-    },
-    {
-      name: 'Copy to the audit',
-      isWell: of('identity_available') > 0,
-      state:
-        of('identity_available') > 0
-          ? `${counted(of('audit_lag_revisions'), 'revision')} behind`
-          : 'The identity database is not available',
-    },
-    {
-      name: 'Revocation of tokens',
-      isWell: of('epochs_pending') === 0,
-      state: `${counted(of('epochs_pending'), 'user')} pending`,
-    },
-    {
-      name: 'Pruning of the audit chain',
-      isWell: retention ? true : undefined,
-      state: `${of('audit_chain_entries').toLocaleString('en')} entries, kept ${retention ? `for ${counted(Math.round(retention / 86_400), 'day')}` : 'for ever'}`,
-    },
-  ];
 }
 
 export function NodeHealth({ name }: { name?: string }): ReactElement {
@@ -147,20 +100,6 @@ export function NodeHealth({ name }: { name?: string }): ReactElement {
               <Chart title="Latency in ms" times={times} lines={{ median: line('median'), p99: line('p99') }} />
             </div>
             <Facts facts={facts(samples)} />
-            <Table
-              label="Background jobs"
-              items={jobs(samples)}
-              columns={{
-                'Background job': (job) => job.name,
-                Status: ({ isWell }) =>
-                  isWell === undefined ? (
-                    <Badge>off</Badge>
-                  ) : (
-                    <Badge tone={isWell ? 'good' : 'warn'}>{isWell ? 'ok' : 'look'}</Badge>
-                  ),
-                State: (job) => job.state,
-              }}
-            />
           </>
         )}
       </Loaded>

@@ -53,6 +53,8 @@ function diagnostics(text: string, { yaml, fault, violations = [] }: Props): Dia
 
 export default function TextEditor(props: Props): ReactElement {
   const [parent, view, latest] = [useRef<HTMLDivElement>(null), useRef<EditorView>(null), useRef(props)];
+  // Texts that were typed here. They come back as props, possibly after further keys, and must not undo those.
+  const typed = useRef(new Set<string>());
   const { json, yaml, fault, violations } = props;
   useEffect(() => {
     latest.current = props;
@@ -78,6 +80,7 @@ export default function TextEditor(props: Props): ReactElement {
         EditorView.updateListener.of(({ docChanged, state, transactions }) => {
           if (!docChanged || transactions.some((one) => one.annotation(OUTSIDE))) return;
           const text = state.doc.toString();
+          typed.current.add(text);
           const read = isYaml ? fromYaml(text) : undefined;
           if (read) latest.current.onChange(read.json && pretty(read.json), { text, fault: read.fault });
           else latest.current.onChange(text);
@@ -89,7 +92,10 @@ export default function TextEditor(props: Props): ReactElement {
   }, [parent, view, latest]);
   useEffect(() => {
     const [editor, text] = [view.current, yaml === true ? toYaml(json) : (yaml ?? json)];
-    if (!editor || editor.state.doc.toString() === text) return;
+    const isShown = editor?.state.doc.toString() === text;
+    if (!editor || (!isShown && typed.current.has(text))) return;
+    typed.current.clear();
+    if (isShown) return;
     editor.dispatch({
       changes: { from: 0, to: editor.state.doc.length, insert: text },
       annotations: [OUTSIDE.of(true), Transaction.addToHistory.of(false)],

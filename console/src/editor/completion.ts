@@ -22,7 +22,14 @@ export function completeJson(root: Shape, context: CompletionContext): Completio
   const to = context.pos + (context.state.sliceDoc(context.pos, context.pos + 1) === '"' ? 1 : 0);
   const all = options(shapeAt(root, isAtPropertyKey ? path.slice(0, -1) : path), isAtPropertyKey, JSON.stringify);
   const typed = (word?.text ?? '').replace('"', '');
-  return { from, to, filter: false, options: all.filter(({ label }) => label.includes(typed)) };
+  return {
+    from,
+    to,
+    filter: false,
+    options: all.filter(({ label }) => label.includes(typed)),
+    // Without this, each key disables the open list for a moment, and a click on it is lost.
+    update: (_result, _from, _to, next) => completeJson(root, next),
+  };
 }
 
 /** The path of the end of a YAML text in block style, from the indentation of its lines. */
@@ -47,5 +54,5 @@ export function completeYaml(root: Shape, context: CompletionContext): Completio
   const from = word?.from ?? context.pos;
   const before = context.state.sliceDoc(0, from);
   const isName = !before.slice(before.lastIndexOf('\n') + 1).includes(':');
-  return { from, options: options(shapeAt(root, yamlPath(before)), isName, (name) => name) };
+  return { from, options: options(shapeAt(root, yamlPath(before)), isName, (name) => name), validFor: /^[\w-]*$/ };
 }
