@@ -49,8 +49,8 @@ struct RetryState<'a> {
     unreachable_since: Option<Instant>,
     /// Whether a new access token was fetched after a refusal.
     renewed: bool,
-    /// The status and the description of the previous attempt's response, if that was an error of a proxy.
-    foreign: Option<(u16, String)>,
+    /// The previous attempt's response, if it had one.
+    answered: Option<AttemptFailure>,
 }
 
 impl Transport {
@@ -115,7 +115,7 @@ impl<'a> RetryState<'a> {
             unsettled: false,
             unreachable_since: None,
             renewed: false,
-            foreign: None,
+            answered: None,
         }
     }
 
@@ -127,13 +127,13 @@ impl<'a> RetryState<'a> {
 
     /// Prepares the next attempt after a failure of the node at `at`, or returns the final error.
     async fn next(&mut self, failure: AttemptFailure, at: usize) -> Result<(), Error> {
-        let failure = self.most_telling(failure);
         let change = self.request.is_change();
+        self.unsettled |= change && failure.disposition() == Disposition::Unknown;
+        let failure = self.most_telling(failure);
         let disposition = failure.disposition();
         match disposition {
             Disposition::Final => return Err(self.error(failure)),
             Disposition::Unknown if change => {
-                self.unsettled = true;
                 if !self.request.is_repeatable {
                     return Err(self.error(failure));
                 }
@@ -166,17 +166,23 @@ impl<'a> RetryState<'a> {
         Ok(())
     }
 
-    /// The failure to report. The last attempt may have too little time, which must not hide what a proxy said before.
+    /// The failure to report. The last attempt may have too little time, which must not hide what a node or a proxy
+    /// said before.
     fn most_telling(&mut self, failure: AttemptFailure) -> AttemptFailure {
-        match (self.foreign.take(), &failure) {
-            (Some((status, detail)), AttemptFailure::Transport { .. }) if Instant::now() >= self.deadline => {
-                return AttemptFailure::Foreign { status, detail };
+        let earlier = self.answered.take();
+        self.answered = match &failure {
+            AttemptFailure::Transport { .. } if Instant::now() >= self.deadline => {
+                return earlier.unwrap_or(failure);
             }
-            (_, AttemptFailure::Foreign { status: status @ 500.., detail }) => {
-                self.foreign = Some((*status, detail.clone()));
+            AttemptFailure::Foreign { status, detail } => {
+                Some(AttemptFailure::Foreign { status: *status, detail: detail.clone() })
             }
-            _ => {}
-        }
+            AttemptFailure::Refused { problem, retry_after, proxy } => {
+                let (problem, proxy) = (problem.clone(), proxy.clone());
+                Some(AttemptFailure::Refused { problem, retry_after: *retry_after, proxy })
+            }
+            AttemptFailure::Transport { .. } | AttemptFailure::DecodedSlash { .. } => None,
+        };
         failure
     }
 

@@ -34,7 +34,18 @@ struct RecordedRequest {
 
 type Nodes = Arc<Mutex<Node>>;
 
+/// The status of a response that never comes.
+const SILENCE: u16 = 599;
+
 async fn answer(State(node): State<Nodes>, request: Request) -> Response {
+    let response = scripted(&node, &request);
+    if response.status() == SILENCE {
+        std::future::pending::<()>().await;
+    }
+    response
+}
+
+fn scripted(node: &Nodes, request: &Request) -> Response {
     let header =
         |name: &str| request.headers().get(name).map(|value| value.to_str().expect("text").to_owned());
     let mut node = node.lock().unwrap_or_else(PoisonError::into_inner);
@@ -171,10 +182,25 @@ async fn a_retry_waits_for_the_time_that_the_server_requests() {
 
 #[tokio::test]
 async fn a_call_ends_at_its_timeout() {
-    let answers = std::iter::repeat_with(|| refusal(Code::NoLeader)).take(1000);
-    let (client, _) = client(answers).await;
-    let read = client.call(Method::GET, &["projects"]).timeout(Duration::from_millis(300)).send().await;
-    assert_eq!(read.expect_err("there is no leader").code(), Some(Code::NoLeader));
+    let (error, _) = timed_out(Method::GET).await;
+    assert_eq!(error.code(), Some(Code::NoLeader), "the last attempt hides the refusal: {error:?}");
+    let (error, requests) = timed_out(Method::POST).await;
+    assert!(matches!(error, Error::OutcomeUnknown { .. }), "{error:?} after {requests} requests");
+}
+
+/// The error of a call whose first attempt is refused and whose second attempt gets no response, and the number of its
+/// requests. The timeout grows until this machine gets that far.
+async fn timed_out(method: Method) -> (Error, usize) {
+    for ms in [300, 1200, 5000, 20_000] {
+        let (client, node) = client([refusal(Code::NoLeader), (SILENCE, None, String::new())]).await;
+        let call = client.call(method.clone(), &["projects"]).timeout(Duration::from_millis(ms));
+        let error = call.send().await.expect_err("there is no response");
+        let requests = node.lock().unwrap_or_else(PoisonError::into_inner).requests.len();
+        if requests > 1 {
+            return (error, requests);
+        }
+    }
+    panic!("the call was never repeated");
 }
 
 /// The text of a `put` of the config `k`, as an older server sends it.
