@@ -6,7 +6,7 @@ use axum::routing::get;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::sync::{Semaphore, mpsc};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, advance, timeout};
 
 /// The deadline of every wait. It only ends a test that would hang.
 const DEADLINE: Duration = Duration::from_secs(30);
@@ -171,7 +171,10 @@ async fn an_idle_http2_connection_is_closed() {
 #[tokio::test]
 async fn an_old_connection_completes_its_requests_and_accepts_no_more() {
     let slow = get(async || {
-        tokio::time::sleep(Duration::from_millis(1500)).await;
+        // In steps, so that one pause of the machine cannot cover both the maximum age and the end of the request.
+        for _ in 0..15 {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
         "slow"
     });
     let router = Router::new().route("/slow", slow);
@@ -227,13 +230,22 @@ fn large(bytes: usize) -> (Router, mpsc::Receiver<Duration>) {
     (Router::new().route("/large", get(large)), kept)
 }
 
+/// Lets paused time pass only by [`advance`], not while a test waits for a socket: a blocking task has this effect. It
+/// ends when the result is dropped, or after [`DEADLINE`] in real time.
+fn hold_time() -> std::sync::mpsc::SyncSender<()> {
+    let (hold, dropped) = std::sync::mpsc::sync_channel(1);
+    tokio::task::spawn_blocking(move || dropped.recv_timeout(DEADLINE));
+    hold
+}
+
 /// Waits until the server drops a response; returns how long it kept the response.
 async fn released(kept: &mut mpsc::Receiver<Duration>) -> Duration {
     timeout(DEADLINE, kept.recv()).await.expect("the response is dropped").expect("the server runs")
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_unread_streams_are_reset() {
+    let _held = hold_time();
     let (router, mut kept) = large(1_000_000);
     let router = router.route("/", get(async || "here"));
     let server = serving(router, ConnectionRules { write_timeout: WRITE_TIMEOUT, ..rules() }).await;
@@ -242,6 +254,10 @@ async fn only_unread_streams_are_reset() {
     for _ in 0..20 {
         unread.push(get_h2(&mut client, "/large").await.expect("its head"));
     }
+    // The server runs just before the timeout, and again after it.
+    advance(WRITE_TIMEOUT * 9 / 10).await;
+    assert_eq!(get_h2(&mut client, "/").await.expect("a response").status(), 200);
+    advance(WRITE_TIMEOUT / 2).await;
     for _ in &unread {
         assert!(released(&mut kept).await >= WRITE_TIMEOUT);
     }
@@ -257,8 +273,9 @@ async fn an_unread_connection_is_closed() {
     drop(client);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_slow_reader_receives_the_whole_response() {
+    let _held = hold_time();
     let (router, mut kept) = large(300_000);
     let server = serving(router, ConnectionRules { write_timeout: Duration::from_secs(1), ..rules() }).await;
     let (mut client, _task) = h2(&server, 65_535).await;
@@ -268,7 +285,10 @@ async fn a_slow_reader_receives_the_whole_response() {
         std::future::poll_fn(|cx| hyper::body::Body::poll_frame(std::pin::Pin::new(&mut body), cx)).await
     {
         bytes += frame.expect("no connection reset").into_data().expect("data").len();
-        tokio::time::sleep(Duration::from_millis(100)).await;
+        // In steps, so that the server runs in between.
+        for _ in 0..10 {
+            advance(Duration::from_millis(10)).await;
+        }
     }
     assert_eq!(bytes, 300_000);
     released(&mut kept).await;

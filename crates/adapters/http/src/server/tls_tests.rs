@@ -135,7 +135,7 @@ async fn serve(tls: ClientTls) -> HttpServer {
 async fn ask(stream: &mut TlsStream<TcpStream>) -> io::Result<String> {
     stream.write_all(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n").await?;
     let mut buffer = [0; 4096];
-    let read = tokio::time::timeout(Duration::from_secs(5), stream.read(&mut buffer)).await??;
+    let read = tokio::time::timeout(Duration::from_secs(30), stream.read(&mut buffer)).await??;
     Ok(String::from_utf8_lossy(&buffer[..read]).into_owned())
 }
 

@@ -88,7 +88,7 @@ impl StateReader for StuckReader {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_write_that_times_out_has_an_unknown_outcome() {
     let stuck = Arc::new(BrokenStore { stuck: true });
     let server = Server::on(|ports| ports.consensus = stuck, SHORT);
@@ -96,7 +96,7 @@ async fn a_write_that_times_out_has_an_unknown_outcome() {
     answer.is_problem(504, "outcome_unknown");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_read_that_times_out_can_be_retried() {
     let stuck = |ports: &mut application::Ports| ports.state = Arc::new(StuckReader(ports.state.clone()));
     let server = Server::on(stuck, SHORT);
@@ -105,7 +105,7 @@ async fn a_read_that_times_out_can_be_retried() {
     assert_eq!(answer.header("retry-after"), "1");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_incomplete_body_changes_nothing() {
     let server = Server::on(|_| {}, SHORT);
     let secret = server.test.admin_secret.clone();
@@ -123,7 +123,7 @@ async fn causes_of_internal_errors_are_not_returned() {
     assert!(!answer.is_problem(500, "internal").to_string().contains("sda7"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_observer_receives_disconnects() {
     let stuck = Arc::new(BrokenStore { stuck: true });
     let server = Server::on(|ports| ports.consensus = stuck, Duration::from_mins(1));

@@ -274,7 +274,7 @@ async fn waited(known: &str, wait: &str, change: impl AsyncFnOnce(&Server)) -> (
     (answer.status.as_u16(), answer.header("etag").to_owned())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_read_waits_for_the_next_version() {
     let put = async |server: &Server| {
         server.put("other", ("if-match", "*"), r#"{"content":2}"#).await.is(200);
@@ -329,7 +329,7 @@ async fn a_read_without_the_current_entity_tag_does_not_wait() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_waiting_read_may_exceed_the_request_timeout() {
     let rules = WatchRules::default();
     let server = Server::watched(|_| {}, Duration::from_millis(200), rules);
