@@ -11,6 +11,7 @@ use bytes::Bytes;
 use openraft::{Config, Raft};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
 use tempfile::TempDir;
+use tokio::sync::Notify;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -67,7 +68,7 @@ pub(super) fn name(node_id: NodeId) -> String {
 }
 
 /// Echoes proposals. On request, it refuses a proposal, loses it, or never responds.
-pub(super) struct Echo(u64, super::LostEntries);
+pub(super) struct Echo(u64, super::LostEntries, Arc<Notify>);
 
 #[async_trait]
 impl PeerHandler for Echo {
@@ -76,7 +77,10 @@ impl PeerHandler for Echo {
             b"follower" => Err(ProposeError::NotProposed("not the leader".into())),
             b"lost" => Err(ProposeError::Unknown("leadership was lost".into())),
             b"bad" => Err(ProposeError::Refused("malformed".into())),
-            b"never" => std::future::pending().await,
+            b"never" => {
+                self.2.notify_one();
+                std::future::pending().await
+            }
             _ => {
                 tokio::time::sleep(Duration::from_millis(20)).await;
                 Ok(payload)
@@ -164,6 +168,8 @@ impl Observer for FailedHandshakes {
 pub(super) struct Node {
     pub(super) id: NodeId,
     pub(super) failed_handshakes: Arc<FailedHandshakes>,
+    /// Notified for each proposal that has arrived and never gets a response.
+    pub(super) unanswered: Arc<Notify>,
     addr: SocketAddr,
     pub(super) raft: Raft<TypeConfig, Counter>,
     pub(super) machine: Counter,
@@ -186,8 +192,8 @@ impl Node {
         let machine = Counter::new();
         let raft = raft(id, dir.path(), peers.clone(), machine.clone()).await;
         let shutdown = CancellationToken::new();
-        let failed_handshakes = Arc::default();
-        let node = Self { id, failed_handshakes, addr, raft, machine, peers, shutdown, dir };
+        let (failed_handshakes, unanswered) = (Arc::default(), Arc::default());
+        let node = Self { id, failed_handshakes, unanswered, addr, raft, machine, peers, shutdown, dir };
         node.serve(listener);
         node
     }
@@ -202,7 +208,7 @@ impl Node {
         };
         let service = PeerService::new(
             self.raft.clone(),
-            Arc::new(Echo(self.id, super::LostEntries::default())),
+            Arc::new(Echo(self.id, super::LostEntries::default(), self.unanswered.clone())),
             config,
         );
         tokio::spawn(service.expect("a directory").serve(listener));
@@ -273,5 +279,5 @@ pub(super) async fn pair() -> (Ca, Node, Peers) {
 }
 
 pub(super) fn soon() -> Instant {
-    Instant::now() + Duration::from_secs(5)
+    Instant::now() + Duration::from_secs(20)
 }

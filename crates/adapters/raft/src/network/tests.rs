@@ -15,7 +15,7 @@ use super::{ANY_NODE, ForwardError, PeerError, PeerTls, Peers, Tcp, TlsError};
 use crate::type_config::{PeerInfo, TypeConfig};
 
 fn wait(node: &Node) -> Wait<TypeConfig> {
-    node.raft.wait(Some(Duration::from_secs(10)))
+    node.raft.wait(Some(Duration::from_secs(30)))
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -29,14 +29,20 @@ async fn a_member_is_admitted() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn silent_connections_do_not_delay_a_member() {
-    let (_ca, node, peers) = pair().await;
-    let address = node.info().peer_addr;
-    let mut silent = Vec::new();
-    for _ in 0..3 * super::HANDSHAKES_MAX {
-        silent.push(tokio::net::TcpStream::connect(&address).await.expect("a connection"));
+    // A node that waits for the silent connections is late every time, and a pause of the machine only once.
+    for _ in 0..3 {
+        let (_ca, node, peers) = pair().await;
+        let address = node.info().peer_addr;
+        let mut silent = Vec::new();
+        for _ in 0..3 * super::HANDSHAKES_MAX {
+            silent.push(tokio::net::TcpStream::connect(&address).await.expect("a connection"));
+        }
+        if let Ok(status) = peers.status(1, Instant::now() + Duration::from_secs(2)).await {
+            assert_eq!(status.node_id, 1);
+            return;
+        }
     }
-    let status = peers.status(1, Instant::now() + Duration::from_secs(2)).await;
-    assert_eq!(status.expect("a response in time").node_id, 1);
+    panic!("no response in time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -195,25 +201,22 @@ async fn concurrent_forwards_each_get_their_own_response() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_outcomes_of_a_forward_are_distinguished() {
     let (_ca, node, peers) = pair().await;
-    let forward = |payload: &'static str, limit| {
-        peers.forward(
-            1,
-            payload.into(),
-            tokio::time::sleep_until(Instant::now() + Duration::from_millis(limit)),
-        )
+    let forward = |payload: &'static str| peers.forward(1, payload.into(), tokio::time::sleep_until(soon()));
+    let arrived = async || {
+        tokio::time::timeout_at(soon(), node.unanswered.notified()).await.expect("the proposal arrives");
     };
-    let outcome = forward("follower", 5000).await;
+    let outcome = forward("follower").await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
-    let outcome = forward("bad", 5000).await;
+    let outcome = forward("bad").await;
     assert!(matches!(outcome, Err(ForwardError::Refused { .. })), "{outcome:?}");
-    let outcome = forward("lost", 5000).await;
+    let outcome = forward("lost").await;
     assert!(matches!(outcome, Err(ForwardError::Unknown { .. })), "{outcome:?}");
-    let outcome = forward("never", 200).await;
+    let outcome = peers.forward(1, "never".into(), arrived()).await;
     assert!(matches!(outcome, Err(ForwardError::Unknown { .. })), "{outcome:?}");
 
-    let waiting = forward("never", 10_000);
+    let waiting = forward("never");
     let stop = async {
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        arrived().await;
         node.shutdown.cancel();
     };
     let (outcome, ()) = tokio::join!(waiting, stop);
@@ -256,6 +259,10 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     let ca = Ca::new();
     let mut nodes = join_all([1, 2, 3, 4].map(|id| Node::start(&ca, id))).await;
     let members: BTreeMap<_, _> = nodes[..3].iter().map(|n| (n.id, n.info())).collect();
+    // Otherwise a pause of the machine could move the leadership.
+    for node in &nodes[1..] {
+        node.raft.runtime_config().elect(false);
+    }
     nodes[0].raft.initialize(members).await.expect("initialized");
     wait(&nodes[0]).current_leader(1, "the first node leads").await.expect("a leader");
 
@@ -264,7 +271,14 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     }
     nodes[1].peers.learn(1, &nodes[0].info());
     nodes[1].peers.learn(3, &nodes[2].info());
-    let barrier = nodes[1].peers.read_barrier(1, soon()).await.expect("a barrier");
+    // The followers have only the time of a heartbeat to confirm the leader.
+    let deadline = soon();
+    let barrier = loop {
+        match nodes[1].peers.read_barrier(1, deadline).await {
+            Ok(barrier) => break barrier,
+            Err(error) => assert!(Instant::now() < deadline, "{error:?}"),
+        }
+    };
     wait(&nodes[1]).applied_index_at_least(Some(barrier.index), "caught up").await.expect("applied");
     assert_eq!(nodes[1].machine.count(), 10);
     let elsewhere = nodes[1].peers.read_barrier(3, soon()).await;
@@ -291,6 +305,8 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     wait(&nodes[2]).applied_index_at_least(Some(applied), "caught up").await.expect("applied");
     assert_eq!(nodes[2].machine.count(), 11);
 
+    nodes[0].raft.runtime_config().elect(false);
+    nodes[1].raft.runtime_config().elect(true);
     nodes[0].raft.trigger().transfer_leader(2).await.expect("triggered");
     wait(&nodes[2]).current_leader(2, "leadership moved").await.expect("a new leader");
     let voters: BTreeSet<_> = nodes[1].raft.voter_ids().collect();

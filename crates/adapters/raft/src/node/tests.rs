@@ -18,6 +18,7 @@ use domain::{
 use openraft::async_runtime::WatchReceiver as _;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
 use std::path::Path;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::time::Duration;
 use tempfile::TempDir;
 use tokio::time::Instant;
@@ -45,9 +46,12 @@ struct Trio {
     by_name: bool,
 }
 
+/// A port below the ephemeral range, so that no other socket takes it while its node is down.
 fn free_port() -> u16 {
-    let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
-    listener.local_addr().expect("an address").port()
+    static NEXT: AtomicU32 = AtomicU32::new(0);
+    let next = || 10_000 + (std::process::id() * 97 + NEXT.fetch_add(1, Relaxed)) % 2000;
+    let mut ports = std::iter::repeat_with(next).take(2000).filter_map(|port| u16::try_from(port).ok());
+    ports.find(|port| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok()).expect("a free port")
 }
 
 fn certificates(cluster: &str, ids: &[u64]) -> Vec<PeerTls> {
@@ -145,6 +149,13 @@ impl Trio {
         }
     }
 
+    /// Lets only one node start elections, so that a pause of the machine cannot move the leadership; `None` lets all.
+    fn set_candidate(&self, only: Option<usize>) {
+        for n in (0..3).filter(|n| self.nodes[*n].is_some()) {
+            self.node(n).shared.raft.runtime_config().elect(only.is_none_or(|only| only == n));
+        }
+    }
+
     async fn leader(&self) -> usize {
         let mut found = None;
         until("a leader", || {
@@ -217,6 +228,7 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
         trio.start(n).await;
     }
     trio.ready().await;
+    trio.set_candidate(Some(trio.leader().await));
     let formed_at = trio.node(0).shared.store.published().state.header().time.expect("the current rules");
     assert!(formed_at > Timestamp(0), "the bootstrap has no time");
     for n in 0..3 {
@@ -234,9 +246,11 @@ async fn three_nodes_form_a_cluster_that_survives_the_loss_of_its_leader() {
     application::testing::contract::check_all(trio.node(1), trio.node(1)).await;
 
     let leader = trio.leader().await;
+    trio.set_candidate(None);
     trio.node(leader).hand_over().await;
     until("another leader", || !trio.node(leader).shared.raft.is_leader()).await;
     trio.stop(leader).await;
+    trio.set_candidate(Some(trio.leader().await));
     let other = (leader + 1) % 3;
     // Write enough entries to purge the part of the log that the stopped node needs.
     for n in 0..400 {
@@ -284,7 +298,7 @@ async fn a_new_node_does_not_vote() {
     let info = super::config::peer_info(&trio.members[0]);
     let mut network = peers.new_client(trio.members[0].id, &info).await;
     let vote = Vote { leader_id: LeaderId::new(9, trio.members[1].id), committed: false };
-    let option = RPCOption::new(Duration::from_secs(2));
+    let option = RPCOption::new(DEADLINE);
     let answer = network.vote(VoteRequest::new(vote, None), option).await;
     assert!(matches!(answer, Err(RPCError::Unreachable(_) | RPCError::Network(_))), "{answer:?}");
     let kept = trio.node(0).shared.raft.metrics().borrow_watched().vote;
@@ -308,11 +322,13 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
         trio.start(n).await;
     }
     trio.ready().await;
+    trio.set_candidate(Some(trio.leader().await));
     // Write enough entries to trigger a snapshot: the test needs a snapshot that is older than the state.
     for n in 0..150 {
         assert!(matches!(create(trio.node(0), &format!("p{n}")).await, Outcome::Accepted { .. }));
     }
     assert!(has(trio.node(2), "p149").await);
+    trio.set_candidate(None);
     trio.stop(2).await;
     let (log, kept) = (trio.folder(2).join("log"), trio.dir.path().join("kept"));
     copy_folder(&log, &kept);
@@ -346,6 +362,7 @@ async fn the_size_of_the_log_is_bounded() {
     }
     trio.ready().await;
     let leader = trio.leader().await;
+    trio.set_candidate(Some(leader));
     let schema = Content::from_compact(&format!("{{\"$comment\":\"{}\"}}", "x".repeat(1_000_000)));
     let (project, name) = (ProjectName::parse("none"), SchemaName::parse("s"));
     let command = Command::CreateSchema(SchemaCreation {

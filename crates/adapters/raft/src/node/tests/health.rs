@@ -11,7 +11,9 @@ async fn the_lag_includes_entries_that_a_follower_has_not_received() {
         trio.start(n).await;
     }
     trio.ready().await;
-    let follower = trio.node((trio.leader().await + 1) % 3);
+    let leader = trio.leader().await;
+    trio.set_candidate(Some(leader));
+    let follower = trio.node((leader + 1) % 3);
     let raft = &follower.shared.raft;
     let deadline = Instant::now() + DEADLINE;
     // Fake a heartbeat from a leader that is far ahead. Send it in a loop, because an election invalidates the vote in
