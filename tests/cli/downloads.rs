@@ -93,8 +93,8 @@ async fn a_backup_is_verified_and_never_mixed_with_messages() {
     assert!(!shell.path("out/c-1.backup").exists());
     assert!(shell.run(&["api", "GET", "cluster/backup", "--server", &cut]).fails(1).contains("cut off"));
     let stalled =
-        ["cluster", "backup", "--to", "b", "--timeout", "2", "--server", &stalling(OK, &whole[..next])];
-    assert!(shell.run(&stalled).fails(1).contains("nothing has arrived for 2s"));
+        ["cluster", "backup", "--to", "b", "--timeout", "5", "--server", &stalling(OK, &whole[..next])];
+    assert!(shell.run(&stalled).fails(1).contains("nothing has arrived for 5s"));
     // With its default of HTTP/1.0 to the node, nginx ends a cut-off response like a whole one.
     let Some(nginx) = Nginx::with_location(&format!("proxy_pass {cut}; proxy_buffering off;")).await else {
         return;

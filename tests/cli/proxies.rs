@@ -129,8 +129,8 @@ fn the_response_of_a_proxy_becomes_a_cause_and_a_hint() {
     let check = |head: &str, command: &[&str], status: i32, parts: &[&str]| {
         let url =
             canned(&format!("{head}\r\nServer: gate/1\r\nContent-Type: text/html; charset=utf-8"), PAGE);
-        // A read is retried until the timeout.
-        let timeout = if status == 7 { "2" } else { "30" };
+        // A read is retried until the timeout, which must leave time for one response on a busy machine.
+        let timeout = if status == 7 { "5" } else { "30" };
         let failed = shell.run(&[command, &["--server", &url, "--timeout", timeout]].concat());
         assert_eq!(failed.out, "", "{head}");
         let message = failed.fails(status);

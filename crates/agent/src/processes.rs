@@ -205,10 +205,18 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("pid");
         let script = format!("sleep 1000 & echo $! > {}; wait", file.display());
-        let words = ["sh", "-c", &script].map(str::to_owned).to_vec();
-        let ended = RealProcesses.run(CommandLine { words, limit: Duration::from_secs(1) }).await;
-        assert!(ended.expect_err("it hangs").contains("did not end within 1000 ms"));
-        let child = fs::read_to_string(file).expect("the id of the child");
+        let mut limit = Duration::from_secs(1);
+        // On a busy machine, the shell may be killed before it has started its child.
+        let child = loop {
+            let words = ["sh", "-c", &script].map(str::to_owned).to_vec();
+            let reason = RealProcesses.run(CommandLine { words, limit }).await.expect_err("it hangs");
+            assert!(reason.contains(&format!("did not end within {} ms", limit.as_millis())), "{reason}");
+            match fs::read_to_string(&file) {
+                Ok(child) if !child.is_empty() => break child,
+                _ => assert!(limit < Duration::from_secs(30), "the shell starts no child"),
+            }
+            limit *= 2;
+        };
         let stat = format!("/proc/{}/stat", child.trim());
         // A zombie counts as exited, because there may be no process to reap it.
         while fs::read_to_string(&stat).is_ok_and(|stat| !stat.contains(") Z ")) {

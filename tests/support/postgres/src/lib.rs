@@ -167,7 +167,10 @@ fn psql(url: &str, statement: &str) -> Result<(), String> {
     if output.status.success() { Ok(()) } else { Err(String::from_utf8_lossy(&output.stderr).into_owned()) }
 }
 
+/// A port below the ephemeral range, so that no other socket takes it while its server is stopped.
 fn free_port() -> u16 {
-    let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
-    listener.local_addr().expect("a bound socket").port()
+    static NEXT_PORT: AtomicU32 = AtomicU32::new(0);
+    let next = || 7000 + (std::process::id() * 97 + NEXT_PORT.fetch_add(1, Ordering::Relaxed)) % 1000;
+    let mut ports = std::iter::repeat_with(next).take(1000).filter_map(|port| u16::try_from(port).ok());
+    ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).expect("a free port")
 }

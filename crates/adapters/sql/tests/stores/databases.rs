@@ -95,7 +95,7 @@ pub fn file(folder: &Path) -> DatabaseSettings {
 }
 
 /// Settings with longer timeouts, for slow test machines, and several connections.
-fn patient(url: String) -> DatabaseSettings {
+pub fn patient(url: String) -> DatabaseSettings {
     let waits = Duration::from_secs(20);
     DatabaseSettings { acquire_timeout: waits, statement_timeout: waits, ..DatabaseSettings::new(url.into()) }
 }

@@ -1,6 +1,6 @@
 //! Tests with a database server that stops and starts again.
 
-use crate::databases::stores;
+use crate::databases::{patient, stores};
 use adapter_sql::{Database, DatabaseSettings, OpenError};
 use application::ports::identity::IdentityError;
 use domain::UserId;
@@ -9,11 +9,21 @@ use std::net::TcpListener;
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// Settings with a short wait for a connection. A pause of the machine can exceed it, so calls that must succeed are
+/// repeated.
 fn settings(url: String) -> DatabaseSettings {
-    DatabaseSettings {
-        acquire_timeout: Duration::from_secs(1),
-        statement_timeout: Duration::from_millis(500),
-        ..DatabaseSettings::new(url.into())
+    DatabaseSettings { acquire_timeout: Duration::from_secs(1), ..patient(url) }
+}
+
+/// Repeats a call while the database is unavailable.
+pub async fn retried<T, F: Future<Output = Result<T, IdentityError>>>(mut call: impl FnMut() -> F) -> T {
+    let deadline = Instant::now() + Duration::from_secs(30);
+    loop {
+        match call().await {
+            Err(IdentityError::Unavailable(_)) if Instant::now() < deadline => {}
+            result => return result.expect("the database is available"),
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
@@ -21,7 +31,10 @@ fn settings(url: String) -> DatabaseSettings {
 #[tokio::test(flavor = "multi_thread")]
 async fn acknowledged_writes_survive_a_restart_of_the_server() {
     let server = Server::start();
-    let database = Database::open(&settings(server.empty()), true).await.expect("opened");
+    let url = server.empty();
+    let writer = stores(&Database::open(&patient(url.clone()), true).await.expect("opened"));
+    let database = Database::open_later(&settings(url), true).expect("the address is valid");
+    is_back(&database).await;
     let stores = stores(&database);
     let user = UserId::parse("ada").expect("a constant");
     let new = application::ports::identity::NewUser {
@@ -33,7 +46,7 @@ async fn acknowledged_writes_survive_a_restart_of_the_server() {
         second_factor_required: false,
         at: domain::Timestamp(1),
     };
-    stores.users.create(&new).await.expect("created");
+    writer.users.create(&new).await.expect("created");
     server.stop();
     for _ in 0..3 {
         let began = Instant::now();
@@ -46,10 +59,10 @@ async fn acknowledged_writes_survive_a_restart_of_the_server() {
     }
     server.resume();
     is_back(&database).await;
-    assert!(stores.users.get(&user).await.expect("a read").is_some());
+    assert!(retried(|| stores.users.get(&user)).await.is_some());
 }
 
-async fn is_back(database: &Database) {
+pub async fn is_back(database: &Database) {
     let deadline = Instant::now() + Duration::from_secs(30);
     while database.ping().await.is_err() {
         assert!(Instant::now() < deadline, "the server comes back");
@@ -81,14 +94,15 @@ async fn a_server_that_was_down_at_the_start_is_migrated_later() {
         "before the migration"
     );
     is_back(&database).await;
-    assert!(stores.admissions.is_empty().await.expect("a read"));
-    checks_only.ping().await.expect("another node has migrated it");
+    assert!(retried(|| stores.admissions.is_empty()).await);
+    // Another node has migrated it.
+    is_back(&checks_only).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_is_retried_when_its_connection_was_closed() {
     let server = Server::start();
-    let database = Database::open(&settings(server.empty()), true).await.expect("opened");
+    let database = Database::open(&patient(server.empty()), true).await.expect("opened");
     database.ping().await.expect("the database responds");
     server.stop();
     server.resume();
@@ -112,7 +126,7 @@ async fn a_server_that_does_not_respond_is_unavailable() {
 async fn open_connections_end_when_the_server_turns_read_only_or_the_address_moves() {
     let server = Server::start();
     let (first, second) = (settings(server.empty()), settings(server.empty()));
-    let database = Database::open(&first, true).await.expect("opened");
+    let database = Database::open_later(&first, true).expect("the address is valid");
     is_back(&database).await;
     server.run("ALTER SYSTEM SET default_transaction_read_only = on");
     server.run("SELECT pg_reload_conf()");

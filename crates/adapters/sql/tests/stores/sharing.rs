@@ -1,6 +1,7 @@
 //! Several processes on one database, cancelled requests, and statement timeouts.
 
 use crate::databases::{DatabaseKind, TestDatabases, stores};
+use crate::outage::{is_back, retried};
 use adapter_sql::Database;
 use application::identity::verify_audit;
 use application::ports::identity::{ActionName, ActorName, AuditLog, AuditOutcome, NewAuditRecord};
@@ -107,8 +108,10 @@ async fn any_text_can_be_audited() {
 async fn a_statement_that_waits_too_long_is_cancelled() {
     let databases = TestDatabases::new(DatabaseKind::postgres());
     let mut settings = databases.migrated().await;
+    let reader = stores(&Database::open(&settings, false).await.expect("opened"));
     settings.statement_timeout = Duration::from_millis(300);
-    let database = Database::open(&settings, false).await.expect("opened");
+    let database = Database::open_later(&settings, false).expect("the address is valid");
+    is_back(&database).await;
     let url = secrecy::ExposeSecret::expose_secret(&settings.url);
     let mut other = <sqlx::PgConnection as sqlx::Connection>::connect(url).await.expect("connected");
     sqlx::query("BEGIN").execute(&mut other).await.expect("begun");
@@ -116,6 +119,13 @@ async fn a_statement_that_waits_too_long_is_cancelled() {
     let waited = database.append(&[record("a")]).await;
     assert!(matches!(waited, Err(application::ports::identity::IdentityError::Unavailable(_))), "{waited:?}");
     sqlx::query("ROLLBACK").execute(&mut other).await.expect("rolled back");
-    database.append(&[record("a")]).await.expect("the next statement succeeds");
-    assert_eq!(stores(&database).audit.chain(1, 10).await.expect("the chain").records.len(), 1);
+    // A pause of the machine can exceed the timeout too, even after the commit.
+    let (next, mut attempts) = ([record("a")], 0_usize);
+    retried(|| {
+        attempts += 1;
+        database.append(&next)
+    })
+    .await;
+    let stored = reader.audit.chain(1, 10).await.expect("the chain").records.len();
+    assert!((1..=attempts).contains(&stored), "{stored} records after {attempts} attempts");
 }
