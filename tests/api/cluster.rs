@@ -9,27 +9,35 @@ use testkit::{EVENTUALLY, Metrics, Signal, until};
 #[tokio::test]
 async fn every_node_shows_the_same_cluster() {
     let cluster = cluster().await;
-    let leader = cluster.leader().await;
-    let mut ids = BTreeSet::new();
-    let mut views = Vec::new();
-    for client in everywhere().await {
-        // A busy member may miss the deadline of a probe.
-        let answer = until("all members are reachable", EVENTUALLY, async || {
+    // A busy member may miss the deadline of a probe, and a pause of the machine may cause an election.
+    let views = until("all nodes reach all members and name one leader", EVENTUALLY, async || {
+        let leader = cluster.leader().await;
+        let mut views = Vec::new();
+        for client in everywhere().await {
             let answer = client.get("/api/v1/cluster").send().await.is(200);
-            let all = answer.json()["members"].as_array()?.iter().all(|one| one["reachable"] == true);
-            all.then_some(answer)
-        })
-        .await;
-        let view = answer.json();
-        assert_eq!(view["revision"], answer.revision());
-        assert_eq!(view["audit_head"].as_str().map(str::len), Some(64));
-        ids.insert(view["node_id"].as_str().expect("an id").to_owned());
-        views.push(view);
-    }
+            let view = answer.json();
+            assert_eq!(view["revision"], answer.revision());
+            assert_eq!(view["audit_head"].as_str().map(str::len), Some(64));
+            views.push(view);
+        }
+        let id = views[leader]["node_id"].clone();
+        let agrees = |view: &serde_json::Value| {
+            let members = view["members"].as_array().expect("members");
+            let leaders: Vec<_> = members.iter().filter(|one| one["role"] == "leader").collect();
+            members.iter().all(|one| one["reachable"] == true)
+                && view["leader_id"] == id
+                && leaders.len() == 1
+                && leaders[0]["id"] == id
+        };
+        let is_agreed = views.iter().all(agrees);
+        is_agreed.then_some(views)
+    })
+    .await;
+    let ids: BTreeSet<_> =
+        views.iter().map(|view| view["node_id"].as_str().expect("an id").to_owned()).collect();
     assert_eq!(ids.len(), 3);
     for view in &views {
         assert_eq!(view["cluster_id"], views[0]["cluster_id"]);
-        assert_eq!(view["leader_id"], views[leader]["node_id"]);
         let members = view["members"].as_array().expect("members");
         let shown: BTreeSet<_> =
             members.iter().map(|one| one["id"].as_str().expect("an id").to_owned()).collect();
@@ -37,8 +45,6 @@ async fn every_node_shows_the_same_cluster() {
         assert!(members.iter().all(|one| one["voter"] == true), "{view}");
         let urls: BTreeSet<_> = members.iter().map(|one| one["api_url"].as_str().expect("a URL")).collect();
         assert_eq!(urls, (0..3).map(|at| cluster.node(at).url()).collect());
-        let leaders: Vec<_> = members.iter().filter(|one| one["role"] == "leader").collect();
-        assert_eq!((leaders.len(), &leaders[0]["id"]), (1, &view["leader_id"]));
     }
 }
 

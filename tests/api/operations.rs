@@ -58,11 +58,16 @@ async fn requests_are_counted_by_route_template() {
 
 #[tokio::test]
 async fn exactly_one_node_reports_that_it_is_the_leader() {
-    let mut leaders = 0;
-    for client in everywhere().await {
-        leaders += usize::from((metrics(&client).await.sum("guardian_raft_state", &[]) - 2.0).abs() < 0.5);
-    }
-    assert_eq!(leaders, 1);
+    // A pause of the machine may cause an election.
+    until("exactly one node reports that it leads", EVENTUALLY, async || {
+        let mut leaders = 0;
+        for client in everywhere().await {
+            let state = metrics(&client).await.sum("guardian_raft_state", &[]);
+            leaders += usize::from((state - 2.0).abs() < 0.5);
+        }
+        (leaders == 1).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]

@@ -6,8 +6,8 @@
 use serde_json::json;
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
-use testkit::{Options, Project, TestCluster, print, until};
+use std::time::{Duration, Instant};
+use testkit::{EVENTUALLY, Options, Project, TestCluster, print, until};
 use tokio::task::JoinSet;
 
 /// The default number of rounds.
@@ -44,7 +44,14 @@ async fn write(project: &Project, round: usize) {
         writers.spawn(async move {
             for n in 0..VERSIONS {
                 let text = format!("{round}.{n}.{}", "x".repeat(DOCUMENT_BYTES));
-                project.write(&format!("k{config}"), &json!(text)).await;
+                let (path, body) = (project.config(&format!("k{config}")), json!({ "content": text }));
+                // A pause of the machine may cause an election.
+                let (began, put) = (Instant::now(), || project.client.put(&path).if_any().json(&body));
+                let mut answer = put().send().await;
+                while answer.is_interrupted() && began.elapsed() < EVENTUALLY {
+                    answer = put().send().await;
+                }
+                answer.is(200);
             }
         });
     }

@@ -1,13 +1,30 @@
 //! A node catches up from a snapshot, because the other nodes purged the log entries that it missed while it was down.
 
 use serde_json::json;
-use testkit::{Metrics, Options, Project, TestCluster};
+use std::time::Instant;
+use testkit::{EVENTUALLY, Metrics, Options, Project, TestCluster};
 use tokio::task::JoinSet;
 
 const ENTRIES: usize = 1500;
 const WRITERS: usize = 12;
 /// Log entries between two snapshots; several snapshots are made while the node is down.
 const SNAPSHOT_EVERY: usize = 200;
+
+/// Creates a config that is bound to the schema. Tries again if a pause of the machine has caused an election.
+async fn create(project: &Project, n: usize) {
+    let path = project.config(&format!("k{n:04}"));
+    let body = json!({ "content": { "n": n }, "schema": { "name": "s" } });
+    let (began, put) = (Instant::now(), || project.client.put(&path).if_absent().json(&body));
+    let mut answer = put().send().await;
+    while answer.is_interrupted() && began.elapsed() < EVENTUALLY {
+        answer = put().send().await;
+        // An earlier attempt has created it.
+        if answer.status == 412 {
+            return;
+        }
+    }
+    answer.is(201);
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_was_down_for_long_catches_up_by_snapshot() {
@@ -23,7 +40,7 @@ async fn a_node_that_was_down_for_long_catches_up_by_snapshot() {
         let project = project.clone();
         writers.spawn(async move {
             for n in (writer..ENTRIES).step_by(WRITERS) {
-                project.create_bound(&format!("k{n:04}"), "s", &json!({ "n": n })).await;
+                create(&project, n).await;
             }
         });
     }

@@ -15,6 +15,11 @@ pub struct Answer {
 }
 
 impl Answer {
+    /// Whether this is a response that an election causes.
+    pub fn is_interrupted(&self) -> bool {
+        matches!(self.status, 503 | 504) && matches!(self.code().as_str(), "no_leader" | "outcome_unknown")
+    }
+
     /// The text of a header.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name).map(|value| value.to_str().expect("headers are ASCII"))
