@@ -108,8 +108,10 @@ test('markup in any field stays text', async ({ page, demo }) => {
     expect(execFileSync('bash', ['-c', command], { env, encoding: 'utf8', stdio: 'pipe' })).toContain(key);
   }
   await button(page, 'Done').click();
+  await expect(page.getByRole('dialog')).toBeHidden();
 
   await page.keyboard.press('Control+k');
+  await expect(page.getByRole('combobox', { name: 'Search keys, values and pages' })).toBeFocused();
   await page.keyboard.type('onerror');
   await expect(page.getByRole('dialog').getByRole('option').first()).toContainText('<img id=x');
   await shows('member');

@@ -10,16 +10,18 @@ import { button, confirm, expect, expectAccessible, field, link, openAs, signInW
 test('the link of guardian dev signs in once, and is in no log', async ({ page, otherPage, own }) => {
   await own.start(['--nodes', '1']);
   expect(own.dev.console).toMatch(/^http:\/\/localhost:\d+\/ui\/#code=.{20}/);
-  expect(own.output).toContain(own.dev.console);
+  await expect.poll(() => own.output).toContain(own.dev.console);
   await page.goto(own.dev.console);
   await expect(link(page, 'Account')).toHaveText('Administrator');
   expect(page.url()).not.toContain('#');
   // Safari refuses `Secure` cookies over plain HTTP, even on localhost.
   const kept = (await page.context().cookies()).filter(({ secure }) => !secure);
   expect(kept.map(({ httpOnly }) => httpOnly)).toEqual([true, true]);
+  // An open console could send a request while the cookies are away.
+  await page.goto('about:blank');
   await page.context().clearCookies();
   await page.context().addCookies(kept);
-  await page.reload();
+  await page.goto(`${own.url}/ui/`);
   await expect(link(page, 'Account')).toHaveText('Administrator');
 
   await otherPage.goto(own.dev.console);
@@ -40,9 +42,12 @@ test('a password signs in all tabs, which share one refresh and one sign-out', a
   await expect(second.getByRole('heading', { name: 'Schemas' })).toBeVisible();
 
   // The access token expires. A second use of the refresh token would end the session.
+  // The tabs are empty meanwhile, because a request of theirs would refresh the session too early.
+  const tabs = [page, second].map((tab) => ({ tab, url: tab.url() }));
+  await Promise.all(tabs.map(({ tab }) => tab.goto('about:blank')));
   await context.clearCookies({ name: /guardian_session/ });
   expect((await context.cookies()).filter(({ name }) => !name.includes('refresh'))).toEqual([]);
-  await Promise.all([page.reload(), second.reload()]);
+  await Promise.all(tabs.map(({ tab, url }) => tab.goto(url)));
   await expect(link(page, /Web shop/)).toBeVisible();
   await expect(link(second, 'database')).toBeVisible();
 
@@ -163,8 +168,11 @@ test('single sign-on returns to the page, below a path prefix', async ({ own, pa
     await button(page, 'Continue with corp').click();
     await expect(link(page, 'Account')).toHaveText('Ann Lee');
     await expect(page).toHaveURL(`http://localhost:${port}/guardian/ui/projects/demo/activity?env=default`);
+    // An open console could send a request while the cookies change.
+    const url = page.url();
+    await page.goto('about:blank');
     await page.context().clearCookies({ name: /guardian_session/ });
-    await page.reload();
+    await page.goto(url);
     await expect(page.getByText('Nothing has changed here yet')).toBeVisible();
     expect(paths.filter((path) => !path.startsWith('/guardian/'))).toEqual([]);
   } finally {
