@@ -38,6 +38,12 @@ pub const PERMISSIONS: &[&str] = &[
     "project:project:delete",
     "project:project:read",
     "project:project:write",
+    "change:request:propose",
+    "change:request:approve",
+    "change:emergency:write",
+    "project:policy:write",
+    "project:alert:acknowledge",
+    "project:webhook:write",
 ];
 /// The pattern of a prefix of config keys in the scope of a role or an API key.
 pub const KEY_PREFIX_PATTERN: &str = "^[A-Za-z0-9._:@+~/-]{1,255}$";

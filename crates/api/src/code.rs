@@ -158,6 +158,34 @@ codes! {
     TooManyWatchers = 503 "too_many_watchers" "Too many watchers" "The node has reached its limit of watchers. Use another node.",
     Unavailable = 503 "unavailable" "Request timed out" "A read did not finish in time, or the operation is not available on this node. Nothing was changed. Try again.",
     OutcomeUnknown = 504 "outcome_unknown" "Outcome unknown" "The change may or may not have been made. Repeat the request with the same `Idempotency-Key`, or read the state before you try again.",
+    SelfApproval = 403 "self_approval" "Another user must do this"
+        "The author of a change request cannot approve it, and the actor of an emergency change cannot acknowledge its alert. For an API key, this includes every user who created or rotated the key. Ask another user.",
+    NotApprover = 403 "not_approver" "The approval would not count"
+        "Only users approve or acknowledge, never API keys. If a policy lists `approvers`, only their approvals count.",
+    AlertNotFound = 404 "alert_not_found" "Alert not found"
+        "The project has no alert with this id. Only the newest 1000 alerts are retained.",
+    ChangeNotFound = 404 "change_not_found" "Change request not found"
+        "The project has no change request with this id. A request that has ended is removed after 90 days, or earlier if the project needs the room.",
+    EventNotFound = 404 "event_not_found" "Event not found"
+        "The webhook covers no event with this id, or the event was pruned from the audit chain.",
+    PolicyNotFound = 404 "policy_not_found" "No policy"
+        "The environment is not protected.",
+    WebhookNotFound = 404 "webhook_not_found" "Webhook not found"
+        "The project has no webhook with this id.",
+    ApprovalRequired = 409 "approval_required" "Approval required"
+        "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `propose=true` (`--propose`) to submit it as a change request, and apply that once it is approved.",
+    ChangeClosed = 409 "change_closed" "Change request has ended"
+        "The request was applied, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
+    ChangeNotDue = 409 "change_not_due" "Window has not begun"
+        "The request may not be applied before `not_before`. The cluster applies it then, if it is approved.",
+    ChangeStale = 409 "change_stale" "Change request is stale"
+        "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`.",
+    DigestMismatch = 409 "digest_mismatch" "Approval of other content"
+        "The digest is not that of this change request. Read the request again, review it, and send its `digest`.",
+    Frozen = 409 "frozen" "Environment is frozen"
+        "The change reaches `environment`, whose policy has a freeze that ends at `until`. Nothing was changed. Propose the change with `not_before` (`--at`), or make an emergency change.",
+    AddressNotAllowed = 422 "address_not_allowed" "Address not allowed"
+        "The URL leads to an address that is not public. An operator can allow it with the setting `egress.allow`.",
 }
 
 /// The delay before a retry of a request that may succeed later, in seconds.

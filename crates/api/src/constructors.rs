@@ -5,14 +5,15 @@
 use crate::{
     AccessRolePut, AuditRetentionChange, BindingBody, BindingField, BindingsBody, BootstrapBody,
     CodeLoginBody, ConfigPut, Document, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
-    EnvironmentRollbackBody, ExpectedVersion, GroupPut, InvitationRole, KeyChallengeRequestBody,
+    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, InvitationRole, KeyChallengeRequestBody,
     KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, NamedEnvironmentChange,
-    NewApiKeyBody, NewEnvironment, NewInvitationBody, NewMemberBody, NewProject, NewSchema,
-    NewSecurityKeyBody, NewUserBody, OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody,
-    PlanBody, PlanStepBody, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange,
-    ReadOnlyChange, RefreshBody, RegisterBody, RetentionChange, RollbackBody, SchemaChange, SecondFactorBody,
-    SecondFactorCodeBody, Secret, TransactionBody, TransactionOperationBody, TransactionOperationKind,
-    TransferBody, UserChangeBody,
+    NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody,
+    NewMemberBody, NewProject, NewSchema, NewSecurityKeyBody, NewUserBody, NewWebhookBody, OrganisationPut,
+    PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut, ProjectChange,
+    PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody,
+    RegisterBody, RetentionChange, RollbackBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody,
+    Secret, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
+    UserChangeBody, WebhookChangeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -47,6 +48,7 @@ constructors! {
     ConfigPut(content: Document; mode, schema, inherit_schema, message)
     EnrolmentRequestBody(; password)
     EnvironmentChange(; base, is_abstract, description)
+    FreezeBody(from: String, until: String, reason: String;)
     GroupPut(display_name: String; parent)
     InvitationRole(role: String; project, organisation)
     KeyChallengeRequestBody(challenge: Secret;)
@@ -57,6 +59,9 @@ constructors! {
     MemberPut(role: String; environments, key_prefixes)
     NamedEnvironmentChange(name: String, change: EnvironmentChange;)
     NewApiKeyBody(name: String, permissions: Vec<String>; environments, key_prefixes, expires_at)
+    NewApprovalBody(digest: String;)
+    NewChangeRequestBody(operations: Vec<TransactionOperationBody>; message, not_before, not_after, replaces)
+    NewCommentBody(text: String;)
     NewEnvironment(name: String; base, is_abstract, description)
     NewInvitationBody(email: String; role)
     NewMemberBody(id: String, name: String, peer_addr: String, api_url: String; learner, replaces)
@@ -64,6 +69,7 @@ constructors! {
     NewSchema(name: String, schema: Document; mode)
     NewSecurityKeyBody(name: String, credential: Document;)
     NewUserBody(email: String, name: String; password, second_factor_required)
+    NewWebhookBody(url: String; events, environments, format)
     OrganisationPut(display_name: String; second_factor_required)
     PasswordBody(current_password: Secret, new_password: Secret;)
     PasswordProofBody(password: Secret;)
@@ -78,6 +84,7 @@ constructors! {
     QuotasChange(; documents, bytes, api_keys, watchers, history_bytes, history_versions, schema_versions,
         schema_bytes, effective_documents)
     ReadOnlyChange(read_only: bool;)
+    RedeliveryBody(event_id: String;)
     RefreshBody(; refresh_token)
     RegisterBody(email: String, name: String, password: Secret; invitation)
     RetentionChange(; versions, age_days)
@@ -89,6 +96,7 @@ constructors! {
         expected_version: ExpectedVersion; expected_etag, content, schema, mode, inherit_schema)
     TransferBody(; to)
     UserChangeBody(; email, name, status, second_factor_required, revoke_api_keys)
+    WebhookChangeBody(; url, events, environments, format, enabled)
 }
 
 // These take a plain `u64`, so that a literal needs no suffix.
@@ -111,5 +119,12 @@ impl RollbackBody {
     /// A body with the required field. The other fields are not set.
     pub fn new(to_version: u64) -> Self {
         Self { to_version, message: None }
+    }
+}
+
+impl PolicyPut {
+    /// A body with the required field. The other fields are not set.
+    pub fn new(approvals: u32) -> Self {
+        Self { approvals, approvers: None, freezes: Vec::new() }
     }
 }

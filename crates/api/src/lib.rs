@@ -10,10 +10,12 @@
 //! expression.
 
 mod account;
+mod alert;
 mod api_key;
 mod audit;
 mod audit_retention;
 mod auth;
+mod change_request;
 mod cluster;
 mod code;
 mod config;
@@ -31,6 +33,7 @@ mod members;
 mod overview;
 mod patch;
 mod plan;
+mod policy;
 mod problem;
 mod project;
 mod promotion;
@@ -44,11 +47,13 @@ mod transaction;
 mod transfer;
 mod user;
 mod watch;
+mod webhook;
 
 pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
     SessionBody, UserCallerBody,
 };
+pub use alert::AlertBody;
 pub use api_key::{ApiKeyBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody, PERMISSIONS};
 pub use audit::{AuditRecordBody, AuditVerificationBody};
 pub use audit_retention::{AuditRetentionBody, AuditRetentionChange, ChainAnchorBody};
@@ -56,6 +61,10 @@ pub use auth::{
     BootstrapBody, EnrolmentBody, EnrolmentRequestBody, LoginBody, PasswordProofBody, ProviderBody,
     ProviderRedirectBody, RecoveryCodesBody, RefreshBody, RegisterBody, SecondFactorBody,
     SecondFactorChallengeBody, SecondFactorCodeBody, SignInBody, SignInResultBody,
+};
+pub use change_request::{
+    ApprovalBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody, NewApprovalBody,
+    NewChangeRequestBody, NewCommentBody, ReviewBody,
 };
 pub use cluster::{
     ActiveVersionBody, ClusterBody, DiagnosticsBody, LeaderBody, LogFilterBody, LogFilterChange, MemberBody,
@@ -83,6 +92,7 @@ pub use overview::{
 };
 pub use patch::{DiffBody, DiffOperation, JsonPatch, PatchOperation};
 pub use plan::{NamedEnvironmentChange, PlanBody, PlanCheckBody, PlanStepBody};
+pub use policy::{FreezeBody, ImpactAnswer, ImpactBody, PolicyBody, PolicyDemandBody, PolicyPut};
 pub use problem::{DocumentFailureBody, ProblemBody, ProblemType, ViolationBody};
 pub use project::{
     NewProject, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
@@ -117,3 +127,6 @@ pub use user::{
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
 };
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
+pub use webhook::{
+    NewWebhookBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody, WebhookFormatBody,
+};

@@ -130,6 +130,9 @@ pub struct Authored<T> {
     /// The name of the actor, if the actor and the caller are users.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub created_by_name: Option<String>,
+    /// For a version of a config: the change request or the emergency change that made it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub review: Option<crate::ReviewBody>,
 }
 
 /// The origin of the values of a document.

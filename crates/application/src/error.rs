@@ -217,6 +217,12 @@ pub enum Error {
         step: usize,
         error: Box<Error>,
     },
+    /// Not a failure: the change was submitted as a change request, so the use case has no result of its own.
+    #[error("the change was submitted as change request {}", .0.item.request.id.number)]
+    Proposed(Box<crate::ChangeResult<crate::ChangeSummary>>),
+    /// A URL leads to an address that the operator does not allow.
+    #[error("{0}")]
+    AddressNotAllowed(String),
     /// The membership change is not possible with the current members.
     #[error(transparent)]
     Member(MemberRefusal),

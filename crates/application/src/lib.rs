@@ -18,12 +18,14 @@ pub mod overview;
 pub mod ports;
 mod projects;
 mod request;
+mod review;
 mod schemas;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod transactions;
 mod transfer;
 mod watch;
+mod webhooks;
 
 pub use api_keys::{Access, CreateApiKey, CreatedApiKey};
 pub use backups::check::{BackupCheck, BackupSchemas};
@@ -57,6 +59,10 @@ pub use request::at_revision::AtRevision;
 pub use request::context::{Origin, RequestContext};
 pub use request::env::Env;
 pub use request::paging::{Page, PageRequest};
+pub use request::route::ChangeRoute;
+pub use review::{
+    Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, ChangeSummary, Policies,
+};
 pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 pub use transactions::plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
@@ -70,6 +76,7 @@ pub use transfer::{
     Import, ImportFailure, ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
 };
 pub use watch::{ActiveWatch, OpenWatch, WatchPart, Watches};
+pub use webhooks::{ChangedWebhook, UpdateWebhook, WebhookPorts, Webhooks};
 
 pub(crate) use crate::commit::core::Core;
 pub(crate) use request::yield_now::yield_now;
@@ -90,6 +97,11 @@ pub struct Application {
     pub transactions: Transactions,
     /// Checks of several changes that depend on each other.
     pub plans: Plans,
+    pub changes: Box<ChangeRequests>,
+    pub policies: Policies,
+    pub alerts: Alerts,
+    /// `None` until [`Self::with_webhooks`] is called.
+    pub webhooks: Option<Webhooks>,
     pub housekeeping: Housekeeping,
     /// The removal of deleted configs.
     pub purges: Purges,
@@ -142,6 +154,7 @@ impl Application {
             env: ports.env.clone(),
             merged: Arc::default(),
             write_queues: Arc::default(),
+            is_trial: false,
         };
         let engine = &ports.schemas;
         let (projects, schemas) =
@@ -151,6 +164,10 @@ impl Application {
         Self {
             plans: Plans::new(core.clone(), engine.clone()),
             purges: Purges::new(core.clone()),
+            changes: Box::new(ChangeRequests::new(core.clone(), engine.clone(), transactions.clone())),
+            policies: Policies { core: core.clone(), users: None },
+            alerts: Alerts { core: core.clone() },
+            webhooks: None,
             housekeeping: Housekeeping::new(core.clone()),
             watches: Watches::new(core.clone()),
             overview: overview::Overview::new(core.clone()),
@@ -174,7 +191,14 @@ impl Application {
     #[must_use]
     pub fn with_identity(self, identity: Box<Identity>) -> Self {
         let housekeeping = self.housekeeping.with_audit_copy(Arc::new(identity.projector.clone()));
-        Self { housekeeping, identity: Some(identity), ..self }
+        let policies = Policies { users: Some(Arc::new(identity.emails.clone())), ..self.policies };
+        Self { housekeeping, policies, identity: Some(identity), ..self }
+    }
+
+    /// Adds the webhooks.
+    #[must_use]
+    pub fn with_webhooks(self, ports: WebhookPorts) -> Self {
+        Self { webhooks: Some(Webhooks { core: self.alerts.core.clone(), ports }), ..self }
     }
 
     /// The identity services. Fails with [`Error::IdentityUnavailable`] on a node without an identity

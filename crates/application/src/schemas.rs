@@ -269,7 +269,7 @@ impl Schemas {
 
     /// Checks the documents that changed after `since`, and counts the failing ones. Lists only the failures that the
     /// caller may read.
-    async fn breaks(
+    pub(crate) async fn breaks(
         &self,
         ctx: &RequestContext,
         view: &View,

@@ -275,7 +275,7 @@ pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
 /// The result of a request that has nothing to change at this revision.
 fn unchanged(ctx: &RequestContext, revision: Revision) -> ChangeResult<TransactionResult> {
     let mode = if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed };
-    ChangeResult { item: TransactionResult { results: Vec::new() }, revision, mode, unbound: Vec::new() }
+    ChangeResult::new(TransactionResult { results: Vec::new() }, revision, mode)
 }
 
 /// Validates the operations without reading any state.

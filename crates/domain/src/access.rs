@@ -122,6 +122,18 @@ permissions! {
     ProjectRead = "project:project:read",
     /// Change projects.
     ProjectWrite = "project:project:write",
+    /// Submit change requests.
+    ChangePropose = "change:request:propose" since 3,
+    /// Approve and reject change requests.
+    ChangeApprove = "change:request:approve" since 3,
+    /// Make changes in spite of approvals and freezes.
+    EmergencyWrite = "change:emergency:write" since 3,
+    /// Set and delete policies.
+    PolicyWrite = "project:policy:write" since 3,
+    /// Acknowledge alerts.
+    AlertAcknowledge = "project:alert:acknowledge" since 3,
+    /// Read and manage webhooks.
+    WebhookWrite = "project:webhook:write" since 3,
     /// Stands for any new permission of editors.
     #[cfg(test)]
     Newer = "test:newer:write" since 3,
@@ -190,7 +202,9 @@ impl Permission {
             Self::DocumentRead | Self::SchemaRead | Self::EnvironmentRead | Self::ProjectRead => {
                 BuiltInRole::Viewer
             }
-            Self::DocumentWrite | Self::DocumentDelete | Self::SchemaWrite => BuiltInRole::Editor,
+            Self::DocumentWrite | Self::DocumentDelete | Self::SchemaWrite | Self::ChangePropose => {
+                BuiltInRole::Editor
+            }
             #[cfg(test)]
             Self::Newer => BuiltInRole::Editor,
             Self::SchemaDelete
@@ -201,6 +215,11 @@ impl Permission {
             | Self::MemberRead
             | Self::MemberWrite
             | Self::AuditRead
+            | Self::ChangeApprove
+            | Self::EmergencyWrite
+            | Self::PolicyWrite
+            | Self::AlertAcknowledge
+            | Self::WebhookWrite
             | Self::ProjectWrite => BuiltInRole::Admin,
             Self::ClusterRead
             | Self::ClusterWrite
@@ -216,6 +235,14 @@ impl Permission {
             | Self::UserRead
             | Self::UserWrite => BuiltInRole::PlatformAdmin,
         }
+    }
+
+    /// The permission that proposing a change needs in place of this one. An approval makes up only for what an editor
+    /// may do.
+    #[must_use]
+    pub fn for_proposer(self) -> Self {
+        let is_of_editor = matches!(self, Self::DocumentWrite | Self::DocumentDelete | Self::SchemaWrite);
+        if is_of_editor { Self::ChangePropose } else { self }
     }
 
     /// Whether the permission only reads metadata of a project: the project, its environments, its schemas.

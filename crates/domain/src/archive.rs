@@ -75,6 +75,9 @@ pub struct ConfigRevision {
     /// Whether the binding is inherited from the base.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_binding: bool,
+    /// The change request or the emergency change that made the version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passage: Option<Box<crate::Passage>>,
 }
 
 /// One version of a schema with its body. Immutable.

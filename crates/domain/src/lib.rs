@@ -33,6 +33,7 @@ mod name;
 mod number;
 mod outcome;
 mod parse_str;
+mod planted;
 mod proposal;
 mod quota;
 mod rejection;
@@ -48,7 +49,14 @@ pub use chain_anchor::ChainAnchor;
 pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;
+pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{ApiKey, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
+pub use entities::change::refusal::ReviewRefusal;
+pub use entities::change::target::{ChangeSubject, ChangeTarget};
+pub use entities::change::{
+    Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
+    ChangeWindow, Ending, Passage, Submission,
+};
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
@@ -59,6 +67,8 @@ pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest,
 pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
+pub use entities::numbered::{LastNumbers, NumberedId};
+pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyRules};
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
 pub use entities::receipt::NewReceipt;
 pub use entities::rules::{
@@ -66,6 +76,10 @@ pub use entities::rules::{
 };
 pub use entities::schema::{
     Dialect, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
+};
+pub use entities::webhook::{
+    Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPause, WebhookProgress, WebhookSecret,
+    WebhookSettings, WebhookState,
 };
 pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
@@ -86,5 +100,8 @@ pub use proposal::{Proposal, Provenance};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
-pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
-pub use text::{Description, DisplayName, KeyLabel, Message, TextError};
+pub use state::gate::{Impact, PolicyDemand, ReviewCounts};
+pub use state::{
+    ApplyResult, ApplyRules, Authority, Header, LayerStack, Restore, RestoreError, Row, RowKey, State,
+};
+pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -149,3 +149,31 @@ pub const EPOCHS_MAX: usize = 1_000_000;
 pub const EPOCHS_RAISED_MAX: usize = 1000;
 /// Maximum total size of the documents in one command, in bytes. A command must fit into one message between members.
 pub const COMMAND_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
+/// The format version of policies, change requests, alerts and webhooks.
+pub const REVIEW_FORMAT_VERSION: u32 = 3;
+/// Maximum number of approvals that a policy demands.
+pub const APPROVALS_MAX: usize = 10;
+/// Maximum number of approvers that a policy lists, and of approvals of one change request.
+pub const APPROVERS_MAX: usize = 100;
+/// Maximum number of freezes in a policy.
+pub const FREEZES_MAX: usize = 50;
+/// Maximum number of open change requests in one project.
+pub const OPEN_CHANGES_PER_PROJECT_MAX: usize = 100;
+/// Maximum number of retained change requests in one project. Beyond it, the oldest ended ones are removed.
+pub const CHANGES_PER_PROJECT_MAX: usize = 1000;
+/// Maximum size of the change requests of one project with their comments, in bytes.
+pub const CHANGE_BYTES_PER_PROJECT_MAX: u64 = 64 * 1024 * 1024;
+/// For how long a change request without an end of its window stays open, in milliseconds: 7 days.
+pub const CHANGE_LIFETIME_MS: i64 = 7 * 24 * 60 * 60 * 1000;
+/// For how long a change request is retained after its end, in milliseconds: 90 days.
+pub const CHANGE_RETENTION_MS: i64 = 90 * 24 * 60 * 60 * 1000;
+/// How far ahead the window of a change request may be, in days.
+pub const WINDOW_DAYS_MAX: i64 = 90;
+/// Maximum number of comments on one change request.
+pub const COMMENTS_PER_CHANGE_MAX: usize = 100;
+/// Maximum length of a comment, in bytes.
+pub const COMMENT_BYTES_MAX: usize = 4000;
+/// Maximum number of retained alerts in one project.
+pub const ALERTS_PER_PROJECT_MAX: usize = 1000;
+/// Maximum number of webhooks in one project.
+pub const WEBHOOKS_PER_PROJECT_MAX: usize = 20;

@@ -59,6 +59,14 @@ pub enum Receipt {
     Writes(Vec<WriteReceipt>),
     /// The number of purged configs; at least 1.
     Purged(u64),
+    /// A policy that was set.
+    Policy {
+        updated_at: Timestamp,
+    },
+    /// A new change request.
+    ChangeRequest(crate::NumberedId),
+    /// A new webhook.
+    Webhook(crate::NumberedId),
 }
 
 /// The result of one write of a transaction.

@@ -88,6 +88,14 @@ text_type!(
     1,
     KEY_LABEL_BYTES_MAX
 );
+text_type!(
+    /// The reason of a freeze or of an emergency change.
+    Reason, "reason", 1, MESSAGE_BYTES_MAX
+);
+text_type!(
+    /// A comment on a change request.
+    CommentText, "text", 1, crate::limits::COMMENT_BYTES_MAX
+);
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,7 @@ use application::{ChangeResult, CommitMode};
 use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
-use guardian_api::{NoBody, UnboundAnswer};
+use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
@@ -41,7 +41,10 @@ impl Reply {
     ) -> Result<Self, Problem> {
         let unbound = &changed.unbound;
         let reply = match &changed.mode {
-            CommitMode::DryRun(effects) => Self::json(status, &dry_run_answer(body, effects, unbound))?,
+            CommitMode::DryRun(effects) => {
+                let impact = changed.impact.as_deref().map(crate::convert::policy::impact_body);
+                Self::json(status, &ImpactAnswer { body: dry_run_answer(body, effects, unbound), impact })?
+            }
             CommitMode::Committed | CommitMode::Replayed if unbound.is_empty() => Self::json(status, body)?,
             CommitMode::Committed | CommitMode::Replayed => {
                 Self::json(status, &UnboundAnswer { body, unbound: config_names(unbound) })?

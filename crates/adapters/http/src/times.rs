@@ -1,20 +1,12 @@
 //! Times in requests and responses: RFC 3339, in UTC with milliseconds.
 
 use domain::Timestamp;
-use time::format_description::BorrowedFormatItem;
 use time::format_description::well_known::Rfc3339;
-use time::macros::format_description;
 use time::{OffsetDateTime, UtcOffset};
-
-const RFC3339_MS: &[BorrowedFormatItem<'static>] =
-    format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
 
 /// Formats a time as RFC 3339, in UTC with milliseconds.
 pub(crate) fn rfc3339(at: Timestamp) -> String {
-    OffsetDateTime::from_unix_timestamp_nanos(i128::from(at.0) * 1_000_000)
-        .ok()
-        .and_then(|time| time.format(RFC3339_MS).ok())
-        .unwrap_or_default()
+    at.to_string()
 }
 
 /// Why a text is not a valid time.

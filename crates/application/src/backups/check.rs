@@ -213,6 +213,10 @@ impl Archive for BackupArchive {
         Ok(self.schemas.get(&(id.clone(), version)).cloned())
     }
 
+    fn change_body(&self, _: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+        Ok(None)
+    }
+
     fn audit_entries(&self, _: Revision, _: usize) -> Result<Vec<AuditEntry>, ArchiveError> {
         Ok(Vec::new())
     }

@@ -16,6 +16,10 @@ pub struct ChangeResult<T> {
     /// Configs in inheriting environments that lose their inherited schema. The list is truncated, and has only configs
     /// that the caller may read.
     pub unbound: Vec<ConfigId>,
+    /// In the dry run of a change that a policy can concern: what the policies demand.
+    pub impact: Option<Box<domain::Impact>>,
+    /// In a dry run: the copy of the state that it changed.
+    pub(crate) after: Option<std::sync::Arc<domain::State>>,
 }
 
 /// How a change was made.
@@ -30,10 +34,14 @@ pub enum CommitMode {
 }
 
 impl<T> ChangeResult<T> {
+    pub fn new(item: T, revision: Revision, mode: CommitMode) -> Self {
+        Self { item, revision, mode, unbound: Vec::new(), impact: None, after: None }
+    }
+
     /// The same result with another entity.
     pub(crate) fn map<U>(self, form: impl FnOnce(T) -> Result<U, Error>) -> Result<ChangeResult<U>, Error> {
-        let Self { item, revision, mode, unbound } = self;
-        Ok(ChangeResult { item: form(item)?, revision, mode, unbound })
+        let Self { item, revision, mode, unbound, impact, after } = self;
+        Ok(ChangeResult { item: form(item)?, revision, mode, unbound, impact, after })
     }
 
     /// Adds the effects on effective documents to the result.
@@ -58,7 +66,7 @@ impl<T> ChangeResult<T> {
 impl ChangeResult<Receipt> {
     /// The same result without the entity.
     pub(crate) fn done(self) -> ChangeResult<()> {
-        let Self { revision, mode, unbound, .. } = self;
-        ChangeResult { item: (), revision, mode, unbound }
+        let Self { revision, mode, unbound, impact, after, .. } = self;
+        ChangeResult { item: (), revision, mode, unbound, impact, after }
     }
 }

@@ -1,6 +1,5 @@
 //! The code that all services share: their ports, permission checks on views (snapshots of the state), and commits.
 
-use crate::commit::effects::effects;
 use crate::commit::write_queues::WriteQueues;
 use crate::layers::MergeCache;
 use crate::ports::{Consensus, ConsensusError, Consistency, Freshness, StateReader, View, Violation};
@@ -8,7 +7,7 @@ use crate::{ChangeResult, CommitMode, DocumentFault, Env, Error, KeyFilter, Requ
 use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::{
     ApplyResult, Command, ConfigId, EnvironmentId, FORMAT_VERSION_MIN, Outcome, Permission, ProjectName,
-    Proposal, Receipt, Rejection, RequestId, Resource, Revision, SchemaId, State,
+    Proposal, Receipt, Rejection, RequestId, Resource, ReviewRefusal, Revision, SchemaId, State,
 };
 use std::sync::Arc;
 
@@ -25,6 +24,8 @@ pub(crate) struct Core {
     pub(crate) merged: Arc<MergeCache>,
     /// The changes of this node that wait for their turn at a layer.
     pub(crate) write_queues: Arc<WriteQueues>,
+    /// Whether the state is a [trial](super::trial::Trial), on which commands take no route.
+    pub(crate) is_trial: bool,
 }
 
 impl std::fmt::Debug for Core {
@@ -58,16 +59,17 @@ pub(crate) async fn with_digests(ctx: &RequestContext, mut command: Command) -> 
     ctx.work(bytes, digested).await
 }
 
-/// Applies a proposal to a copy of the view's state. Returns the copy and the result.
+/// Previews a proposal on a copy of the view's state. Returns the copy and the result.
 pub(crate) async fn try_out(
     ctx: &RequestContext,
     view: &View,
     proposal: &Arc<Proposal<Command>>,
+    authority: domain::Authority,
 ) -> Result<(State, ApplyResult), Error> {
     let (mut state, proposal) = (State::clone(&view.state), proposal.clone());
     let bytes = proposal.command.properties().operations_bytes();
     ctx.work(bytes, move || {
-        let applied = state.apply(&proposal);
+        let applied = state.preview(&proposal, authority);
         (state, applied)
     })
     .await
@@ -158,18 +160,17 @@ impl Core {
         if bytes > bytes_max {
             return Err(DocumentFault::TooLarge { field: "transaction", bytes, bytes_max }.into());
         }
-        let proposal = Arc::new(self.proposal(ctx, with_digests(ctx, command).await?).await?);
+        let command = with_digests(ctx, command).await?;
+        // Boxed, so that the future of a plain write stays small.
         if ctx.dry_run {
-            let view = self.state.view(Freshness::LINEARIZABLE).await?;
-            let (_, applied) = try_out(ctx, &view, &proposal).await?;
-            let may_read = |permission: Permission, resource: Resource<'_>| {
-                ctx.require(&view, permission, resource, proposal.at).is_ok()
-            };
-            let effects = effects(&view, &proposal.command, applied.committed.as_ref(), &may_read)?;
-            return self
-                .answered(ctx, applied.outcome, CommitMode::DryRun(effects), Some(view.state.revision()))
-                .await;
+            return Box::pin(self.dry_run(ctx, command)).await;
         }
+        if ctx.route.is_proposal()
+            && let Some(done) = Box::pin(self.needless_proposal(ctx, &command)).await?
+        {
+            return Ok(done);
+        }
+        let proposal = Arc::new(self.proposal(ctx, self.routed(ctx, command)).await?);
         if bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES
             && let Some(rejection) = self.refused(ctx, &proposal).await?
         {
@@ -234,24 +235,23 @@ impl Core {
         Ok(None)
     }
 
-    async fn answered(
+    pub(super) async fn answered(
         &self,
         ctx: &RequestContext,
         outcome: Outcome,
         mode: CommitMode,
         seen: Option<Revision>,
     ) -> Result<ChangeResult<Receipt>, Error> {
-        match outcome {
+        let changed = match outcome {
             Outcome::Accepted { revision, receipt } => {
-                let revision = seen.unwrap_or(revision);
-                Ok(ChangeResult { item: receipt, revision, mode, unbound: Vec::new() })
+                ChangeResult::new(receipt, seen.unwrap_or(revision), mode)
             }
             Outcome::Replayed { revision, receipt } => {
-                let mode = CommitMode::Replayed;
-                Ok(ChangeResult { item: receipt, revision, mode, unbound: Vec::new() })
+                ChangeResult::new(receipt, revision, CommitMode::Replayed)
             }
-            Outcome::Rejected { rejection, .. } => Err(self.refusal(ctx, rejection).await),
-        }
+            Outcome::Rejected { rejection, .. } => return Err(self.refusal(ctx, rejection).await),
+        };
+        if ctx.route.is_proposal() { Box::pin(self.unless_proposed(ctx, changed)).await } else { Ok(changed) }
     }
 
     /// Converts a rejection to an error. Stored values in the rejection are withheld if the caller may not read them.
@@ -316,12 +316,11 @@ impl Core {
             Some(answer) if answer.request != own.request => {
                 Err(Error::Rejected(Rejection::IdempotencyKeyReused))
             }
-            Some(answer) => Ok(Some(ChangeResult {
-                item: answer.receipt.clone(),
-                revision: answer.revision,
-                mode: CommitMode::Replayed,
-                unbound: Vec::new(),
-            })),
+            Some(answer) => {
+                let earlier =
+                    ChangeResult::new(answer.receipt.clone(), answer.revision, CommitMode::Replayed);
+                Box::pin(self.unless_proposed(ctx, earlier)).await.map(Some)
+            }
         }
     }
 }
@@ -338,6 +337,14 @@ fn quoted(rejection: &Rejection) -> Option<(Permission, Resource<'_>)> {
         Rejection::EnvironmentIsBase { id, .. } => {
             Some((Permission::EnvironmentRead, Resource::Project(&id.project)))
         }
+        Rejection::Review(refusal) => match &**refusal {
+            ReviewRefusal::RequestRequired { environment, .. }
+            | ReviewRefusal::ApprovalsMissing { environment, .. }
+            | ReviewRefusal::Frozen { environment, .. } => {
+                Some((Permission::EnvironmentRead, Resource::Environment(environment)))
+            }
+            _ => None,
+        },
         Rejection::Operation { rejection, .. } => quoted(rejection),
         _ => None,
     }

@@ -4,6 +4,7 @@ pub(crate) mod attempts;
 pub(crate) mod change_result;
 pub(crate) mod core;
 pub(crate) mod effects;
+mod routes;
 pub(crate) mod trial;
 pub(crate) mod trial_archive;
 pub(crate) mod write_queues;

@@ -17,6 +17,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 pub(crate) struct Trial {
     real: Arc<dyn StateReader>,
     base: View,
+    authority: domain::Authority,
     planned: Arc<Mutex<TrialChanges>>,
 }
 
@@ -36,10 +37,10 @@ impl fmt::Debug for Trial {
 
 impl Trial {
     /// A trial without planned changes.
-    pub(crate) fn new(core: &Core, base: View) -> Self {
+    pub(crate) fn new(core: &Core, base: View, authority: domain::Authority) -> Self {
         let (state, configs) = (State::clone(&base.state), base.archive.clone());
         let planned = Mutex::new(TrialChanges { state, schemas: Arc::default(), configs });
-        Self { real: core.state.clone(), base, planned: Arc::new(planned) }
+        Self { real: core.state.clone(), base, authority, planned: Arc::new(planned) }
     }
 
     /// The ports with which use cases run on this state.
@@ -51,6 +52,7 @@ impl Trial {
             env: core.env.clone(),
             merged: Arc::default(),
             write_queues: Arc::default(),
+            is_trial: true,
         }
     }
 
@@ -71,7 +73,7 @@ impl Trial {
 impl Consensus for Trial {
     async fn propose(&self, proposal: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let mut planned = self.planned();
-        let applied = planned.state.apply(&proposal);
+        let applied = planned.state.preview(&proposal, self.authority);
         if let Some(committed) = &applied.committed {
             for schema in committed.schema_revisions() {
                 Arc::make_mut(&mut planned.schemas).insert((schema.id.clone(), schema.version), schema);

@@ -65,6 +65,10 @@ impl Archive for TrialArchive {
         }
     }
 
+    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+        self.base.change_body(id)
+    }
+
     fn audit_entries(&self, after: Revision, limit: usize) -> Result<Vec<AuditEntry>, ArchiveError> {
         self.base.audit_entries(after, limit)
     }

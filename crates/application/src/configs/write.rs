@@ -215,5 +215,6 @@ fn written(request: &PutConfig, config: Config, made: &WriteDetails) -> ConfigRe
         by: config.updated_by,
         mode: config.mode,
         inherits_binding: config.inherits_binding,
+        passage: None,
     }
 }

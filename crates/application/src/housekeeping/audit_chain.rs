@@ -1,4 +1,5 @@
-//! Prunes the audit chain: the entries that are older than its retention, and that the audit log already has.
+//! Prunes the audit chain: the entries that are older than its retention, and that the audit log and all enabled
+//! webhooks already have.
 //!
 //! The entries are verified before they are pruned, so pruning never hides that the chain was altered.
 
@@ -68,8 +69,8 @@ impl Housekeeping {
                 break;
             }
             let last = match &self.audit_copy {
-                Some(copy) => copy.copied().await?.min(view.state.revision()),
-                None => view.state.revision(),
+                Some(copy) => copy.copied().await?.min(view.state.delivered_revision()),
+                None => view.state.delivered_revision(),
             };
             let found = expired(&view, until, last).await?;
             if found.entries == 0 {

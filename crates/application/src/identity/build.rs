@@ -43,6 +43,7 @@ impl Parts {
             env: core.env.clone(),
             merged: Arc::default(),
             write_queues: Arc::default(),
+            is_trial: false,
         };
         let audit = AuditTrail {
             env: core.env.clone(),
@@ -57,12 +58,7 @@ impl Parts {
             seen: Arc::default(),
         };
         let progress = AuditProgress { log: ports.audit.clone(), reached: Arc::default() };
-        let rights = Rights {
-            roles: ports.roles.clone(),
-            factors: ports.factors.clone(),
-            progress,
-            locks: locks.clone(),
-        };
+        let rights = Rights { roles: ports.roles.clone(), factors: ports.factors.clone(), progress, locks };
         let callers = Callers {
             core: core.clone(),
             users: ports.users.clone(),
@@ -76,7 +72,8 @@ impl Parts {
             observer: ports.observer.clone(),
             suspicious_failures: rules.suspicious_failures,
         };
-        let epochs = Epochs::new(core.clone(), ports.outbox.clone(), locks, ports.observer.clone());
+        let epochs =
+            Epochs::new(core.clone(), ports.outbox.clone(), callers.rights.clone(), ports.observer.clone());
         let guard = SignInGuard { throttling, audit: audit.clone() };
         let changes = Changes { epochs, audit };
         Self { core, ports, rules: Arc::new(rules), callers, guard, changes }

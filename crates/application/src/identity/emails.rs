@@ -54,6 +54,21 @@ impl Emails {
         names.into_iter().filter(|(_, name)| !name.contains('@')).collect()
     }
 
+    /// Fails unless all these users exist. `field` names them in the request.
+    pub(crate) async fn require_users(
+        &self,
+        field: &'static str,
+        users: &BTreeSet<UserId>,
+    ) -> Result<(), Error> {
+        let known = self.emails.names(users).await?;
+        match users.iter().find(|user| !known.contains_key(user)) {
+            Some(unknown) => {
+                Err(Error::Invalid { field, message: format!("{field}: no user has the id {unknown}") })
+            }
+            None => Ok(()),
+        }
+    }
+
     async fn read(
         &self,
         ctx: &RequestContext,

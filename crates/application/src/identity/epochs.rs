@@ -3,11 +3,13 @@
 //! The epoch is a counter in the replicated state; tokens with an older epoch are refused. The outbox is a queue in the
 //! identity database. It lists the users whose epochs must still be raised.
 
-use super::{UserLocks, debug_by_name};
+use super::debug_by_name;
+use super::rights::Rights;
+use crate::ports::Freshness;
 use crate::ports::identity::{EpochOutbox, IdentityObserver, Observation};
 use crate::{Core, Error, RequestContext};
 use domain::limits::EPOCHS_RAISED_MAX;
-use domain::{Actor, Command, UserId};
+use domain::{Actor, ChangeCommand, Command, UserId};
 use std::sync::Arc;
 
 /// Maximum number of outbox batches that are processed during the request that changed the rights. Housekeeping
@@ -19,7 +21,7 @@ const FLUSH_BATCHES_MAX: usize = 2;
 pub struct Epochs {
     core: Core,
     outbox: Arc<dyn EpochOutbox>,
-    locks: UserLocks,
+    rights: Arc<Rights>,
     observer: Arc<dyn IdentityObserver>,
 }
 
@@ -29,17 +31,17 @@ impl Epochs {
     pub(super) fn new(
         core: Core,
         outbox: Arc<dyn EpochOutbox>,
-        locks: UserLocks,
+        rights: Rights,
         observer: Arc<dyn IdentityObserver>,
     ) -> Self {
-        Self { core, outbox, locks, observer }
+        Self { core, outbox, rights: Arc::new(rights), observer }
     }
 
     /// Raises the epochs of at most 1000 users directly, bypassing the outbox. Also records the change in the
     /// cluster, so that a database without it is noticed.
     pub async fn raise(&self, users: &[UserId]) -> Result<(), Error> {
         let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
-        let command = match self.locks.advance().await? {
+        let command = match self.rights.locks.advance().await? {
             Some(version) => Command::RecordRightsChange { users: users.to_vec(), version },
             None if users.is_empty() => return Ok(()),
             None => Command::RaiseEpochs { users: users.to_vec() },
@@ -70,9 +72,33 @@ impl Epochs {
             self.observer.observe(Observation::EpochsPending(users.len() as u64));
             return Err(error);
         }
+        Box::pin(self.reassess(&users)).await?;
         let ids: Vec<i64> = pending.iter().map(|entry| entry.id).collect();
         self.outbox.done(&ids).await?;
         Ok(users.len() as u64)
+    }
+
+    /// Withdraws the change requests and approvals for which these users no longer have the rights. Their epochs must be
+    /// raised first, so that no further approval can come with the old rights.
+    async fn reassess(&self, users: &[UserId]) -> Result<(), Error> {
+        let state = self.core.state.view(Freshness::LINEARIZABLE).await?.state;
+        let mut involved = std::collections::BTreeSet::new();
+        for request in state.open_changes() {
+            let author = if let Actor::User(user) = &request.author { Some(user) } else { None };
+            let all = request.approvals.iter().map(|approval| &approval.user).chain(author);
+            involved.extend(all.filter(|user| users.contains(user)).map(|user| (user, &request.id.project)));
+        }
+        for (user, project) in involved {
+            let mut rights = self.rights.without_enrolment(user, state.epoch(user)).await?;
+            rights.grants.retain(|grant| grant.project.as_ref().is_none_or(|own| own == project));
+            if !state.reassessment(project, user, &rights, self.core.env.clock.now()).is_empty() {
+                let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
+                let command =
+                    ChangeCommand::Reassess { project: project.clone(), user: user.clone(), rights };
+                self.core.commit(&ctx, Command::Change(command)).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Processes the outbox entries of a change. Errors do not undo the change; the entries stay in the

@@ -244,9 +244,12 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
 fn project(action: ChangeAction, resource: &str) -> Option<String> {
     use ChangeAction as A;
     match action {
-        A::ProjectBound | A::ProjectCreate | A::ProjectDelete | A::ProjectPurgePolicy | A::ProjectUpdate => {
-            Some(resource.to_owned())
-        }
+        A::ChangeEmergency
+        | A::ProjectBound
+        | A::ProjectCreate
+        | A::ProjectDelete
+        | A::ProjectPurgePolicy
+        | A::ProjectUpdate => Some(resource.to_owned()),
         // A hold is on a project or on a config.
         A::LayersHold | A::LayersRelease => resource.split('/').next().map(str::to_owned),
         // The resource of a platform API key contains no slash.
@@ -261,6 +264,24 @@ fn project(action: ChangeAction, resource: &str) -> Option<String> {
         | A::EnvironmentCreate
         | A::EnvironmentDelete
         | A::EnvironmentUpdate
+        | A::AlertAcknowledge
+        | A::AlertOpen
+        | A::AlertResolve
+        | A::ChangeApply
+        | A::ChangeApprove
+        | A::ChangeComment
+        | A::ChangeExpire
+        | A::ChangePropose
+        | A::ChangeReject
+        | A::ChangeUnapprove
+        | A::ChangeWithdraw
+        | A::PolicyDelete
+        | A::PolicySet
+        | A::WebhookCreate
+        | A::WebhookDelete
+        | A::WebhookDisable
+        | A::WebhookRotate
+        | A::WebhookUpdate
         | A::SchemaDelete
         | A::SchemaHold
         | A::SchemaRegister

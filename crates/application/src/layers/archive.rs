@@ -41,6 +41,10 @@ impl Archive for EffectiveArchive {
         self.view.archive.schema_revision(id, version)
     }
 
+    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+        self.view.archive.change_body(id)
+    }
+
     fn audit_entries(&self, after: Revision, limit: usize) -> Result<Vec<AuditEntry>, ArchiveError> {
         self.view.archive.audit_entries(after, limit)
     }

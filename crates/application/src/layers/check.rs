@@ -66,7 +66,7 @@ impl LayerChecks {
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let active = view.state.header().active_version;
         let proposal = Arc::new(self.core.env.proposal_in(active, &alone, command.clone()));
-        let (state, applied) = try_out(ctx, view, &proposal).await?;
+        let (state, applied) = try_out(ctx, view, &proposal, ctx.route.authority()).await?;
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.core.refusal(ctx, rejection).await);
         }
@@ -75,7 +75,9 @@ impl LayerChecks {
         };
         // Before format version 3, `decide` does not apply this rule. It does refuse the command if a binding has
         // changed since this view.
-        view.state.may_rebind(&proposal, &committed.events).map_err(Error::Rejected)?;
+        if ctx.route.authority() != domain::Authority::Granted {
+            view.state.may_rebind(&proposal, &committed.events).map_err(Error::Rejected)?;
+        }
         if let Some(below) = committed.events.iter().find_map(|event| hides_nothing(&state, event)) {
             return Err(Error::Rejected(Rejection::ConfigNotFound(below)));
         }

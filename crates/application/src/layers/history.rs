@@ -27,6 +27,13 @@ pub enum EffectiveChange {
 }
 
 impl EffectiveChange {
+    /// The version of a layer; `None` for a change of a base.
+    pub fn layer(&self) -> Option<&ConfigRevision> {
+        if let Self::Layer(layer) = self { Some(layer) } else { None }
+    }
+}
+
+impl EffectiveChange {
     pub fn revision(&self) -> Revision {
         match self {
             Self::Layer(layer) => layer.revision,

@@ -37,9 +37,11 @@ fn nature(permission: Permission) -> (Extent, bool) {
     use Permission as P;
     match permission {
         P::DocumentRead => (Extent::Document, false),
-        P::DocumentWrite | P::DocumentDelete => (Extent::Document, true),
-        P::EnvironmentRead => (Extent::Environment, false),
-        P::EnvironmentWrite | P::EnvironmentDelete => (Extent::Environment, true),
+        P::DocumentWrite | P::DocumentDelete | P::ChangePropose | P::ChangeApprove | P::EmergencyWrite => {
+            (Extent::Document, true)
+        }
+        P::EnvironmentRead | P::AlertAcknowledge => (Extent::Environment, false),
+        P::EnvironmentWrite | P::EnvironmentDelete | P::PolicyWrite => (Extent::Environment, true),
         P::SchemaRead
         | P::AuditRead
         | P::MemberRead
@@ -47,9 +49,12 @@ fn nature(permission: Permission) -> (Extent, bool) {
         | P::KeyRead
         | P::KeyWrite
         | P::ProjectRead => (Extent::Project, false),
-        P::SchemaWrite | P::SchemaDelete | P::ProjectWrite | P::ProjectDelete | P::QuotaWrite => {
-            (Extent::Project, true)
-        }
+        P::SchemaWrite
+        | P::SchemaDelete
+        | P::ProjectWrite
+        | P::ProjectDelete
+        | P::QuotaWrite
+        | P::WebhookWrite => (Extent::Project, true),
         P::ProjectCreate => (Extent::Platform, true),
         P::ClusterRead
         | P::ClusterWrite

@@ -5,6 +5,7 @@ mod changes;
 mod clock;
 mod cluster;
 mod consensus;
+mod egress;
 pub mod identity;
 mod ids;
 mod key_mint;
@@ -27,6 +28,10 @@ pub use cluster::{
     MembershipError, MembershipOutcome,
 };
 pub use consensus::{Consensus, ConsensusError};
+pub use egress::{
+    ATTEMPT_LIFETIME_MS, ATTEMPTS_RETAINED_MAX, AttemptCause, AttemptLog, DeliveryAttempt, DetachedTask,
+    Egress, EgressError, OutgoingMessage,
+};
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
 pub use overload::Overload;

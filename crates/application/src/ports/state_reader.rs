@@ -103,6 +103,9 @@ pub trait Archive: Send + Sync {
         version: SchemaVersion,
     ) -> Result<Option<SchemaRevision>, ArchiveError>;
 
+    /// The command of a change request; `None` if the request does not exist.
+    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError>;
+
     /// The retained entries of the audit chain after a revision, in order, at most `limit`. If later entries were
     /// pruned, the first entry is the one after the [anchor](domain::Header::chain_anchor).
     /// Returns fewer if they are large: only an empty result means that there are no more.

@@ -40,6 +40,7 @@ pub struct RequestContext {
     pub request_id: RequestId,
     /// Whether a change is a dry run: all checks run, and nothing is committed.
     pub dry_run: bool,
+    pub route: crate::ChangeRoute,
     /// The resolved rights of a user; `None` for other actors.
     pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
@@ -62,6 +63,7 @@ impl RequestContext {
             actor,
             request_id,
             dry_run: false,
+            route: crate::ChangeRoute::Direct,
             user_rights: None,
             session: None,
             origin: Origin::default(),
@@ -126,6 +128,7 @@ impl RequestContext {
         now: Timestamp,
     ) -> Result<(), Error> {
         self.check_credential(view, now)?;
+        let permission = if self.route.is_proposal() { permission.for_proposer() } else { permission };
         let (needed, active) = (permission.format_version(), view.state.header().active_version);
         if needed > active {
             return Err(Error::VersionNotActive { needed, active });

@@ -19,6 +19,7 @@ struct Tables {
     schemas: BTreeMap<(SchemaId, SchemaVersion), SchemaRevision>,
     changes: BTreeMap<ChangePosition, (ConfigId, Version)>,
     audit: BTreeMap<Revision, AuditEntry>,
+    bodies: BTreeMap<domain::NumberedId, domain::ChangeBody>,
     /// Changes up to this revision were pruned.
     pruned: Revision,
     broken: bool,
@@ -53,6 +54,10 @@ impl MemoryArchive {
                 tables.pruned = tables.pruned.max(through.revision);
             }
         }
+        for id in committed.change_bodies_gone() {
+            tables.bodies.remove(id);
+        }
+        tables.bodies.extend(committed.change_bodies().map(|body| (body.id.clone(), body.clone())));
         for (id, version) in committed.schemas_gone() {
             tables.schemas.retain(|(other, own), _| other != id || *own > version);
         }
@@ -132,6 +137,10 @@ impl Archive for MemoryArchive {
         version: SchemaVersion,
     ) -> Result<Option<SchemaRevision>, ArchiveError> {
         self.read(|tables| tables.schemas.get(&(id.clone(), version)).cloned())
+    }
+
+    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+        self.read(|tables| tables.bodies.get(id).cloned())
     }
 
     fn audit_entries(&self, after: Revision, limit: usize) -> Result<Vec<AuditEntry>, ArchiveError> {

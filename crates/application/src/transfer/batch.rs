@@ -115,7 +115,9 @@ impl Import {
     async fn try_write(&mut self, batch: &[Write]) -> Result<(), (u64, Error)> {
         let first = batch.first().map_or(0, |write| write.line);
         let line_of = |step: usize| batch.get(step).map_or(first, |write| write.line);
-        let steps = batch.iter().map(|write| self.step(write).map_err(|error| (write.line, error)));
+        let steps = batch
+            .iter()
+            .map(|write| self.step(&write.record, write.expected).map_err(|error| (write.line, error)));
         let request = Transact { steps: steps.collect::<Result<_, _>>()?, message: self.message.clone() };
         let made =
             self.tools.transactions.transact(&self.ctx, request).await.map_err(|error| match error {
@@ -140,11 +142,10 @@ impl Import {
         Ok(())
     }
 
-    fn step(&self, write: &Write) -> Result<Step, Error> {
-        let id = self.config_id(&write.record);
+    pub(super) fn step(&self, record: &ConfigRecord, expected: Precondition) -> Result<Step, Error> {
+        let id = self.config_id(record);
         let binding =
-            match write.record.binding.as_ref().map(|binding| (binding, self.known.resolve_binding(binding)))
-            {
+            match record.binding.as_ref().map(|binding| (binding, self.known.resolve_binding(binding))) {
                 None => None,
                 Some((_, ResolvedBinding::Registered(binding))) => Some(binding),
                 Some((binding, ResolvedBinding::Planned(_) | ResolvedBinding::Unknown)) => {
@@ -154,16 +155,16 @@ impl Import {
             };
         Ok(Step::Put {
             id,
-            content: write.record.content.clone(),
-            mode: self.has_modes.then_some(write.record.mode),
-            binding: if write.record.inherits_binding {
+            content: record.content.clone(),
+            mode: self.has_modes.then_some(record.mode),
+            binding: if record.inherits_binding {
                 BindingChange::Inherit
             } else {
                 BindingChange::Set(binding)
             },
             // `Absent` would fail if the config is inherited from a base. Version 0 only requires that the environment
             // has no layer of its own.
-            expected: match write.expected {
+            expected: match expected {
                 Precondition::Absent => Precondition::Version(Version(0)),
                 expected => expected,
             },

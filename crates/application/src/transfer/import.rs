@@ -9,13 +9,11 @@ use super::{ExportHeader, ExportRecord, ImportReport, SchemaRecord, Totals, Tran
 use crate::commit::trial::Trial;
 use crate::ports::{Freshness, View};
 use crate::yield_now;
-use crate::{
-    BaseChange, CreateEnvironment, EffectAction, Error, RequestContext, ResourceKind, UpdateEnvironment,
-};
+use crate::{BaseChange, Error, RequestContext, ResourceKind, UpdateEnvironment};
 use domain::access::authorize_somewhere;
 use domain::{
-    Binding, ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, Precondition,
-    ProjectName, Rejection, Resource, SchemaName,
+    Binding, ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, ProjectName, Rejection,
+    Resource, SchemaName,
 };
 use std::collections::{BTreeSet, HashSet};
 
@@ -84,6 +82,8 @@ pub struct Import {
     /// New environments that are temporarily marked abstract, because their documents may be incomplete until all
     /// layers are imported. Each comes with its line number in the file.
     pub(super) unfinished: Vec<(u64, EnvironmentId)>,
+    /// What the changes so far concern; environments stand for their configs.
+    pub(super) subjects: BTreeSet<domain::ChangeSubject>,
     /// The truncated digests of all configs that were read.
     seen: HashSet<u64>,
     window: Vec<WindowRecord>,
@@ -139,6 +139,7 @@ impl Transfer {
             configs_to_keep: BTreeSet::new(),
             bound_schemas: BTreeSet::new(),
             unfinished: Vec::new(),
+            subjects: BTreeSet::new(),
             seen: HashSet::new(),
             window: Vec::new(),
             window_bytes: 0,
@@ -152,6 +153,7 @@ impl Transfer {
         let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         // A read-only caller must not occupy one of the limited import slots.
         let writes = [Permission::DocumentWrite, Permission::SchemaWrite, Permission::EnvironmentWrite];
+        let writes = if ctx.route.is_proposal() { writes.map(Permission::for_proposer) } else { writes };
         let now = self.core.env.clock.now();
         authorize_somewhere(&view.state, ctx.principal(), &writes, project, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
@@ -163,6 +165,10 @@ impl Import {
     /// Adds the record of a line. Line numbers start at 1.
     pub async fn add(&mut self, line: u64, record: ExportRecord) {
         if self.window_bytes >= IMPORT_WINDOW_BYTES_MAX && !self.continues_key(&record) {
+            if self.is_proposal() {
+                let message = format!("a proposed import may have at most {IMPORT_WINDOW_BYTES_MAX} bytes");
+                self.report.stopped.get_or_insert(Error::Invalid { field: "propose", message });
+            }
             self.finish_window().await;
         }
         self.totals.count(&record);
@@ -221,10 +227,10 @@ impl Import {
             self.report.fail(0, Error::Invalid { field: "end", message });
         }
         self.finish_window().await;
-        self.finish_environments().await;
-        if let Some((line, _)) =
-            end.filter(|_| self.mode == ImportMode::Replace && !self.report.has_failures())
-            && let Err(error) = self.delete_the_rest().await
+        Box::pin(self.finish_environments()).await;
+        if let Some((line, _)) = end.filter(|_| {
+            self.mode == ImportMode::Replace && !self.report.has_failures() && !self.is_proposal()
+        }) && let Err(error) = Box::pin(self.delete_the_rest()).await
         {
             self.report.fail(line, error);
         }
@@ -276,6 +282,7 @@ impl Import {
         };
         self.report.revision = self.report.revision.max(view.state.revision());
         let planned = self.plan(&view, window).await;
+        self.meet_policies(&view, &planned).await;
         if self.ctx.dry_run || self.report.has_failures() {
             if self.ctx.dry_run {
                 for planned in &planned {
@@ -284,8 +291,11 @@ impl Import {
             }
             return;
         }
+        if self.is_proposal() {
+            return Box::pin(self.propose(&view, planned)).await;
+        }
         self.trial = None;
-        self.execute(planned).await;
+        Box::pin(self.execute(planned)).await;
         self.known.planned_bytes = 0;
     }
 
@@ -338,45 +348,5 @@ impl Import {
             return Ok(());
         }
         Err(Error::Rejected(Rejection::ConfigRepeated(id.clone())))
-    }
-
-    /// Counts a record as unchanged, unless the end of the import will clear its abstract flag.
-    fn count_without_action(&mut self, line: u64, record: &ExportRecord) {
-        if let Some((_, id)) = self.unfinished.last().filter(|(at, _)| *at == line) {
-            self.report.environments.updated += 1;
-            if self.ctx.dry_run {
-                self.report.effect(EffectAction::Update, ResourceKind::Environment, id.to_string());
-            }
-            return;
-        }
-        let counts = match record {
-            ExportRecord::Environment(_) => &mut self.report.environments,
-            ExportRecord::Schema(_) => &mut self.report.schemas,
-            ExportRecord::Config(_) => &mut self.report.configs,
-        };
-        counts.unchanged += 1;
-    }
-
-    /// Counts a planned change in a dry run.
-    fn count(&mut self, action: &ImportAction) {
-        let (counts, kind, name, new) = match action {
-            ImportAction::Environment(CreateEnvironment { id, .. }) => {
-                let name = id.to_string();
-                (&mut self.report.environments, ResourceKind::Environment, name, true)
-            }
-            ImportAction::Rebase(UpdateEnvironment { id, .. }) => {
-                let name = id.to_string();
-                (&mut self.report.environments, ResourceKind::Environment, name, false)
-            }
-            ImportAction::Schema { id, new, .. } => {
-                (&mut self.report.schemas, ResourceKind::Schema, id.to_string(), *new)
-            }
-            ImportAction::Config { record, expected } => {
-                let name = self.config_id(record).to_string();
-                (&mut self.report.configs, ResourceKind::Config, name, *expected == Precondition::Absent)
-            }
-        };
-        *(if new { &mut counts.created } else { &mut counts.updated }) += 1;
-        self.report.effect(if new { EffectAction::Create } else { EffectAction::Update }, kind, name);
     }
 }

@@ -4,12 +4,14 @@
 //! individual changes do. The encoding of records is not defined here.
 
 mod batch;
+mod counting;
 mod engine;
 mod export;
 mod import;
 mod plan;
 mod replace;
 mod report;
+mod review;
 mod series;
 
 pub use export::{Export, ExportLine};

@@ -132,6 +132,9 @@ impl Import {
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
             if self.ctx.dry_run {
+                let reached = done.item.results.iter().map(|result| result.id.environment_id());
+                self.subjects.extend(reached.map(domain::ChangeSubject::Environment));
+                self.note_impact(&view);
                 let ids = done.item.results.iter().map(|result| result.id.to_string());
                 ids.for_each(|name| self.report.effect(EffectAction::Delete, ResourceKind::Config, name));
             }
@@ -139,19 +142,29 @@ impl Import {
         }
     }
 
+    /// Whether the file lacks a config. A file of effective documents lacks the hidden configs, but deleting such a
+    /// layer would make its config visible.
+    fn is_gone(&self, config: &Config) -> bool {
+        !self.configs_to_keep.contains(&config.id) && (self.has_modes || config.mode != LayerMode::Hide)
+    }
+
+    /// All deletions in one environment.
+    pub(super) fn deletions<'a>(
+        &'a self,
+        view: &'a View,
+        id: &'a EnvironmentId,
+    ) -> impl Iterator<Item = Step> {
+        view.state.configs_from(id, Bound::Unbounded).filter(|config| self.is_gone(config)).map(deletion)
+    }
+
     /// The deletions of one transaction. All layers of a key are deleted together, because a document that lacks some
     /// of its layers may break its schema.
     fn next_deletions(&self, view: &View, tree: &[EnvironmentId], after: Option<&ConfigKey>) -> Vec<Step> {
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        // A file of effective documents lacks the hidden configs. Deleting such a layer would make its config visible.
-        let stays_hidden = |config: &Config| !self.has_modes && config.mode == LayerMode::Hide;
-        let gone = |config: &&Config| !self.configs_to_keep.contains(&config.id) && !stays_hidden(config);
-        let configs = tree.iter().map(|id| view.state.configs_from(id, from).filter(gone).peekable());
+        let configs = tree
+            .iter()
+            .map(|id| view.state.configs_from(id, from).filter(|one| self.is_gone(one)).peekable());
         let (mut configs, mut steps): (Vec<_>, Vec<Step>) = (configs.collect(), Vec::new());
-        let deletion = |config: &Config| Step::Delete {
-            id: config.id.clone(),
-            expected: Precondition::Version(config.version),
-        };
         while steps.len() < SMALL_TRANSACTION_OPERATIONS_MAX {
             let first = configs.iter_mut().filter_map(|own| own.peek().copied());
             let Some(key) = first.map(|config| &config.id.key).min() else { break };
@@ -164,4 +177,8 @@ impl Import {
         }
         steps
     }
+}
+
+fn deletion(config: &Config) -> Step {
+    Step::Delete { id: config.id.clone(), expected: Precondition::Version(config.version) }
 }

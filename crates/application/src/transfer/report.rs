@@ -41,6 +41,8 @@ pub struct ImportReport {
     pub configs: Counts,
     /// In a dry run: the first changes, without their content.
     pub effects: Vec<Effect>,
+    /// In a dry run: what the policies demand.
+    pub impact: domain::Impact,
     /// The number of refused records.
     pub failed: u64,
     /// The first refused records.
@@ -78,7 +80,7 @@ impl ImportReport {
     }
 }
 
-/// Whether the error is caused by the cluster, such as a lost leader or a full disk, rather than by a record.
+/// Whether the error is caused by a policy or by the cluster, such as by a lost leader, rather than by a record.
 fn is_outside(error: &Error) -> bool {
     match error {
         Error::NoLeader
@@ -89,7 +91,8 @@ fn is_outside(error: &Error) -> bool {
         | Error::OutcomeUnknown
         | Error::Contended
         | Error::VersionNotActive { .. }
-        | Error::Rejected(Rejection::ReadOnly)
+        | Error::Rejected(Rejection::ReadOnly | Rejection::Review(_))
+        | Error::Withheld(Rejection::Review(_))
         | Error::Internal(_) => true,
         Error::Step { error, .. } => is_outside(error),
         _ => false,

@@ -14,6 +14,10 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) r#abstract: bool,
     pub(crate) action: ChangeAction,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) approvers: Option<&'a [crate::UserId]>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) author: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) base: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) binding: Option<String>,
@@ -25,9 +29,11 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) digest: Option<Digest>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<&'a str>,
-    /// The deleted environment that an API key can no longer access.
+    /// The environment of an alert, or the deleted one that an API key can no longer access.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) environment: Option<&'a EnvironmentName>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) environments: Option<&'a BTreeSet<EnvironmentName>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) from_environment: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -35,12 +41,18 @@ pub(crate) struct AuditChange<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) grant: Option<GrantContent<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) kind: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) message: Option<&'a str>,
     #[serde(skip_serializing_if = "LayerMode::is_replace")]
     pub(crate) mode: LayerMode,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) policy: Option<&'a crate::PolicyRules>,
     /// How long after its deletion a config is purged; absent for never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) purge_after_ms: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) reason: Option<&'a str>,
     /// The schema versions to which the references of a schema resolve, each as `name@version`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) references: Option<Vec<String>>,
@@ -57,6 +69,8 @@ impl AuditChange<'_> {
         Self {
             r#abstract: false,
             action,
+            approvers: None,
+            author: None,
             base: None,
             binding: None,
             bounds: None,
@@ -64,12 +78,16 @@ impl AuditChange<'_> {
             digest: None,
             display_name: None,
             environment: None,
+            environments: None,
             from_environment: None,
             from_version: None,
             grant: None,
+            kind: None,
             message: None,
             mode: LayerMode::Replace,
+            policy: None,
             purge_after_ms: None,
+            reason: None,
             references: None,
             resource: resource.to_string(),
             schema: None,

@@ -52,7 +52,7 @@ impl Decision<'_> {
         self.require_system()?;
         let header = &self.state.header;
         let is_retained = header.audit_pruned() < through.revision
-            && through.revision <= header.revision
+            && through.revision <= self.state.delivered_revision()
             && header.gaps.has(through.revision.0);
         let is_expired = header
             .audit_retention_ms

@@ -6,19 +6,24 @@
 
 #![expect(clippy::enum_variant_names, reason = "the variants have the names that are stored")]
 
+pub mod alert;
 pub mod api_key;
 mod audit_chain;
+pub mod change;
 pub mod cluster;
 pub mod config;
 mod declare;
 pub mod environment;
 pub mod history;
 pub mod member;
+pub mod numbered;
+pub mod policy;
 pub mod project;
 pub mod receipt;
 pub mod rules;
 pub mod schema;
 mod user;
+pub mod webhook;
 
 use crate::{
     Admission, AdmissionRequest, ApiKey, AuditAnchor, AuditPosition, ChainAnchor, ClusterBootstrap,
@@ -36,7 +41,12 @@ use serde::Serialize;
 entity_enum! {
     /// A request to change the replicated state.
     Command: EntityCommand,
-    nested {}
+    nested {
+        Alert(alert::AlertCommand),
+        Change(change::ChangeCommand),
+        Policy(policy::PolicyCommand),
+        Webhook(webhook::WebhookCommand),
+    }
     ApiKeyCommands {
         /// Creates an API key of a project, or of the platform if `project` is `None`.
         CreateApiKey { project: Option<ProjectName>, key: NewApiKey },
@@ -148,7 +158,12 @@ entity_enum! {
 entity_enum! {
     /// A change to the replicated state. It carries everything that the state and the archive need.
     Event: EntityEvent,
-    nested {}
+    nested {
+        Alert(alert::AlertEvent),
+        Change(change::ChangeEvent),
+        Policy(policy::PolicyEvent),
+        Webhook(webhook::WebhookEvent),
+    }
     ApiKeyEvents {
         /// An API key was created.
         ApiKeyCreated { key: ApiKey },
@@ -248,6 +263,9 @@ entity_enum! {
 }
 
 change_actions! {
+    AlertAcknowledge = "alert.acknowledge",
+    AlertOpen = "alert.open",
+    AlertResolve = "alert.resolve",
     ApiKeyCreate = "api_key.create",
     ApiKeyNarrow = "api_key.narrow",
     ApiKeyRevoke = "api_key.revoke",
@@ -255,6 +273,15 @@ change_actions! {
     AuditAnchor = "audit.anchor",
     AuditPrune = "audit.prune",
     AuditRetention = "audit.retention",
+    ChangeApply = "change.apply",
+    ChangeApprove = "change.approve",
+    ChangeComment = "change.comment",
+    ChangeEmergency = "change.emergency",
+    ChangeExpire = "change.expire",
+    ChangePropose = "change.propose",
+    ChangeReject = "change.reject",
+    ChangeUnapprove = "change.unapprove",
+    ChangeWithdraw = "change.withdraw",
     ClusterActivate = "cluster.activate",
     ClusterName = "cluster.name",
     ClusterReadOnly = "cluster.read_only",
@@ -271,6 +298,8 @@ change_actions! {
     MemberAdmit = "member.admit",
     MemberRetire = "member.retire",
     MemberUpdate = "member.update",
+    PolicyDelete = "policy.delete",
+    PolicySet = "policy.set",
     ProjectBound = "project.bound",
     ProjectCreate = "project.create",
     ProjectDelete = "project.delete",
@@ -282,9 +311,16 @@ change_actions! {
     SchemaRegister = "schema.register",
     SchemaRelease = "schema.release",
     UserEpoch = "user.epoch",
+    WebhookCreate = "webhook.create",
+    WebhookDelete = "webhook.delete",
+    WebhookDisable = "webhook.disable",
+    WebhookRotate = "webhook.rotate",
+    WebhookUpdate = "webhook.update",
 }
 resource_kinds! {
+    Alert = "alert" "alert",
     ApiKey = "api_key" "API key",
+    ChangeRequest = "change_request" "change request",
     Config = "config" "config",
     Environment = "environment" "environment",
     Group = "group" "group",
@@ -293,6 +329,7 @@ resource_kinds! {
     /// A member of the cluster, or a subject with a role.
     Member = "member" "member",
     Organisation = "organisation" "organisation",
+    Policy = "policy" "policy",
     Project = "project" "project",
     Role = "role" "role",
     Schema = "schema" "schema",
@@ -302,4 +339,6 @@ resource_kinds! {
     User = "user" "user",
     /// A version of a config.
     Version = "version" "version",
+    Webhook = "webhook" "webhook",
+    WebhookEvent = "event" "event",
 }

@@ -94,6 +94,7 @@ impl<'a> CommandProperties<'a> {
 pub(crate) struct Decision<'a> {
     pub(crate) state: &'a State,
     pub(crate) proposal: &'a Proposal<Command>,
+    pub(crate) authority: crate::Authority,
     /// The revision at which the effects on layered environments were checked; `None` if they were not.
     pub(crate) checked: Option<Revision>,
     /// The form of the written layer, if the check used nothing else of it.

@@ -1,6 +1,7 @@
 //! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
 //! chain.
 
+use super::decide::{Authority, decide_as};
 use super::{State, decide, evolve};
 use crate::access::identify;
 use crate::{
@@ -21,6 +22,16 @@ pub struct ApplyResult {
 impl State {
     /// Applies one command. Deterministic and infallible; a rejected command changes nothing.
     pub fn apply(&mut self, proposal: &Proposal<Command>) -> ApplyResult {
+        self.apply_as(proposal, None)
+    }
+
+    /// As [`Self::apply`], but policies do not refuse a plain change. Only for a copy of the state, to see what the
+    /// change would do.
+    pub fn preview(&mut self, proposal: &Proposal<Command>, authority: Authority) -> ApplyResult {
+        self.apply_as(proposal, Some(authority))
+    }
+
+    fn apply_as(&mut self, proposal: &Proposal<Command>, preview: Option<Authority>) -> ApplyResult {
         let replay = proposal.idempotency.and_then(|own| Some((own, self.answer(&own.key, proposal.at)?)));
         if let Some((own, answer)) = replay {
             let outcome = if let Err(denied) = identify(self, proposal.principal(), proposal.at) {
@@ -33,7 +44,7 @@ impl State {
             };
             return ApplyResult { outcome, committed: None, audit: None };
         }
-        match decide(self, proposal) {
+        match decide_as(self, proposal, preview) {
             Err(rejection) => {
                 let outcome = Outcome::Rejected { revision: self.revision(), rejection };
                 ApplyResult { outcome, committed: None, audit: None }

@@ -5,13 +5,40 @@ use crate::access::authorize;
 use crate::entities::config::inherited_bindings::REBIND_RULE_VERSION;
 use crate::entities::rules::Decision;
 use crate::{Actor, Command, CommandWeight, Event, Permission, Proposal, Rejection, Resource, State};
+use crate::{Passage, entities::change::passage};
+
+/// The permissions that a decision demands of its actor.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Authority {
+    /// Those of the command.
+    Own,
+    /// Those of [a proposer](Permission::for_proposer).
+    Proposer,
+    /// None: the command is that of a change request, whose submission checked them.
+    Granted,
+}
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
 /// have been revoked since the request was admitted.
 pub fn decide(state: &State, proposal: &Proposal<Command>) -> Result<Vec<Event>, Rejection> {
-    let events = Decision { state, proposal, checked: None, overwrites: None }.events(&proposal.command)?;
-    if state.header.active_version >= REBIND_RULE_VERSION {
+    decide_as(state, proposal, None)
+}
+
+/// As [`decide`]. In a `preview`, the command has this authority, and policies do not refuse a plain change.
+pub(super) fn decide_as(
+    state: &State,
+    proposal: &Proposal<Command>,
+    preview: Option<Authority>,
+) -> Result<Vec<Event>, Rejection> {
+    let authority = preview.unwrap_or(Authority::Own);
+    let decision = Decision { state, proposal, authority, checked: None, overwrites: None };
+    let events = decision.events(&proposal.command)?;
+    let is_request = matches!(passage(&events), Some((_, Passage::Request { .. })));
+    if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {
         state.may_rebind(proposal, &events)?;
+    }
+    if preview.is_none() || is_request {
+        state.gate(proposal, &events)?;
     }
     // This check comes last, so that unauthorised callers do not learn that the cluster is read-only.
     if state.header.read_only && proposal.command.properties().weight != CommandWeight::Upkeep {
@@ -27,6 +54,11 @@ impl Decision<'_> {
     }
 
     pub(crate) fn require(&self, permission: Permission, resource: Resource<'_>) -> Result<(), Rejection> {
+        let permission = match self.authority {
+            Authority::Own => permission,
+            Authority::Proposer => permission.for_proposer(),
+            Authority::Granted => return Ok(()),
+        };
         authorize(self.state, self.proposal.principal(), permission, resource, self.proposal.at)
             .map_err(Rejection::Denied)
     }

@@ -8,6 +8,7 @@ mod apply;
 mod decide;
 mod evolve;
 mod first_release;
+pub(crate) mod gate;
 mod header;
 mod restore;
 pub(crate) mod table;
@@ -16,16 +17,17 @@ mod tests;
 
 pub use crate::entities::environment::layers::LayerStack;
 pub use apply::ApplyResult;
-pub use decide::decide;
+pub use decide::{Authority, decide};
 pub use evolve::evolve;
 pub use header::{ApplyRules, Header};
 pub use restore::{Restore, RestoreError};
 
 use crate::layer::LayerTotals;
 use crate::{
-    ApiKey, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId, EnvironmentName, Epoch,
-    KeyRef, MemberId, Project, ProjectName, PurgeMark, Revision, RightsVersion, Schema, SchemaId,
-    SchemaVersion, StoredReceipt, Usage, UserId,
+    Alert, ApiKey, ChangeRequest, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId,
+    EnvironmentName, Epoch, KeyRef, LastNumbers, MemberId, NumberedId, Policy, Project, ProjectName,
+    PurgeMark, Revision, RightsVersion, Schema, SchemaId, SchemaVersion, StoredReceipt, Usage, UserId,
+    Webhook,
 };
 use imbl::{OrdMap, OrdSet};
 use std::sync::Arc;
@@ -40,6 +42,10 @@ state_tables! {
         /// including the values in them.
         configs: 4 Config(ConfigId => Config) in Arc<Config>, by id with State::load_config;
         api_keys: 7 ApiKey(KeyRef => ApiKey) in ApiKey, by key with State::insert_api_key;
+        policies: 12 Policy(EnvironmentId => Policy) in Policy, by id;
+        changes: 13 ChangeRequest(NumberedId => ChangeRequest) in Arc<ChangeRequest>, by id with State::insert_change;
+        alerts: 14 Alert(NumberedId => Alert) in Alert, by id;
+        webhooks: 15 Webhook(NumberedId => Webhook) in Webhook, by id;
     }
     pairs {
         /// Deleted configs.
@@ -54,10 +60,14 @@ state_tables! {
         epochs: 10 Epoch(UserId => Epoch);
         /// What remains of the purged configs of each environment.
         purge_marks: 11 PurgeMark(EnvironmentId => PurgeMark) with State::set_purge_mark;
+        /// The last numbers of the change requests, alerts and webhooks of each project.
+        numbers: 16 LastNumbers(ProjectName => LastNumbers);
         /// The version of the newest change to the rights of each user.
         rights_versions: 40 RightsVersion(UserId => RightsVersion);
     }
     derived {
+        /// The change requests whose end is not recorded.
+        open_changes: OrdSet<NumberedId>,
         /// API keys by the digest of their secrets.
         keys_by_hash: OrdMap<Digest, KeyRef>,
         /// For each base, the environments that inherit from it directly.

@@ -58,6 +58,7 @@ impl State {
         let message = message.expect("the constant is valid");
         let removed = self.to_remove(&restore.invalid).into_iter();
         events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, revision, at, &message)));
+        events.extend(self.after_loss());
         let mut commit = Commit {
             touched: Vec::new(),
             revision,
@@ -156,6 +157,7 @@ fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
         created_at: at,
         created_by: Actor::System,
         origin: None,
+        holders: BTreeSet::new(),
         revision,
         previous: None,
     }

@@ -101,6 +101,16 @@ faults! {
     PurgeMissedInDelta = "purge-missed-in-delta",
     /// Some increments lack the changes since the file before them.
     IncrementLate = "increment-late",
+    /// A change to a base passes the policies of the environments that inherit from it.
+    BasePastGate = "base-past-gate",
+    /// An import passes the policies.
+    ImportPastGate = "import-past-gate",
+    /// The author of a change request can approve it.
+    SelfApproval = "self-approval",
+    /// A change request is applied although its configs changed after the submission.
+    ApplyStaleRequest = "apply-stale-request",
+    /// A change request that was applied can be applied again, as a new leader may try.
+    ApplyRequestTwice = "apply-request-twice",
     /// When its append stream ends, a follower assumes that the leader has exited and starts an election immediately.
     /// Voters do not check that the candidate's log is up to date.
     HintWithoutLogCheck = "hint-without-log-check",

@@ -46,7 +46,7 @@ pub(crate) fn prefixes(prefixes: Vec<String>) -> Result<BTreeSet<String>, Proble
     }
 }
 
-pub(super) fn timestamp(field: &'static str, text: &str) -> Result<Timestamp, Problem> {
+pub(crate) fn timestamp(field: &'static str, text: &str) -> Result<Timestamp, Problem> {
     from_rfc3339(text).map_err(|fault| match fault {
         NotATime::Form => invalid(field, "must be an RFC 3339 time such as 2027-01-31T00:00:00Z"),
         NotATime::Range => invalid(field, "is out of range"),

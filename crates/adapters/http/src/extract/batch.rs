@@ -17,6 +17,10 @@ pub(crate) struct BatchQuery {
     #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     batch: bool,
+    /// Documented with the other parameters of a proposal.
+    #[param(ignore)]
+    #[serde(deserialize_with = "flag")]
+    propose: bool,
     /// With `batch=true`: the key of the last result of the previous batch.
     #[param(value_type = Option<String>, max_length = 255, pattern = "config key")]
     after_key: Option<String>,
@@ -27,6 +31,10 @@ impl BatchQuery {
         let invalid = |rule: String| {
             Problem::new(Code::InvalidParameter, format!("after_key {rule}")).with("parameter", "after_key")
         };
+        if self.batch && self.propose {
+            let detail = "batch cannot be combined with propose=true: a change request is one transaction";
+            return Err(Problem::new(Code::InvalidParameter, detail).with("parameter", "batch"));
+        }
         let after = self.after_key.as_deref().map(ConfigKey::parse).transpose();
         match (self.batch, after.map_err(|error| invalid(format!("is no config key: {error}")))?) {
             (true, after) => Ok(Portion::Batch { after }),

@@ -1,12 +1,12 @@
 //! The context of a change request: caller, dry run, idempotency key.
 
 use super::body::ReceivedBody;
-use super::{BoundedBody, Caller, DryRunQuery, MessageQuery, Query};
+use super::{BoundedBody, Caller, DryRunQuery, MessageQuery, Query, RouteQuery};
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::resource_path::canonical;
 use crate::state::Api;
-use application::{Origin, RequestContext};
+use application::{ChangeRoute, Origin, RequestContext};
 use axum::extract::FromRequestParts;
 use domain::limits::IDEMPOTENCY_KEY_BYTES_MAX;
 use domain::{Digest, Idempotency, Message};
@@ -70,7 +70,11 @@ impl FromRequestParts<Api> for ChangeContext {
         let message = (!message.as_str().is_empty()).then_some(message);
         let key = idempotency_key(&parts.headers)?;
         let origin = Origin { message: message.clone(), ..ctx.origin };
-        let ctx = RequestContext { dry_run: trial.dry_run, origin, ..ctx };
+        let route = match parts.uri.query() {
+            Some(_) => Query::<RouteQuery>::from_request_parts(parts, api).await?.0.route()?,
+            None => ChangeRoute::Direct,
+        };
+        let ctx = RequestContext { dry_run: trial.dry_run, route, origin, ..ctx };
         let info = RequestInfo::of(&parts.extensions)?.clone();
         if key.is_some() {
             info.head.get_or_init(|| head(parts));

@@ -17,6 +17,7 @@ mod path;
 mod precondition;
 mod query;
 mod ready;
+mod review;
 mod watch;
 
 pub(crate) use api_keys::{CreatedByQuery, OverlapQuery};
@@ -43,12 +44,15 @@ pub(crate) use path::{
     SchemaVersionPath,
 };
 pub(crate) use precondition::{
-    EnvironmentPrecondition, IfMatch, IfNoneMatch, PutPrecondition, RollbackPrecondition, SchemaPrecondition,
-    entity_tag,
+    EnvironmentPrecondition, IfMatch, IfNoneMatch, PolicyPrecondition, PutPrecondition, RollbackPrecondition,
+    SchemaPrecondition, entity_tag,
 };
 pub(crate) use query::{
     ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OverwriteQuery,
     OwnLayerQuery, PageQuery, Query, ReadQuery, check_parameters,
 };
 pub(crate) use ready::ReadyQuery;
+pub(crate) use review::{
+    AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RouteQuery, WebhookPath,
+};
 pub(crate) use watch::{LastEventId, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

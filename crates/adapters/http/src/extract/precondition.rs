@@ -28,6 +28,18 @@ pub(crate) struct EnvironmentPrecondition(pub(crate) Option<Version>);
 /// Extractor: the optional precondition of a schema change.
 pub(crate) struct SchemaPrecondition(pub(crate) Option<SchemaVersion>);
 
+/// Extractor: the optional precondition of a change to a policy; 0 if there must be none.
+pub(crate) struct PolicyPrecondition(pub(crate) Option<domain::Revision>);
+
+impl<S: Send + Sync> FromRequestParts<S> for PolicyPrecondition {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+        let SchemaPrecondition(version) = SchemaPrecondition::from_request_parts(parts, state).await?;
+        Ok(Self(version.map(|version| domain::Revision(version.0))))
+    }
+}
+
 /// Extractor: the entity tags that a client has (`If-None-Match`).
 pub(crate) struct IfNoneMatch(Vec<HeaderValue>);
 

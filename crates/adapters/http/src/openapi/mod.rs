@@ -4,6 +4,7 @@ mod compact;
 mod operation;
 mod patterns;
 mod refusals;
+mod route;
 mod schemas;
 mod yaml;
 
@@ -54,6 +55,8 @@ const WARNINGS: (&str, [&str; 2]) = ("SchemaWarningsBody", ["SchemaVersionBody",
         (name = "projects", description = "Projects and their environments"),
         (name = "schemas", description = "JSON Schemas and their versions"),
         (name = "configs", description = "Config documents and their history"),
+        (name = "changes", description = "Policies, change requests and alerts"),
+        (name = "webhooks", description = "Endpoints that receive events"),
         (name = "transfer", description = "Export and import of projects and environments"),
         (name = "api-keys", description = "Credentials of programs"),
         (name = "auth", description = "Sign-in, sessions and second factors"),
@@ -63,7 +66,7 @@ const WARNINGS: (&str, [&str; 2]) = ("SchemaWarningsBody", ["SchemaVersionBody",
         (name = "operations", description = "Probes, metrics and this document, without authentication")
     ),
     components(schemas(DryRunBody, DocumentFailureBody, ImportReportBody, ProblemBody, RefusedLine,
-        SchemaWarningBody, SchemaWarningsBody, ViolationBody))
+        guardian_api::ReviewBody, SchemaWarningBody, SchemaWarningsBody, ViolationBody))
 )]
 struct Frame;
 
@@ -95,7 +98,10 @@ pub(crate) fn complete(document: &mut Document) {
             let replicated = api && !has_tag(&["auth", "users", "audit"]);
             let reads = is_get && replicated;
             // Membership changes are idempotent and have no dry run.
-            let changes = !is_get && replicated && !has_tag(&["cluster"]);
+            // A delivery on request changes nothing in the cluster.
+            let is_delivery =
+                matches!(operation.operation_id.as_deref(), Some("test_webhook" | "redeliver_webhook_event"));
+            let changes = !is_get && replicated && !has_tag(&["cluster"]) && !is_delivery;
             let import = handling(operation) == Handling::Import;
             operation.security = security(operation);
             if changes {
@@ -110,6 +116,7 @@ pub(crate) fn complete(document: &mut Document) {
                     responses.insert("200".to_owned(), dry_run_answer());
                 }
             }
+            route::complete(operation);
             operation.parameters.iter_mut().flatten().for_each(never_null);
             let patched = patches(operation);
             for (status, response) in &mut operation.responses.responses {

@@ -26,6 +26,7 @@ pub(super) fn rewrite(document: &mut Value) {
     if let Some(schemas) = schemas(document) {
         refer_to_items(schemas);
         add_names_of_authors(schemas);
+        add_review_members(schemas);
         split_unions(schemas);
         for (name, schema) in schemas.iter_mut() {
             visit(schema, &mut allow_any_value);
@@ -124,6 +125,27 @@ fn add_names_of_authors(schemas: &mut Mapping) {
         member["type"] = "string".into();
         member["description"] =
             "The name of the actor, in lists of changes, if the actor and the caller are users.".into();
+    }
+}
+
+/// Adds the members that policies give to bodies whose Rust types are released, and so cannot gain fields.
+fn add_review_members(schemas: &mut Mapping) {
+    for (body, member, schema) in
+        [("HistoryItem", "review", "ReviewBody"), ("DryRunBody", "impact", "ImpactBody")]
+    {
+        if let Some(body) = schemas.get_mut(body) {
+            body["properties"][member] = reference(schema);
+        }
+    }
+    let Some(problem) = schemas.get_mut("ProblemBody") else { return };
+    for (member, kind, description) in [
+        ("approvals_needed", "integer", "The number of missing approvals (`approval_required`)."),
+        ("until", "string", "The end of the freeze (`frozen`)."),
+        ("not_before", "string", "The start of the window (`change_not_due`)."),
+        ("state", "string", "How the change request has ended (`change_closed`)."),
+    ] {
+        let member = &mut problem["properties"][member];
+        (member["type"], member["description"]) = (kind.into(), description.into());
     }
 }
 

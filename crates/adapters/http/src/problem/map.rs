@@ -105,6 +105,8 @@ impl From<Error> for Problem {
                 .with("revision", revision.0),
             Error::Step { step, error } => Self::from(*error).with("operation", step),
             Error::SecretShownOnce(id) => Self::new(Code::SecretShownOnce, detail).with("id", id.as_str()),
+            Error::Proposed(proposed) => Self { proposed: Some(proposed.into()), ..Self::internal(detail) },
+            Error::AddressNotAllowed(_) => Self::new(Code::AddressNotAllowed, detail).with("field", "url"),
             Error::Member(refusal) => refusal.into(),
             Error::Contended => Self::new(Code::Contended, detail),
             Error::VersionNotActive { .. } => Self::new(Code::UpgradeIncomplete, detail),
@@ -159,6 +161,11 @@ impl Problem {
 /// The code for a missing entity.
 fn not_found(kind: ResourceKind) -> Code {
     match kind {
+        ResourceKind::Alert => Code::AlertNotFound,
+        ResourceKind::ChangeRequest => Code::ChangeNotFound,
+        ResourceKind::Policy => Code::PolicyNotFound,
+        ResourceKind::Webhook => Code::WebhookNotFound,
+        ResourceKind::WebhookEvent => Code::EventNotFound,
         ResourceKind::Project => Code::ProjectNotFound,
         ResourceKind::Environment => Code::EnvironmentNotFound,
         ResourceKind::Config => Code::ConfigNotFound,
@@ -253,6 +260,7 @@ impl From<Rejection> for Problem {
                     .with("used", used);
             }
             Rejection::MemberRetired(_) => Code::MemberRemoved,
+            Rejection::Review(refusal) => return (*refusal).into(),
             Rejection::ReadOnly => Code::ReadOnly,
             Rejection::LimitReached { limit, max } => {
                 return Self::new(Code::QuotaExceeded, detail).with("limit", limit.name()).with("max", max);
@@ -290,6 +298,7 @@ fn withheld(rejection: &Rejection) -> Problem {
             let what = "a config merges with or hides a config of the base, but the environment has no base";
             Problem::new(Code::BaseRequired, needs(what, "config:document:read"))
         }
+        Rejection::Review(refusal) => super::review::withheld(refusal),
         other => Problem::internal(format!("this refusal has no stored values to withhold: {other}")),
     }
 }

@@ -4,9 +4,13 @@
 //! `edge` always has the request id.
 
 mod map;
+mod review;
 
 pub(crate) use guardian_api::Code;
 
+use crate::convert::change_request::{change_body, change_location};
+use crate::reply::Reply;
+use application::{ChangeResult, ChangeSummary};
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
@@ -26,6 +30,8 @@ pub(crate) struct Problem {
     retry_after: Option<u64>,
     /// The name of the limit that was reached, for metrics. Default: the text in the JSON field `limit`.
     limit: Option<&'static str>,
+    /// Not a refusal: the change became this request. A use case reports that as an error, having no result of its own.
+    proposed: Option<Arc<ChangeResult<ChangeSummary>>>,
 }
 
 /// The body of a problem.
@@ -51,6 +57,7 @@ impl Problem {
             cause: None,
             retry_after: code.retry_after(),
             limit: None,
+            proposed: None,
         }
     }
 
@@ -123,21 +130,30 @@ impl Problem {
         StatusCode::from_u16(self.code.status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
     }
 
+    fn document<'a>(&'a self, instance: &'a str) -> ProblemDocument<'a> {
+        ProblemDocument {
+            r#type: format!("/problems/{}", self.code.as_str()),
+            title: self.code.title(),
+            status: self.status().as_u16(),
+            detail: &self.detail,
+            instance,
+            code: self.code.as_str(),
+            members: &self.members,
+        }
+    }
+
+    /// The problem as a member of another body.
+    pub(crate) fn body(&self, instance: &str) -> Option<guardian_api::ProblemBody> {
+        serde_json::from_slice(&serde_json::to_vec(&self.document(instance)).ok()?).ok()
+    }
+
     /// Renders the problem for the request id `instance`. `headers` may contain headers such as `Allow`.
     pub(crate) fn render(&self, instance: &str, headers: HeaderMap) -> Response {
         if let Some(cause) = &self.cause {
             tracing::error!(request_id = instance, code = self.code.as_str(), error = chain(&**cause));
         }
         let status = self.status();
-        let document = ProblemDocument {
-            r#type: format!("/problems/{}", self.code.as_str()),
-            title: self.code.title(),
-            status: status.as_u16(),
-            detail: &self.detail,
-            instance,
-            code: self.code.as_str(),
-            members: &self.members,
-        };
+        let document = self.document(instance);
         let mut response = Response::new(Body::from(serde_json::to_vec(&document).unwrap_or_default()));
         *response.status_mut() = status;
         *response.headers_mut() = headers;
@@ -171,6 +187,10 @@ impl From<share::ShareRefusal> for Problem {
 impl IntoResponse for Problem {
     /// A response with the problem in its extensions; the edge renders it.
     fn into_response(self) -> Response {
+        if let Some(proposed) = &self.proposed {
+            let reply = Reply::changed(StatusCode::ACCEPTED, &change_body(&proposed.item), proposed);
+            return reply.map(|reply| reply.location(change_location(&proposed.item)).done()).into_response();
+        }
         let mut response = self.status().into_response();
         response.extensions_mut().insert(self);
         response

@@ -2,6 +2,7 @@
 
 use super::optional::optional;
 use crate::convert::actor::NamesActor;
+use crate::convert::change_request::review_body;
 use crate::state::Api;
 use application::RequestContext;
 use application::ports::{Consistency, Freshness};
@@ -46,5 +47,16 @@ pub(super) async fn authored<T: NamesActor>(
     let names = async { optional(identity?.emails.names_of_authors(ctx, authors)).await };
     let (names, ()) = tokio::join!(names, add_emails(api, ctx, Some(project), freshness, &mut items));
     let name = |item: &T| names.as_ref()?.get(&item.user()?).cloned();
-    items.into_iter().map(|item| Authored { created_by_name: name(&item), item }).collect()
+    items.into_iter().map(|item| Authored { created_by_name: name(&item), review: None, item }).collect()
+}
+
+/// Adds to each item how its version passed the policies. `versions` has one entry for each item.
+pub(super) fn reviewed<'a, T>(
+    mut items: Vec<Authored<T>>,
+    versions: impl Iterator<Item = Option<&'a domain::ConfigRevision>>,
+) -> Vec<Authored<T>> {
+    for (item, version) in items.iter_mut().zip(versions) {
+        item.review = version.and_then(|version| version.passage.as_deref()).map(review_body);
+    }
+    items
 }

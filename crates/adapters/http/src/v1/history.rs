@@ -1,6 +1,6 @@
 //! The history of a config, including a deleted one.
 
-use super::actors::{add_emails, authored};
+use super::actors::{add_emails, authored, reviewed};
 use crate::convert::history::{effective_item, history_item, history_version};
 use crate::extract::{Caller, ConfigPath, ConfigVersionPath, HistoryQuery, PageQuery, Query, ReadQuery};
 use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
@@ -49,6 +49,7 @@ async fn list_config_history(
         let page = api.app.configs.effective_history(&ctx, &id, request, freshness).await?;
         let items: Vec<HistoryItem> = page.items.iter().map(effective_item).collect();
         let items = authored(&api, &ctx, &id.project, freshness, items).await;
+        let items = reviewed(items, page.items.iter().map(application::EffectiveChange::layer));
         let next = page.next.map(|revision| revision.to_string());
         return list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms);
     }
@@ -57,6 +58,7 @@ async fn list_config_history(
     let page = api.app.configs.history(&ctx, &id, request, freshness).await?;
     let items: Vec<HistoryItem> = page.items.iter().map(history_item).collect();
     let items = authored(&api, &ctx, &id.project, freshness, items).await;
+    let items = reviewed(items, page.items.iter().map(Some));
     let next = page.next.map(|version| version.to_string());
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }

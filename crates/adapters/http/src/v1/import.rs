@@ -1,7 +1,7 @@
 //! Imports: a file of lines, processed while it is received.
 
 use crate::convert::transfer::{LineContent, import_answer, read_line};
-use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query};
+use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query, RouteQuery};
 use crate::openapi::{COMMON, IN_PROJECT, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -61,10 +61,10 @@ async fn import_project(
     path: ProjectPath,
     Query(query): Query<ImportQuery>,
     Query(why): Query<MessageQuery>,
-    Query(tried): Query<DryRunQuery>,
+    (Query(tried), Query(route)): (Query<DryRunQuery>, Query<RouteQuery>),
     mut lines: Lines,
 ) -> Result<Response, Problem> {
-    let ctx = RequestContext { dry_run: tried.dry_run, ..ctx };
+    let ctx = RequestContext { dry_run: tried.dry_run, route: route.route()?, ..ctx };
     let asked = ImportTarget {
         project: path.project.clone(),
         mode: query.mode,
@@ -198,7 +198,8 @@ fn answer(
         } else {
             CommitMode::Committed
         };
-        let changed = ChangeResult { item: (), revision: report.revision, mode, unbound: Vec::new() };
+        let mut changed = ChangeResult::new((), report.revision, mode);
+        changed.impact = Some(Box::new(report.impact));
         return Ok(Reply::changed(StatusCode::OK, &body, &changed)?.done());
     }
     let mut listed = refused.0;

@@ -6,6 +6,7 @@ mod audit;
 mod auth;
 mod backup;
 mod bindings;
+mod changes;
 mod cluster;
 mod configs;
 mod diff;
@@ -17,10 +18,12 @@ mod identity;
 mod import;
 mod jobs;
 mod lists;
+mod names;
 mod optional;
 mod overview;
 mod patch;
 mod plans;
+mod policies;
 mod projects;
 mod promotions;
 mod purges;
@@ -29,6 +32,7 @@ mod schemas;
 mod transactions;
 mod wait;
 mod watch;
+mod webhooks;
 
 use crate::state::Api;
 use utoipa_axum::router::OpenApiRouter;
@@ -53,6 +57,9 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(transactions::routes())
         .merge(promotions::routes())
         .merge(plans::routes())
+        .merge(changes::routes())
+        .merge(policies::routes())
+        .merge(webhooks::routes())
         .merge(export::routes())
         .merge(import::routes())
         .merge(api_keys::routes())

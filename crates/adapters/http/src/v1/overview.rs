@@ -1,6 +1,6 @@
 //! Reads across a project: matrix, search, activity, blame and allowed actions.
 
-use super::actors::authored;
+use super::actors::{authored, reviewed};
 use crate::convert::history::effective_item;
 use crate::convert::overview::{
     action_item, activity_item, blame_body, column_body, position, position_text, row_body, search_item,
@@ -126,6 +126,7 @@ async fn list_activity(
     let page = api.app.overview.activity(&ctx, &part, request, freshness).await?;
     let items: Vec<ActivityItem> = page.items.iter().map(activity_item).collect();
     let items = authored(&api, &ctx, &part.project, freshness, items).await;
+    let items = reviewed(items, page.items.iter().map(application::EffectiveChange::layer));
     let next = page.next.as_ref().map(position_text);
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }
@@ -146,7 +147,9 @@ async fn blame_config(
     let (id, freshness) = (path.id(), read.freshness());
     let blame = api.app.overview.blame(&ctx, &id, &query.pointer, freshness).await?;
     let changes = blame.item.changes.iter().map(effective_item).collect();
-    let body = blame_body(blame.item, authored(&api, &ctx, &id.project, freshness, changes).await);
+    let changes = authored(&api, &ctx, &id.project, freshness, changes).await;
+    let changes = reviewed(changes, blame.item.changes.iter().map(application::EffectiveChange::layer));
+    let body = blame_body(blame.item, changes);
     Ok(Reply::json(StatusCode::OK, &body)?
         .compressible()
         .seen(blame.revision, freshness, blame.stale_for_ms)

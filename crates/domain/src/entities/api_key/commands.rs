@@ -76,7 +76,11 @@ impl Decision<'_> {
         if !self.state.needs_migration() {
             self.within_own_rights(present)?;
         }
-        Ok(vec![Event::ApiKeyRevoked { key: key.clone() }])
+        let author = Actor::ApiKey(key.clone());
+        Ok([Event::ApiKeyRevoked { key: key.clone() }]
+            .into_iter()
+            .chain(self.state.withdrawals_of(&author))
+            .collect())
     }
 
     /// The new secret grants all rights of the key, so the principal must already have these rights.
@@ -138,6 +142,10 @@ impl Decision<'_> {
             created_at: self.proposal.at,
             created_by: self.proposal.actor.clone(),
             origin: self.origin(),
+            holders: match self.proposal.actor {
+                Actor::ApiKey(_) => self.state.new_holders(&self.proposal.actor),
+                Actor::System | Actor::User(_) => std::collections::BTreeSet::new(),
+            },
             revision: self.state.revision().next(),
             previous: None,
         }

@@ -3,10 +3,12 @@
 use crate::audit::change::{AuditChange, GrantContent};
 use crate::entities::ApiKeyEvents;
 use crate::entities::rules::EntityEvent;
+use crate::limits::REVIEW_FORMAT_VERSION;
 use crate::{
-    ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef, NewKeySecret,
-    Permission, PreviousSecret, Receipt, Resource, ResourceKind, State,
+    Actor, ChangeAction, Commit, EffectAction, EnvironmentName, Event, EventEffect, KeyRef, NewKeySecret,
+    Permission, PreviousSecret, Receipt, Resource, ResourceKind, State, UserId,
 };
+use std::collections::BTreeSet;
 
 impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
@@ -58,7 +60,9 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
 }
 
 fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) {
+    let holders = state.new_holders(&committed.actor);
     if let Some(mut key) = state.remove_api_key(&secret.key) {
+        key.holders.extend(holders);
         key.previous = secret.previous_until.map(|ends_at| PreviousSecret { hash: key.hash, ends_at });
         key.hash = secret.hash;
         key.prefix.clone_from(&secret.prefix);
@@ -68,6 +72,16 @@ fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) 
 }
 
 impl State {
+    /// The users who learn a secret that this actor gets. None before format version 3: older members would not store
+    /// them.
+    pub(super) fn new_holders(&self, actor: &Actor) -> BTreeSet<UserId> {
+        if self.header.active_version < REVIEW_FORMAT_VERSION {
+            BTreeSet::new()
+        } else {
+            self.users_behind(actor)
+        }
+    }
+
     /// Removes an environment from the scope of an API key.
     fn narrow_api_key(&mut self, key: &KeyRef, environment: &EnvironmentName) {
         if let Some(mut narrowed) = self.remove_api_key(key) {

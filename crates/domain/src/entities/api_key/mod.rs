@@ -33,6 +33,10 @@ pub struct ApiKey {
     /// if the key was created under format version 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub origin: Option<UserId>,
+    /// Further users who may know the secret: those who rotated the key, and those behind a key that created or rotated
+    /// it. Recorded from format version 3 on.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub holders: BTreeSet<UserId>,
     /// The revision that created it or last rotated its secret.
     pub revision: Revision,
     /// The previous secret, which may still be valid.

@@ -60,6 +60,6 @@ impl Decision<'_> {
         let Some(cluster_id) = self.state.header.cluster_id.clone() else { return Ok(Vec::new()) };
         let restored = Event::ClusterRestored { cluster_id, from: self.state.revision() };
         let activated = self.activate_version(Command::Recover.properties().format_version)?;
-        Ok([restored].into_iter().chain(activated).collect())
+        Ok([restored].into_iter().chain(activated).chain(self.state.after_loss()).collect())
     }
 }

@@ -5,9 +5,10 @@ use crate::entities::rules::{Decision, EntityCommand};
 use crate::large_transaction::LARGE_TRANSACTIONS_VERSION;
 use crate::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
 use crate::{
-    Binding, BindingChange, ChangeKind, Command, CommandProperties, CommandWeight, Config, ConfigId,
-    ConfigTombstone, ConfigWrite, DeletionRequest, Environment, Event, LayerMode, Limit, Message,
-    NewConfigVersion, Operation, Permission, Precondition, Rejection, Resource, SchemaRef, State, Version,
+    Binding, BindingChange, ChangeCommand, ChangeKind, Command, CommandProperties, CommandWeight, Config,
+    ConfigId, ConfigTombstone, ConfigWrite, DeletionRequest, Environment, Event, LayerMode, Limit, Message,
+    NewConfigVersion, Operation, Permission, Precondition, Rejection, Resource, SchemaRef, State, Submission,
+    Version,
 };
 use std::collections::BTreeSet;
 
@@ -89,7 +90,12 @@ impl Command {
                 .iter_mut()
                 .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
                 .collect(),
-            Self::Layered { command, .. } => command.writes_mut(),
+            Self::Layered { command, .. }
+            | Self::Change(
+                ChangeCommand::Submit(Submission { command, .. })
+                | ChangeCommand::Apply { command, .. }
+                | ChangeCommand::Emergency { command, .. },
+            ) => command.writes_mut(),
             _ => Vec::new(),
         }
     }

@@ -73,7 +73,7 @@ fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmen
     environment.version = *version;
     environment.description = description.clone();
     if (environment.base(), environment.is_abstract()) != (base.as_ref(), *is_abstract) {
-        let (by, base) = (committed.actor.clone(), base.clone());
+        let (by, base) = (committed.author().clone(), base.clone());
         environment.links.push(BaseLink { revision, at, by, base, is_abstract: *is_abstract });
     }
     state.set_environment(environment);

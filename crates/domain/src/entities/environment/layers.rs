@@ -224,6 +224,7 @@ impl State {
         self.relink(id, None);
         self.abstracts.remove(id);
         self.environments.remove(id);
+        self.policies.remove(id);
     }
 
     fn relink(&mut self, id: &EnvironmentId, base: Option<&EnvironmentName>) {

@@ -4,9 +4,9 @@ use crate::entities::ProjectCommands;
 use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::{PROJECTS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
 use crate::{
-    CommandProperties, CommandWeight, DisplayName, EnvironmentId, EnvironmentName, Event, Limit,
+    AlertEvent, CommandProperties, CommandWeight, DisplayName, EnvironmentId, EnvironmentName, Event, Limit,
     NamedEffects, Permission, ProjectBounds, ProjectName, ProjectUpdate, Quotas, Rejection, Resource,
-    ResourceKind, Retention,
+    ResourceKind, Retention, WebhookEvent,
 };
 
 /// The environment that every new project starts with.
@@ -92,8 +92,20 @@ impl Decision<'_> {
             .map(|schema| Event::SchemaDeleted { id: schema.id.clone(), version: schema.latest });
         let environments =
             self.state.environments(name).map(|e| Event::EnvironmentDeleted { id: e.id.clone() });
+        let changes = self.state.changes(name).map(crate::ChangeRequest::removed);
+        let alerts =
+            self.state.alerts(name).map(|one| Event::Alert(AlertEvent::Removed { id: one.id.clone() }));
+        let webhooks =
+            self.state.webhooks(name).map(|one| Event::Webhook(WebhookEvent::Deleted(one.id.clone())));
         let last = std::iter::once(Event::ProjectDeleted { name: name.clone() });
-        Ok(keys.chain(schemas).chain(environments).chain(last).collect())
+        Ok(keys
+            .chain(schemas)
+            .chain(environments)
+            .chain(changes)
+            .chain(alerts)
+            .chain(webhooks)
+            .chain(last)
+            .collect())
     }
 
     pub(crate) fn existing_project(&self, name: &ProjectName) -> Result<(), Rejection> {

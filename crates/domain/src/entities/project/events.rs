@@ -24,7 +24,10 @@ impl<'a> EntityEvent<'a> for ProjectEvents<'a> {
                     (project.quotas, project.retention) = (*quotas, *retention);
                 });
             }
-            Self::ProjectDeleted { name } => drop(state.projects.remove(name)),
+            Self::ProjectDeleted { name } => {
+                state.projects.remove(name);
+                state.numbers.remove(name);
+            }
         }
     }
 

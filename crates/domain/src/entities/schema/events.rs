@@ -91,7 +91,7 @@ fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion
         dialect: *dialect,
         mode: *mode,
         created_at: committed.at,
-        created_by: committed.actor.clone(),
+        created_by: committed.author().clone(),
         revision: committed.revision,
         bound_changed: earlier.map_or(committed.revision, |schema| schema.bound_changed),
         uses: all_uses,
@@ -158,7 +158,7 @@ impl Commit {
                     schema: schema.clone(),
                     dialect: *dialect,
                     at: self.at,
-                    by: self.actor.clone(),
+                    by: self.author().clone(),
                     uses: uses.clone(),
                 })
             }

@@ -21,6 +21,7 @@ fn key(owner: Option<&str>, permissions: &[Permission]) -> ApiKey {
         created_by: Actor::System,
         revision: Revision(1),
         origin: None,
+        holders: std::collections::BTreeSet::new(),
         previous: None,
     }
 }

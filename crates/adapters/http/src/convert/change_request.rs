@@ -1,0 +1,168 @@
+//! Bodies of change requests.
+
+use super::dry_run::effect_body;
+use super::policy::impact_body;
+use super::settings_effect::settings_effect;
+use crate::problem::Problem;
+use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
+use domain::{ChangeSubject, ChangeTarget, Ending, Passage};
+use guardian_api::{
+    ApprovalBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody, ReviewBody,
+};
+
+/// Maximum number of targets in a body.
+const TARGETS_LISTED_MAX: usize = 100;
+
+pub(crate) fn change_location(summary: &ChangeSummary) -> String {
+    format!("/api/v1/projects/{}/changes/{}", summary.request.id.project, summary.request.id.number)
+}
+
+pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
+    let (request, end) = (&summary.request, summary.request.end.as_ref());
+    let targets = || request.targets.iter().filter(|target| !target.is_check());
+    let approval = |one: &domain::Approval| ApprovalBody {
+        created_by: format!("user:{}", one.user),
+        created_at: one.at.to_string(),
+    };
+    let key_name =
+        summary.author_key.iter().map(|name| (request.author.to_string(), name.as_str().to_owned()));
+    ChangeRequestBody {
+        id: request.id.number,
+        project: request.id.project.to_string(),
+        state: summary.ending.map_or("open", Ending::name).to_owned(),
+        stale: summary.is_stale,
+        ready: summary.is_ready,
+        digest: request.digest.to_string(),
+        message: request.message.as_str().to_owned(),
+        created_by: request.author.to_string(),
+        created_at: request.created_at.to_string(),
+        not_before: request.window.not_before.map(|at| at.to_string()),
+        not_after: request.window.not_after.map(|at| at.to_string()),
+        expires_at: request.expires_at().to_string(),
+        targets: targets().take(TARGETS_LISTED_MAX).map(target_body).collect(),
+        target_count: targets().count() as u64,
+        approvals: request.approvals.iter().map(approval).collect(),
+        impact: impact_body(&summary.impact),
+        comment_count: request.comments.len() as u64,
+        closed_at: summary.ending.map(|_| end.map_or(request.expires_at(), |end| end.at).to_string()),
+        closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
+        reason: end.filter(|end| !end.reason.is_empty()).map(|end| end.reason.as_str().to_owned()),
+        applied_revision: end.filter(|end| end.ending == Ending::Applied).map(|end| end.revision.0),
+        replaces: request.replaces,
+        console_path: format!("/ui/projects/{}/changes/{}", request.id.project, request.id.number),
+        names: key_name.collect(),
+        effects: None,
+        comments: None,
+        checks: None,
+        actions: None,
+    }
+}
+
+/// `instance` is the id of the request, for the problem in a failed check.
+pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result<ChangeRequestBody, Problem> {
+    let ChangeDetail { summary, effects, command, before, validation, offers, now } = detail;
+    let settings = settings_effect(&command, before.as_deref())?;
+    let comment = |one: &domain::ChangeComment| CommentBody {
+        text: one.text.as_str().to_owned(),
+        created_by: one.by.to_string(),
+        created_at: one.at.to_string(),
+    };
+    let action = |offer: ChangeOffer| match offer {
+        ChangeOffer::Approve => "approve",
+        ChangeOffer::Apply => "apply",
+        ChangeOffer::Comment => "comment",
+        ChangeOffer::Reject => "reject",
+        ChangeOffer::Withdraw => "withdraw",
+    };
+    Ok(ChangeRequestBody {
+        effects: Some(settings.iter().chain(&effects).map(effect_body).collect()),
+        comments: Some(summary.request.comments.iter().map(comment).collect()),
+        checks: Some(if summary.ending.is_none() {
+            checks(&summary, validation, instance, now)
+        } else {
+            Vec::new()
+        }),
+        actions: Some(offers.into_iter().map(|offer| action(offer).to_owned()).collect()),
+        ..change_body(&summary)
+    })
+}
+
+fn checks(
+    summary: &ChangeSummary,
+    validation: Option<Result<(), Error>>,
+    instance: &str,
+    now: domain::Timestamp,
+) -> Vec<ChangeCheckBody> {
+    let check = |name: &str, failure: Option<String>, success: &str| ChangeCheckBody {
+        name: name.to_owned(),
+        passed: failure.is_none(),
+        detail: failure.unwrap_or_else(|| success.to_owned()),
+        problem: None,
+    };
+    let (impact, request) = (&summary.impact, &summary.request);
+    let stale = summary
+        .is_stale
+        .then(|| "What it changes was changed after the submission. Submit it again.".to_owned());
+    let valid = validation.map(|result| {
+        let problem = result.err().map(Problem::from);
+        let failure =
+            problem.as_ref().map(|problem| format!("Applying it would be refused: {}.", problem.detail()));
+        let problem = problem.and_then(|problem| problem.body(instance)).map(Box::new);
+        ChangeCheckBody {
+            problem,
+            ..check("valid", failure, "It passes validation against the present schemas.")
+        }
+    });
+    let missing = match impact.approvals_needed {
+        0 => None,
+        1 => Some("1 more approval is needed.".to_owned()),
+        more => Some(format!("{more} more approvals are needed.")),
+    };
+    let frozen = impact.demands.iter().find_map(|demand| {
+        let (name, freeze) = (&demand.environment.name, demand.freeze.as_ref()?);
+        Some(format!("{name} is frozen until {}: {}", freeze.until, freeze.reason.as_str()))
+    });
+    let early = request
+        .window
+        .not_before
+        .filter(|start| now < *start)
+        .map(|start| format!("It is scheduled for {start}."));
+    let all = [
+        Some(check("current", stale, "Nothing that it changes was changed since the submission.")),
+        valid,
+        Some(check("approvals", missing, "It has the approvals that it needs.")),
+        Some(check("freeze", frozen, "No environment that it reaches is frozen.")),
+        Some(check("window", early, &format!("It can be applied until {}.", request.expires_at()))),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn target_body(target: &ChangeTarget) -> ChangeTargetBody {
+    let (kind, environment, name) = match &target.subject {
+        ChangeSubject::Config(id) => ("config", Some(&id.environment), id.key.as_str()),
+        ChangeSubject::Environment(id) => ("environment", None, id.name.as_str()),
+        ChangeSubject::Schema(id) => ("schema", None, id.name.as_str()),
+        ChangeSubject::Policy(id) => ("policy", Some(&id.name), id.name.as_str()),
+        ChangeSubject::Project(name) => ("project", None, name.as_str()),
+    };
+    ChangeTargetBody {
+        kind: kind.to_owned(),
+        environment: environment.map(ToString::to_string),
+        name: name.to_owned(),
+    }
+}
+
+pub(crate) fn review_body(passage: &Passage) -> ReviewBody {
+    match passage {
+        Passage::Request { number, approvers, .. } => ReviewBody {
+            change_request: Some(*number),
+            approved_by: approvers.iter().map(|user| format!("user:{user}")).collect(),
+            emergency: None,
+        },
+        Passage::Emergency { reason } => ReviewBody {
+            change_request: None,
+            approved_by: Vec::new(),
+            emergency: Some(reason.as_str().to_owned()),
+        },
+    }
+}

@@ -1,0 +1,92 @@
+//! Bodies of policies and of their demands, and of alerts.
+
+use super::api_key::timestamp;
+use super::invalid;
+use crate::problem::Problem;
+use domain::{Alert, Freeze, Impact, Policy, PolicyDemand, PolicyRules, Reason, UserId};
+use guardian_api::{AlertBody, FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyPut};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
+    let user = |(at, text): (usize, &String)| {
+        UserId::parse(text.strip_prefix("user:").unwrap_or(text))
+            .map_err(|_| invalid(format!("approvers[{at}]"), "must be the id of a user"))
+    };
+    let freeze = |freeze: &FreezeBody| {
+        let (from, until) =
+            (timestamp("freezes.from", &freeze.from)?, timestamp("freezes.until", &freeze.until)?);
+        Ok::<_, Problem>(Freeze { from, reason: Reason::parse(&freeze.reason)?, until })
+    };
+    Ok(PolicyRules {
+        approvals: body.approvals,
+        approvers: body
+            .approvers
+            .as_ref()
+            .map(|all| all.iter().enumerate().map(user).collect())
+            .transpose()?,
+        freezes: body.freezes.iter().map(freeze).collect::<Result<_, _>>()?,
+    })
+}
+
+/// The rules as a client would send them.
+pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
+    let mut body = PolicyPut::new(rules.approvals);
+    (body.approvers, body.freezes) =
+        (rules.approvers.as_ref().map(ids), rules.freezes.iter().map(freeze_body).collect());
+    body
+}
+
+pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
+    let PolicyPut { approvals, approvers, freezes, .. } = rules_body(&policy.rules);
+    PolicyBody {
+        environment: policy.id.name.to_string(),
+        approvals,
+        approvers,
+        freezes,
+        version: policy.revision.0,
+        updated_at: policy.updated_at.to_string(),
+        updated_by: policy.updated_by.to_string(),
+        names: BTreeMap::new(),
+    }
+}
+
+pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
+    let demand = |demand: &PolicyDemand| PolicyDemandBody {
+        environment: demand.environment.name.to_string(),
+        approvals_required: demand.required,
+        approvals: demand.given,
+        approvers: demand.approvers.as_ref().map(ids),
+        freeze: demand.freeze.as_ref().map(freeze_body),
+    };
+    ImpactBody {
+        environments: impact.environments.iter().map(ToString::to_string).collect(),
+        approvals_needed: impact.approvals_needed,
+        policies: impact.demands.iter().map(demand).collect(),
+    }
+}
+
+pub(crate) fn alert_body(alert: &Alert) -> AlertBody {
+    AlertBody {
+        id: alert.id.number,
+        kind: alert.cause.kind.name().to_owned(),
+        state: alert.state.name().to_owned(),
+        environment: alert.cause.environment.as_ref().map(ToString::to_string),
+        webhook: alert.cause.webhook,
+        message: alert.cause.message.clone(),
+        actor: alert.actor.to_string(),
+        count: alert.count,
+        revision: alert.revision.0,
+        created_at: alert.created_at.to_string(),
+        updated_at: alert.updated_at.to_string(),
+        acknowledged_by: alert.acknowledged_by.as_ref().map(|user| format!("user:{user}")),
+        names: BTreeMap::new(),
+    }
+}
+
+fn freeze_body(freeze: &Freeze) -> FreezeBody {
+    FreezeBody::new(freeze.from.to_string(), freeze.until.to_string(), freeze.reason.as_str())
+}
+
+fn ids(users: &BTreeSet<UserId>) -> Vec<String> {
+    users.iter().map(ToString::to_string).collect()
+}

@@ -1,0 +1,171 @@
+//! Shows reviewers what a change request does besides changing documents, as the diff of a small document.
+
+use super::policy::rules_body;
+use crate::problem::Problem;
+use application::{ComparedDocument, Effect, EffectAction, ResourceKind, difference_between};
+use domain::{
+    Binding, BindingChange, Command, ConfigWrite, Content, LayerMode, Operation, Project, Quotas, Retention,
+    State, Version,
+};
+use serde_json::{Map, Value, json};
+
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+
+/// The kind and the name of a thing, and its settings before and after.
+type SettingsChange = (ResourceKind, String, Option<Value>, Option<Value>);
+
+/// `state` is the state that the command would change; without it, only the proposed settings are shown.
+pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Result<Option<Effect>, Problem> {
+    let Some((kind, name, before, after)) =
+        settings(command, state).filter(|(.., old, new)| old != new || new.is_none())
+    else {
+        return Ok(None);
+    };
+    let content =
+        |value: Option<Value>| value.map(|value| Content::from_compact(&value.to_string())).transpose();
+    let (before, after) =
+        (content(before).map_err(Problem::internal)?, content(after).map_err(Problem::internal)?);
+    let side = |title: &str, content| ComparedDocument { title: title.to_owned(), content };
+    let difference = difference_between(side("present", before.as_ref()), side("proposed", after.as_ref()))?;
+    let action = match (&before, &after) {
+        (_, None) => EffectAction::Delete,
+        (None, _) if state.is_some() => EffectAction::Create,
+        _ => EffectAction::Update,
+    };
+    let (from_version, to_version): (Option<Version>, _) = (None, None);
+    let difference = Some(difference);
+    Ok(Some(Effect {
+        action,
+        kind,
+        name,
+        from_version,
+        to_version,
+        before,
+        after,
+        difference,
+        unbound: false,
+        unreadable: 0,
+    }))
+}
+
+fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> {
+    let environment = |id| {
+        let found = state?.environment(id)?;
+        Some(json!({"abstract": found.is_abstract(), "base": found.base(), "description": found.description}))
+    };
+    let project = |name| state?.project(name);
+    Some(match command {
+        Command::Policy(new) => {
+            let old = state.and_then(|state| state.policy(&new.id)).map(|old| json!(rules_body(&old.rules)));
+            (
+                ResourceKind::Policy,
+                new.id.to_string(),
+                old,
+                new.rules.as_ref().map(|new| json!(rules_body(new))),
+            )
+        }
+        Command::CreateEnvironment { id } => {
+            (ResourceKind::Environment, id.to_string(), None, Some(json!({})))
+        }
+        Command::DefineEnvironment(new) => {
+            let after =
+                json!({"abstract": new.is_abstract, "base": new.base, "description": new.description});
+            (ResourceKind::Environment, new.id.to_string(), environment(&new.id), Some(after))
+        }
+        Command::DeleteEnvironment { id } => {
+            (ResourceKind::Environment, id.to_string(), environment(id), None)
+        }
+        Command::ChangeProject(new) => {
+            let shown =
+                |name: Option<&domain::DisplayName>, quotas: Option<Quotas>, retention: Option<Retention>| {
+                    let days = |retention: Retention| retention.age_ms().map(|ms| ms / DAY_MS);
+                    let retention =
+                        retention.map(|one| json!({"age_days": days(one), "versions": one.versions()}));
+                    let all = [
+                        ("display_name", new.display_name.as_ref().map(|_| json!(name))),
+                        ("quotas", new.quotas.map(|_| json!(quotas))),
+                        ("retention", new.retention.map(|_| json!(retention))),
+                    ];
+                    all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect::<Value>()
+                };
+            let old = |old: &Project| shown(Some(&old.display_name), Some(old.quotas), Some(old.retention));
+            let after = shown(new.display_name.as_ref(), new.quotas, new.retention);
+            (ResourceKind::Project, new.name.to_string(), project(&new.name).map(old), Some(after))
+        }
+        Command::DeleteProject { name } => (ResourceKind::Project, name.to_string(), None, None),
+        Command::SetPurgePolicy { project: name, after_ms } => {
+            let shown = |ms: Option<i64>| json!({"purge_after_days": ms.map(|ms| ms / DAY_MS)});
+            (
+                ResourceKind::Project,
+                name.to_string(),
+                project(name).map(|old| shown(old.purge_after_ms)),
+                Some(shown(*after_ms)),
+            )
+        }
+        // The names stay out, because a reader of the project need not be a reader of its configs.
+        Command::PurgeDeleted(purge) => {
+            let shown = |count: usize| Some(json!({"deleted_configs_purged_with_history": count}));
+            (ResourceKind::Project, purge.project.to_string(), shown(0), shown(purge.configs.len()))
+        }
+        Command::UpdateSchema(new) => {
+            let old = state.and_then(|state| state.schema(&new.id)).map(|old| json!({"mode": old.mode}));
+            (ResourceKind::Schema, format!("{} (mode)", new.id), old, Some(json!({"mode": new.mode?})))
+        }
+        Command::PutConfig { write, .. } => return forms([write], state),
+        Command::Transact { operations, .. } => {
+            return forms(
+                operations
+                    .iter()
+                    .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None }),
+                state,
+            );
+        }
+        _ => return None,
+    })
+}
+
+/// The bindings and modes that the writes change. A removed binding changes no document, and still matters.
+fn forms<'a>(
+    writes: impl IntoIterator<Item = &'a ConfigWrite>,
+    state: Option<&State>,
+) -> Option<SettingsChange> {
+    let named = |binding: Option<&Binding>| {
+        json!(binding.map(|one| {
+            one.pinned.map_or_else(|| one.schema.to_string(), |at| format!("{}@{at}", one.schema))
+        }))
+    };
+    let (mut before, mut after, mut project) = (Map::new(), Map::new(), None);
+    for write in writes {
+        let (old, name) = (
+            state.and_then(|state| state.config(&write.id)),
+            format!("{}/{}", write.id.environment, write.id.key),
+        );
+        let was = old.map_or(Value::Null, |old| {
+            if old.inherits_binding { json!("(inherited)") } else { named(old.binding.as_ref()) }
+        });
+        let schema = match &write.binding {
+            BindingChange::Keep => was.clone(),
+            BindingChange::Set(binding) => named(binding.as_ref()),
+            BindingChange::Inherit => json!("(inherited)"),
+        };
+        // A new layer that unbinds an inherited config differs from none, although both have no binding of their own.
+        let inherited = state.filter(|_| old.is_none()).and_then(|state| state.stack(&write.id).binding());
+        let was = if inherited.is_some() && write.binding != BindingChange::Keep {
+            json!("(inherited)")
+        } else {
+            was
+        };
+        let mode = old.map_or(LayerMode::Replace, |old| old.mode);
+        if was != schema || (old.is_some() && mode != write.mode) {
+            before.insert(name.clone(), json!({"mode": old.map(|old| old.mode), "schema": was}));
+            after.insert(name, json!({"mode": write.mode, "schema": schema}));
+            project = Some(&write.id.project);
+        }
+    }
+    Some((
+        ResourceKind::Project,
+        format!("{} (bindings and modes)", project?),
+        state.map(|_| before.into()),
+        Some(after.into()),
+    ))
+}

@@ -1,0 +1,177 @@
+//! The parameters of change requests, alerts and webhooks, and those with which a change meets the policies.
+
+use super::path::{ProjectNameParam, names, params, text};
+use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
+use crate::problem::{Code, Problem};
+use crate::times::from_rfc3339;
+use application::{ChangeFilter, ChangeRoute, ChangeStates};
+use axum::extract::FromRequestParts;
+use domain::{AlertState, ChangeWindow, Ending, EnvironmentName, NumberedId, ProjectName, Reason, Timestamp};
+use http::request::Parts;
+use serde::{Deserialize, Deserializer};
+use utoipa::IntoParams;
+
+/// Defines the paths of things that have a number in a project.
+macro_rules! numbered_paths {
+    ($($(#[$doc:meta])* $type:ident: $field:ident;)*) => {$(
+        names! {
+            $(#[$doc])*
+            $type {
+                /// The project's name.
+                #[param(value_type = ProjectNameParam, inline, example = "demo")]
+                project: ProjectName = ProjectName::parse,
+                /// The id, a number from 1.
+                #[param(minimum = 1, example = 1)]
+                $field: u64 = |text| id(stringify!($field), text),
+            }
+        }
+
+        impl $type {
+            pub(crate) fn id(self) -> NumberedId {
+                NumberedId { project: self.project, number: self.$field }
+            }
+        }
+    )*};
+}
+
+numbered_paths! {
+    /// A change request.
+    ChangePath: change;
+    /// An alert.
+    AlertPath: alert;
+    /// A webhook.
+    WebhookPath: webhook;
+}
+
+fn id(field: &'static str, text: &str) -> Result<u64, Problem> {
+    number(text).filter(|id| *id > 0 && !text.starts_with('0')).ok_or_else(|| {
+        let problem = Problem::new(Code::InvalidName, format!("{field} must be a whole number, at least 1"));
+        problem.with("field", field).with("pattern", "^[1-9][0-9]*$")
+    })
+}
+
+/// How a change meets the policies.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct RouteQuery {
+    /// `true`: submit the change as a change request, and respond with 202. A change that would change nothing gets its
+    /// usual response.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "flag")]
+    propose: bool,
+    /// With `propose=true`: from this time on, the cluster applies the request by itself once it is approved.
+    #[param(value_type = Option<String>, format = DateTime)]
+    #[serde(deserialize_with = "time")]
+    not_before: Option<Timestamp>,
+    /// With `propose=true`: when the request expires. Default: after 7 days.
+    #[param(value_type = Option<String>, format = DateTime)]
+    #[serde(deserialize_with = "time")]
+    not_after: Option<Timestamp>,
+    /// With `propose=true`: an earlier request of the same author, which is withdrawn.
+    #[param(value_type = Option<u64>, minimum = 1)]
+    #[serde(deserialize_with = "request_id")]
+    replaces: Option<u64>,
+    /// The reason for making the change in spite of approvals and freezes. Opens an alert.
+    #[param(value_type = Option<String>, min_length = 1, max_length = 1000, pattern = "text")]
+    #[serde(deserialize_with = "reason")]
+    emergency: Option<Reason>,
+}
+
+impl RouteQuery {
+    pub(crate) fn route(self) -> Result<ChangeRoute, Problem> {
+        let Self { propose, not_before, not_after, replaces, emergency } = self;
+        let options = [
+            ("not_before", not_before.is_some()),
+            ("not_after", not_after.is_some()),
+            ("replaces", replaces.is_some()),
+        ];
+        match (propose, emergency, options.into_iter().find(|(_, is_given)| *is_given)) {
+            (true, Some(_), _) => Err(invalid("emergency", "cannot be combined with propose=true")),
+            (true, None, _) => {
+                Ok(ChangeRoute::Propose { window: ChangeWindow { not_before, not_after }, replaces })
+            }
+            (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),
+            (false, reason, None) => Ok(reason.map_or(ChangeRoute::Direct, ChangeRoute::Emergency)),
+        }
+    }
+}
+
+/// The filter of a list of change requests.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct ChangeListQuery {
+    /// Only requests in this state; `closed` is every state but `open`.
+    #[param(value_type = Option<String>, pattern = "^(open|closed|applied|rejected|withdrawn|expired)$", example = "open")]
+    #[serde(deserialize_with = "change_states")]
+    state: ChangeStates,
+    /// Only requests that reach this environment.
+    #[param(value_type = Option<String>, max_length = 63, pattern = "name")]
+    #[serde(deserialize_with = "environment")]
+    environment: Option<EnvironmentName>,
+}
+
+impl ChangeListQuery {
+    pub(crate) fn filter(self) -> ChangeFilter {
+        ChangeFilter { states: self.state, environment: self.environment }
+    }
+}
+
+/// How much of a change request to read.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct BriefQuery {
+    /// `true`: without diffs, comments, checks and actions. Use it for polling.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "flag")]
+    pub(crate) brief: bool,
+}
+
+/// The filter of a list of alerts.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct AlertListQuery {
+    /// Only alerts in this state.
+    #[param(value_type = Option<String>, pattern = "^(open|acknowledged|resolved)$", example = "open")]
+    #[serde(deserialize_with = "alert_state")]
+    pub(crate) state: Option<AlertState>,
+}
+
+fn time<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
+    let rule = "must be an RFC 3339 time such as 2027-01-31T00:00:00Z; write a + as %2B";
+    parsed(deserializer, |text| from_rfc3339(text).map(Some).map_err(|_| rule.to_owned()))
+}
+
+fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+    whole_number(deserializer, 1, NUMBER_MAX).map(Some)
+}
+
+fn reason<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Reason>, D::Error> {
+    parsed(deserializer, |text| match Reason::parse(text) {
+        Ok(_) if text.trim().is_empty() => Err("needs a reason".to_owned()),
+        parsed => parsed.map(Some).map_err(|error| format!("needs a reason: {error}")),
+    })
+}
+
+fn environment<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<EnvironmentName>, D::Error> {
+    parsed(deserializer, |text| {
+        EnvironmentName::parse(text).map(Some).map_err(|error| format!("is no name: {error}"))
+    })
+}
+
+fn change_states<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ChangeStates, D::Error> {
+    let endings = [Ending::Applied, Ending::Rejected, Ending::Withdrawn, Ending::Expired];
+    let ended = endings.map(|ending| (ending.name(), ChangeStates::Only(ending)));
+    one_of(
+        deserializer,
+        &[&[("open", ChangeStates::Open), ("closed", ChangeStates::Closed)], &ended[..]].concat(),
+    )
+}
+
+fn alert_state<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<AlertState>, D::Error> {
+    let states = [AlertState::Open, AlertState::Acknowledged, AlertState::Resolved];
+    one_of(deserializer, &states.map(|state| (state.name(), Some(state))))
+}

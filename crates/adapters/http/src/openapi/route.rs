@@ -1,0 +1,62 @@
+//! What the operations that a policy can concern have in common: their parameters, the response 202, and refusals.
+
+use super::refusals::problems;
+use crate::extract::RouteQuery;
+use crate::problem::Code;
+use utoipa::IntoParams as _;
+use utoipa::openapi::content::ContentBuilder;
+use utoipa::openapi::path::Operation;
+use utoipa::openapi::response::ResponseBuilder;
+use utoipa::openapi::schema::Type;
+use utoipa::openapi::{Ref, RefOr};
+
+/// The operations that can be proposed. A policy binds all others too; they only lack a way to ask for approval.
+const REVIEWABLE: &str = "\
+    bind_configs create_environment create_schema delete_config delete_environment delete_policy delete_project \
+    delete_schema import_project patch_config promote purge_deleted put_config put_policy put_purge_policy \
+    rollback_config rollback_environment transact update_environment update_project update_schema";
+
+const REFUSALS: &[Code] = &[
+    Code::ApprovalRequired,
+    Code::Frozen,
+    Code::ChangeNotFound,
+    Code::InvalidBody,
+    Code::QuotaExceeded,
+    Code::UpgradeIncomplete,
+];
+
+/// Adds the common parts to the operation, if it has them.
+pub(super) fn complete(operation: &mut Operation) {
+    let id = operation.operation_id.as_deref().unwrap_or_default();
+    let mut parameters = RouteQuery::into_params(|| None);
+    if id == "check_plan" {
+        parameters.truncate(1);
+        parameters[0].description = Some("`true`: check the steps with the rights of a proposer.".to_owned());
+    } else if REVIEWABLE.split(' ').any(|known| known == id) {
+        add_responses(operation);
+    } else {
+        return;
+    }
+    operation.parameters.get_or_insert_default().extend(parameters.into_iter().map(RefOr::T));
+}
+
+fn add_responses(operation: &mut Operation) {
+    let content = ContentBuilder::new().schema(Some(Ref::from_schema_name("ChangeRequestBody"))).build();
+    let accepted = ResponseBuilder::new()
+        .description("With `propose=true`: the change request. Nothing was changed yet")
+        .content("application/json", content);
+    let mut accepted = accepted.build();
+    accepted
+        .headers
+        .insert("Location".to_owned(), super::header("The URL of the change request", Type::String));
+    let responses = &mut operation.responses.responses;
+    responses.insert("202".to_owned(), RefOr::T(accepted));
+    for (status, added) in REFUSALS.iter().flat_map(|code| problems(&[&[*code]])) {
+        if let (RefOr::T(present), RefOr::T(added)) =
+            (responses.entry(status).or_insert_with(|| added.clone()), &added)
+            && !present.description.contains(&added.description)
+        {
+            present.description = format!("{} {}", present.description, added.description);
+        }
+    }
+}

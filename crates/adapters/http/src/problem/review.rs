@@ -1,0 +1,55 @@
+//! The problems of policies, change requests, alerts and webhooks.
+
+use super::{Code, Problem};
+use domain::ReviewRefusal;
+
+const PROPOSE: &str = "repeat the request with propose=true to submit it for approval";
+
+impl From<ReviewRefusal> for Problem {
+    fn from(refusal: ReviewRefusal) -> Self {
+        use ReviewRefusal as R;
+        let problem = |code| Self::new(code, refusal.to_string());
+        match &refusal {
+            R::RequestRequired { environment, missing } => {
+                Self::new(Code::ApprovalRequired, format!("{refusal}; {PROPOSE}"))
+                    .with("environment", environment.name.as_str())
+                    .with("approvals_needed", *missing)
+            }
+            R::ApprovalsMissing { environment, missing } => problem(Code::ApprovalRequired)
+                .with("environment", environment.name.as_str())
+                .with("approvals_needed", *missing),
+            R::WriterMissing => problem(Code::ApprovalRequired).with("approvals_needed", 1),
+            R::Frozen { environment, freeze } => problem(Code::Frozen)
+                .with("environment", environment.name.as_str())
+                .with("until", freeze.until.to_string()),
+            R::NoChange(_) => problem(Code::ChangeNotFound),
+            R::Closed { ending, .. } => problem(Code::ChangeClosed).with("state", ending.name()),
+            R::Stale(_) => problem(Code::ChangeStale),
+            R::NotDue(start) => problem(Code::ChangeNotDue).with("not_before", start.to_string()),
+            R::DigestMismatch(_) => problem(Code::DigestMismatch),
+            R::OwnRequest | R::OwnEmergency => problem(Code::SelfApproval),
+            R::NotAUser | R::NotListed => problem(Code::NotApprover),
+            R::NotAuthor(_) => problem(Code::Forbidden),
+            R::NotReviewable => Self::internal(refusal.to_string()),
+            R::EmptyWindow | R::DistantWindow => problem(Code::InvalidBody).with("field", "not_after"),
+            R::NoPolicy(_) => problem(Code::PolicyNotFound),
+            R::PolicyConflict(_) => problem(Code::VersionConflict),
+            R::TooFewApprovers { .. } => problem(Code::InvalidBody).with("field", "approvers"),
+            R::EmptyFreeze => problem(Code::InvalidBody).with("field", "freezes"),
+            R::NoAlert(_) => problem(Code::AlertNotFound),
+            R::NoWebhook(_) => problem(Code::WebhookNotFound),
+        }
+    }
+}
+
+/// The refusal by a policy, for a caller who may not read the environment.
+pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
+    let (code, what) = match refusal {
+        ReviewRefusal::Frozen { .. } => (Code::Frozen, "the change reaches a frozen environment".to_owned()),
+        ReviewRefusal::RequestRequired { .. } => {
+            (Code::ApprovalRequired, format!("the change reaches a protected environment; {PROPOSE}"))
+        }
+        _ => (Code::ApprovalRequired, "the change request lacks approvals".to_owned()),
+    };
+    Problem::new(code, format!("{what}; the details need project:environment:read"))
+}

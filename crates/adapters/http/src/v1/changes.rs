@@ -1,0 +1,248 @@
+//! Change requests.
+
+use super::names::add_names;
+use crate::convert::api_key::timestamp;
+use crate::convert::change_request::{change_body, change_detail_body, change_location};
+use crate::convert::transaction::steps;
+use crate::extract::{
+    BriefQuery, Caller, ChangeContext, ChangeListQuery, ChangePath, JsonBody, PageQuery, ProjectPath, Query,
+    ReadQuery, TransactionBytes,
+};
+use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, READ, refusals};
+use crate::page::Listing;
+use crate::problem::{Code, Problem};
+use crate::reply::Reply;
+use crate::state::Api;
+use application::ports::Freshness;
+use application::{ChangeResult, ChangeSummary, RequestContext, Transact};
+use axum::extract::{OriginalUri, State};
+use axum::response::Response;
+use domain::{ChangeWindow, CommentText, Digest};
+use guardian_api::{ChangeRequestBody, List, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::new()
+        .routes(routes!(list_inbox))
+        .routes(routes!(list_changes, submit_change))
+        .routes(routes!(get_change))
+        .routes(routes!(approve_change))
+        .routes(routes!(comment_change))
+        .routes(routes!(apply_change))
+        .routes(routes!(reject_change))
+        .routes(routes!(withdraw_change))
+}
+
+/// Refusals of operations on one request.
+const OF_CHANGE: &[Code] = &[Code::InvalidName, Code::ProjectNotFound, Code::ChangeNotFound, Code::Behind];
+
+refusals! {
+    InboxRefusals: COMMON, READ;
+    ListRefusals: COMMON, READ, LIST, IN_PROJECT;
+    SubmitRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, OF_CHANGE,
+        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::QuotaExceeded, Code::UnknownSchema];
+    ReadRefusals: COMMON, READ, OF_CHANGE, &[Code::Contended, Code::SchemaChecksBusy];
+    ApproveRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::SelfApproval, Code::NotApprover, Code::DigestMismatch,
+        Code::ChangeClosed, Code::ChangeStale, Code::QuotaExceeded];
+    CommentRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::QuotaExceeded];
+    ApplyRefusals: COMMON, CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, &[Code::ApprovalRequired, Code::Frozen,
+        Code::ChangeClosed, Code::ChangeStale, Code::ChangeNotDue, Code::QuotaExceeded, Code::UnknownSchema,
+        Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaInUse, Code::EnvironmentNotEmpty,
+        Code::EnvironmentIsBase, Code::ProjectNotEmpty, Code::UnknownBase];
+    CloseRefusals: COMMON, CHANGE, OF_CHANGE, &[Code::ChangeClosed];
+}
+
+/// The response to a change of a request.
+async fn reply(
+    api: &Api,
+    ctx: &RequestContext,
+    status: StatusCode,
+    changed: ChangeResult<ChangeSummary>,
+) -> Result<Reply, Problem> {
+    let mut body = [change_body(&changed.item)];
+    add_names(api, ctx, Some(&changed.item.request.id.project), Freshness::LINEARIZABLE, &mut body).await;
+    Reply::changed(status, &body[0], &changed)
+}
+
+/// List the change requests that wait for the caller
+///
+/// The open requests of all projects that lack an approval which the calling user can give; at most 200, on one page.
+#[utoipa::path(get, path = "/api/v1/changes", tag = "changes", params(ReadQuery),
+    responses((status = 200, description = "The requests", body = List<ChangeRequestBody>), InboxRefusals))]
+async fn list_inbox(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let freshness = read.freshness();
+    let found = api.app.changes.inbox(&ctx, freshness).await?;
+    let mut items: Vec<_> = found.item.iter().map(change_body).collect();
+    add_names(&api, &ctx, None, freshness, &mut items).await;
+    Ok(Reply::json(StatusCode::OK, &List::whole(items))?
+        .seen(found.revision, freshness, found.stale_for_ms)
+        .done())
+}
+
+/// List change requests
+///
+/// Newest first: the caller's own, and those whose targets the caller may read.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/changes", tag = "changes",
+    params(ProjectPath, ChangeListQuery, PageQuery, ReadQuery),
+    responses((status = 200, description = "A page of requests", body = List<ChangeRequestBody>), ListRefusals))]
+async fn list_changes(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    path: ProjectPath,
+    Query(filter): Query<ChangeListQuery>,
+    Query(page): Query<PageQuery>,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let filter = filter.filter();
+    let list = Listing::new(uri.path(), &format!("{filter:?}"));
+    let (request, freshness) = list.request(&page, read.freshness(), |text| text.parse().ok())?;
+    let page = api.app.changes.list(&ctx, &path.project, &filter, request, freshness).await?;
+    let mut items: Vec<_> = page.items.iter().map(change_body).collect();
+    add_names(&api, &ctx, Some(&path.project), freshness, &mut items).await;
+    let next = page.next.map(|id| id.to_string());
+    list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
+}
+
+/// Submit a change request
+///
+/// The operations are checked as a transaction, and stored. Any other change becomes a request with its parameter
+/// `propose=true`. Needs format version 3.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes", tag = "changes", params(ProjectPath),
+    request_body = NewChangeRequestBody,
+    responses((status = 201, description = "The request", body = ChangeRequestBody,
+        headers(("Location" = String, description = "The URL of the new resource"))), SubmitRefusals))]
+async fn submit_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ProjectPath,
+    bytes: TransactionBytes,
+) -> Result<Response, Problem> {
+    let converted = bytes.convert(move |body: NewChangeRequestBody| {
+        let time = |field, text: Option<&str>| text.map(|text| timestamp(field, text)).transpose();
+        let window = ChangeWindow {
+            not_before: time("not_before", body.not_before.as_deref())?,
+            not_after: time("not_after", body.not_after.as_deref())?,
+        };
+        Ok((steps(body.operations, &path.project)?, body.message, window, body.replaces))
+    });
+    let (steps, message, window, replaces) = converted.await?;
+    let transaction = Transact { steps, message: change.message(message.as_deref())? };
+    let ctx = change.with(&bytes);
+    let changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
+    let location = change_location(&changed.item);
+    Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
+}
+
+/// Read a change request
+///
+/// With its diffs, its discussion, and the result of validating it against the present state.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/changes/{change}", tag = "changes",
+    params(ChangePath, BriefQuery, ReadQuery),
+    responses((status = 200, description = "The request", body = ChangeRequestBody), ReadRefusals))]
+async fn get_change(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: ChangePath,
+    Query(form): Query<BriefQuery>,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let (freshness, id) = (read.freshness(), path.id());
+    let (body, revision, stale_for_ms) = if form.brief {
+        let found = api.app.changes.get(&ctx, &id, freshness).await?;
+        (change_body(&found.item), found.revision, found.stale_for_ms)
+    } else {
+        let found = api.app.changes.detail(&ctx, &id, freshness).await?;
+        (change_detail_body(found.item, ctx.request_id.as_str())?, found.revision, found.stale_for_ms)
+    };
+    let mut body = [body];
+    add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
+    Ok(Reply::json(StatusCode::OK, &body[0])?.compressible().seen(revision, freshness, stale_for_ms).done())
+}
+
+/// Approve a change request
+///
+/// Only a user can, and not the author. If the author is an API key, nor can a user who created or rotated it.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/approvals", tag = "changes", params(ChangePath),
+    request_body = NewApprovalBody,
+    responses((status = 200, description = "The request", body = ChangeRequestBody), ApproveRefusals))]
+async fn approve_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: NewApprovalBody = bytes.parse().await?;
+    let malformed =
+        || Problem::new(Code::InvalidBody, "digest must be 64 hexadecimal digits").with("field", "digest");
+    let (digest, ctx) = (Digest::parse(&body.digest).ok_or_else(malformed)?, change.with(&bytes));
+    let changed = api.app.changes.approve(&ctx, &path.id(), digest).await?;
+    Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}
+
+/// Comment on a change request
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/comments", tag = "changes", params(ChangePath),
+    request_body = NewCommentBody,
+    responses((status = 200, description = "The request", body = ChangeRequestBody), CommentRefusals))]
+async fn comment_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: NewCommentBody = bytes.parse().await?;
+    let ctx = change.with(&bytes);
+    let changed = api.app.changes.comment(&ctx, &path.id(), CommentText::parse(&body.text)?).await?;
+    Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}
+
+/// Apply a change request
+///
+/// Its documents are validated again, and its approvals are counted against the present policies.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/apply", tag = "changes", params(ChangePath),
+    responses((status = 200, description = "The request", body = ChangeRequestBody), ApplyRefusals))]
+async fn apply_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+) -> Result<Response, Problem> {
+    let ctx = change.alone();
+    let changed = api.app.changes.apply(&ctx, &path.id()).await?;
+    Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}
+
+/// Reject a change request
+///
+/// For those who may approve it. `message` is the reason.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/reject", tag = "changes", params(ChangePath),
+    responses((status = 200, description = "The request", body = ChangeRequestBody), CloseRefusals))]
+async fn reject_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+) -> Result<Response, Problem> {
+    let ctx = change.alone();
+    let changed = api.app.changes.reject(&ctx, &path.id()).await?;
+    Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}
+
+/// Withdraw a change request
+///
+/// For its author. `message` is the reason.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/withdraw", tag = "changes", params(ChangePath),
+    responses((status = 200, description = "The request", body = ChangeRequestBody), CloseRefusals))]
+async fn withdraw_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+) -> Result<Response, Problem> {
+    let ctx = change.alone();
+    let changed = api.app.changes.withdraw(&ctx, &path.id()).await?;
+    Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}

@@ -1,0 +1,158 @@
+//! The policies of environments, and the alerts of a project.
+
+use super::names::add_names;
+use crate::convert::policy::{alert_body, policy_body, policy_rules};
+use crate::extract::{
+    AlertListQuery, AlertPath, Caller, ChangeContext, EnvironmentPath, JsonBody, PageQuery,
+    PolicyPrecondition, ProjectPath, Query, ReadQuery,
+};
+use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, LIST, READ, refusals};
+use crate::page::Listing;
+use crate::problem::{Code, Problem};
+use crate::reply::Reply;
+use crate::state::Api;
+use application::ports::Freshness;
+use axum::extract::{OriginalUri, State};
+use axum::response::Response;
+use guardian_api::{AlertBody, List, PolicyBody, PolicyPut};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::new()
+        .routes(routes!(list_policies))
+        .routes(routes!(get_policy, put_policy, delete_policy))
+        .routes(routes!(list_alerts))
+        .routes(routes!(acknowledge_alert))
+}
+
+refusals! {
+    ListRefusals: COMMON, READ, IN_PROJECT;
+    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::PolicyNotFound];
+    PutRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, &[Code::VersionConflict, Code::IdentityUnavailable];
+    DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::VersionConflict, Code::PolicyNotFound];
+    AlertListRefusals: COMMON, READ, LIST, IN_PROJECT;
+    AcknowledgeRefusals: COMMON, CHANGE, IN_PROJECT,
+        &[Code::AlertNotFound, Code::SelfApproval, Code::NotApprover, Code::Behind];
+}
+
+/// List policies
+///
+/// Those of the environments that the caller may read, sorted by environment, on one page.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/policies", tag = "changes", params(ProjectPath, ReadQuery),
+    responses((status = 200, description = "The policies", body = List<PolicyBody>), ListRefusals))]
+async fn list_policies(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: ProjectPath,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let freshness = read.freshness();
+    let found = api.app.policies.list(&ctx, &path.project, freshness).await?;
+    let mut items: Vec<_> = found.item.iter().map(policy_body).collect();
+    add_names(&api, &ctx, Some(&path.project), freshness, &mut items).await;
+    Ok(Reply::json(StatusCode::OK, &List::whole(items))?
+        .seen(found.revision, freshness, found.stale_for_ms)
+        .done())
+}
+
+/// Read the policy of an environment
+#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
+    params(EnvironmentPath, ReadQuery),
+    responses((status = 200, description = "The policy", body = PolicyBody,
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), ReadRefusals))]
+async fn get_policy(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: EnvironmentPath,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let (freshness, id) = (read.freshness(), path.id());
+    let found = api.app.policies.get(&ctx, &id, freshness).await?;
+    let mut body = [policy_body(&found.item)];
+    add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
+    let reply = Reply::json(StatusCode::OK, &body[0])?.etag(found.item.revision);
+    Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())
+}
+
+/// Set the policy of an environment
+///
+/// From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
+/// present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
+    params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
+        description = "The expected version in quotes; `\"0\"` if there must be no policy")),
+    request_body = PolicyPut,
+    responses((status = 200, description = "The policy", body = PolicyBody,
+        headers(("ETag" = String, description = "The entity tag: the version in quotes"))), PutRefusals))]
+async fn put_policy(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: EnvironmentPath,
+    PolicyPrecondition(expected): PolicyPrecondition,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let (rules, ctx) = (policy_rules(&bytes.parse().await?)?, change.with(&bytes));
+    let changed = api.app.policies.set(&ctx, path.id(), rules, expected).await?;
+    let mut body = [policy_body(&changed.item)];
+    add_names(&api, &ctx, Some(&changed.item.id.project), Freshness::LINEARIZABLE, &mut body).await;
+    Ok(Reply::changed(StatusCode::OK, &body[0], &changed)?.etag(changed.item.revision).done())
+}
+
+/// Delete the policy of an environment
+///
+/// The policy protects itself, so the deletion must be proposed, or be an emergency change.
+#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
+    params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
+        description = "The expected version in quotes")),
+    responses((status = 204, description = "Deleted"), DeleteRefusals))]
+async fn delete_policy(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: EnvironmentPath,
+    PolicyPrecondition(expected): PolicyPrecondition,
+) -> Result<Response, Problem> {
+    Ok(Reply::gone(&api.app.policies.delete(&change.alone(), path.id(), expected).await?)?.done())
+}
+
+/// List alerts
+///
+/// Newest first.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/alerts", tag = "changes",
+    params(ProjectPath, AlertListQuery, PageQuery, ReadQuery),
+    responses((status = 200, description = "A page of alerts", body = List<AlertBody>), AlertListRefusals))]
+async fn list_alerts(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    path: ProjectPath,
+    Query(filter): Query<AlertListQuery>,
+    Query(page): Query<PageQuery>,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let list = Listing::new(uri.path(), filter.state.map_or("", domain::AlertState::name));
+    let (request, freshness) = list.request(&page, read.freshness(), |text| text.parse().ok())?;
+    let page = api.app.alerts.list(&ctx, &path.project, filter.state, request, freshness).await?;
+    let mut items: Vec<_> = page.items.iter().map(alert_body).collect();
+    add_names(&api, &ctx, Some(&path.project), freshness, &mut items).await;
+    let next = page.next.map(|id| id.to_string());
+    list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
+}
+
+/// Acknowledge an alert
+///
+/// Only a user can, and for an emergency change only one who did not make it. An alert that is not open stays as it is.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/alerts/{alert}/acknowledge", tag = "changes", params(AlertPath),
+    responses((status = 200, description = "The alert", body = AlertBody), AcknowledgeRefusals))]
+async fn acknowledge_alert(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: AlertPath,
+) -> Result<Response, Problem> {
+    let (ctx, id) = (change.alone(), path.id());
+    let changed = api.app.alerts.acknowledge(&ctx, &id).await?;
+    let mut body = [alert_body(&changed.item)];
+    add_names(&api, &ctx, Some(&id.project), Freshness::LINEARIZABLE, &mut body).await;
+    Ok(Reply::changed(StatusCode::OK, &body[0], &changed)?.done())
+}

@@ -1,0 +1,108 @@
+//! Bodies of policies, which protect environments.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+#[cfg(feature = "openapi")]
+use utoipa::ToSchema;
+
+/// The rules of a new or changed policy.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"approvals": 1})))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct PolicyPut {
+    /// How many users must approve a change. With 0, changes need no request, and only freezes apply.
+    #[cfg_attr(feature = "openapi", schema(maximum = 10))]
+    pub approvals: u32,
+    /// The ids of the only users whose approvals count. Default: every user with the permission to approve.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub approvers: Option<Vec<String>>,
+    /// The times in which nothing may change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 50))]
+    pub freezes: Vec<FreezeBody>,
+}
+
+/// A time in which an environment accepts only emergency changes.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct FreezeBody {
+    /// The start, inclusive.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub from: String,
+    /// The end, exclusive.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub until: String,
+    /// Shown to those whose changes are refused. At most 1000 bytes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 1000, pattern = "text"))]
+    pub reason: String,
+}
+
+/// The policy of a protected environment.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"environment": "prod", "approvals": 1, "freezes": [], "version": 1042,
+    "updated_at": "2026-11-21T09:30:00.125Z", "updated_by": "api-key:0198c0de", "names": {}})))]
+pub struct PolicyBody {
+    /// The protected environment.
+    pub environment: String,
+    /// How many users must approve a change.
+    pub approvals: u32,
+    /// The ids of the only users whose approvals count; absent if every user with the permission counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approvers: Option<Vec<String>>,
+    /// The times in which nothing may change.
+    pub freezes: Vec<FreezeBody>,
+    /// The revision of the last change to the policy. It is the `ETag`.
+    pub version: u64,
+    /// When the policy last changed.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub updated_at: String,
+    /// The actor of the last change.
+    pub updated_by: String,
+    /// Names of actors such as `user:<id>`, as far as the caller may see them.
+    pub names: BTreeMap<String, String>,
+}
+
+/// What a change reaches, and what the policies there demand.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct ImpactBody {
+    /// The environments whose effective documents or rules the change can affect.
+    pub environments: Vec<String>,
+    /// The fewest approvals that are still missing.
+    pub approvals_needed: u32,
+    /// The policies of these environments.
+    pub policies: Vec<PolicyDemandBody>,
+}
+
+/// What one policy demands of a change.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct PolicyDemandBody {
+    /// The protected environment.
+    pub environment: String,
+    /// The approvals that the policy demands.
+    pub approvals_required: u32,
+    /// The approvals that count for it.
+    pub approvals: u32,
+    /// The ids of the only users whose approvals count; absent if every user with the permission counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approvers: Option<Vec<String>>,
+    /// The freeze that is in force.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub freeze: Option<FreezeBody>,
+}
+
+/// The response of a dry run with the impact of the change.
+#[derive(Clone, Debug, Serialize)]
+pub struct ImpactAnswer<B> {
+    /// The response.
+    #[serde(flatten)]
+    pub body: B,
+    /// Absent for a change that no policy can concern.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub impact: Option<ImpactBody>,
+}

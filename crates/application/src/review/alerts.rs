@@ -1,0 +1,50 @@
+//! Use cases for alerts.
+
+use crate::debug::debug_by_name;
+use crate::ports::Freshness;
+use crate::{ChangeResult, Core, Error, Page, PageRequest, RequestContext, ResourceKind};
+use domain::{Alert, AlertCommand, AlertState, Command, NumberedId, Permission, ProjectName, Resource};
+
+#[derive(Clone)]
+pub struct Alerts {
+    pub(crate) core: Core,
+}
+debug_by_name!(Alerts);
+
+impl Alerts {
+    /// The alerts of the project and of the environments that the caller may read, the newest first.
+    pub async fn list(
+        &self,
+        ctx: &RequestContext,
+        project: &ProjectName,
+        state: Option<AlertState>,
+        page: PageRequest<u64>,
+        freshness: Freshness,
+    ) -> Result<Page<Alert, u64>, Error> {
+        let (read, now) = (Permission::EnvironmentRead, self.core.env.clock.now());
+        let view = self.core.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
+        view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+        let is_listed = |alert: &&Alert| {
+            page.after.is_none_or(|after| alert.id.number < after)
+                && state.is_none_or(|state| alert.state == state)
+                && alert
+                    .environment()
+                    .is_none_or(|id| ctx.require(&view, read, Resource::Environment(&id), now).is_ok())
+        };
+        let found = view.state.alerts(project).rev().filter(is_listed).cloned();
+        Ok(Page::take(found, page.size, &view, |alert| alert.id.number))
+    }
+
+    /// Changes nothing if the alert is no longer open.
+    pub async fn acknowledge(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+    ) -> Result<ChangeResult<Alert>, Error> {
+        let changed =
+            self.core.commit(ctx, Command::Alert(AlertCommand::Acknowledge { id: id.clone() })).await?;
+        let state = self.core.state_after(&changed).await?;
+        changed
+            .map(|_| state.alert(id).cloned().ok_or_else(|| Error::not_found(ResourceKind::Alert, id.number)))
+    }
+}

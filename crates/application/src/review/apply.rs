@@ -1,0 +1,154 @@
+//! Applies a change request: repeats the checks of its command on the present state, and commits it.
+
+use super::{ChangeRequests, ChangeSummary, summary};
+use crate::commit::attempts::Attempts;
+use crate::configs::schema_check::{check_document, resulting_binding};
+use crate::layers::CheckedChange;
+use crate::ports::{Freshness, View};
+use crate::{ChangeResult, ChangeRoute, Error, RequestContext, ResourceKind};
+use domain::{
+    ChangeEnd, Command, ConfigWrite, Ending, Message, NumberedId, Operation, Receipt, Rejection,
+    ReviewRefusal, SchemaCreation, SchemaMode,
+};
+
+impl ChangeRequests {
+    /// Applies a request now. The leader applies a scheduled request in the same way.
+    pub async fn apply(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let ctx = RequestContext { route: ChangeRoute::Apply(id.clone()), ..ctx.clone() };
+        let before = self.get(&ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+        let changed = match self.core.replayed(&ctx).await? {
+            Some(earlier) => earlier,
+            None => self.run(&ctx, id).await?,
+        };
+        let (state, now) = (self.core.state_after(&changed).await?, self.core.env.clock.now());
+        // The request may have deleted its own project.
+        let (by, revision) = (ctx.actor.clone(), changed.revision);
+        let end =
+            Some(ChangeEnd { ending: Ending::Applied, reason: Message::default(), by, at: now, revision });
+        let applied = domain::ChangeRequest { end, ..before };
+        changed.map(|_| Ok(summary(&ctx, &state, state.change(id).unwrap_or(&applied), now)))
+    }
+
+    /// Checks and commits the command of a request, on the route of the context.
+    pub(super) async fn run(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+    ) -> Result<ChangeResult<Receipt>, Error> {
+        let prepare = |freshness| self.prepare(ctx, id, freshness);
+        let is_outdated = |rejection: &Rejection| matches!(rejection, Rejection::BoundDocumentsChanged(_));
+        let attempts = Attempts::linearizable(&self.core, ctx);
+        let (checked, changed) = attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
+        Ok(changed.with_layers(checked.effects))
+    }
+
+    async fn prepare(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        freshness: Freshness,
+    ) -> Result<CheckedChange, Error> {
+        let view = self.core.state.view(freshness).await?;
+        if let Err(rejection) = self.admissible(ctx, &view, id) {
+            return Err(self.core.refusal(ctx, rejection).await);
+        }
+        let mut command = stored_command(&view, id)?;
+        match &mut command {
+            Command::PutConfig { write, .. } => self.validate(ctx, &view, write).await?,
+            Command::Transact { operations, .. } => {
+                for (step, operation) in operations.iter_mut().enumerate() {
+                    if let Operation::Put(write) = operation {
+                        let valid = self.validate(ctx, &view, write).await;
+                        valid.map_err(|error| Error::Step { step, error: Box::new(error) })?;
+                    }
+                    crate::yield_now().await;
+                }
+            }
+            Command::CreateSchema(SchemaCreation { id: schema_id, schema, uses, .. }) => {
+                let compiled = self.engine.compile(schema_id, schema, &view).await?;
+                if compiled.uses != *uses {
+                    return Err(stale(id));
+                }
+            }
+            Command::UpdateSchema(update) => {
+                let compiled = self.engine.compile(&update.id, &update.schema, &view).await?;
+                if compiled.uses != update.uses {
+                    return Err(stale(id));
+                }
+                let mode = update.mode.or(view.state.schema(&update.id).map(|schema| schema.mode));
+                if mode != Some(SchemaMode::Ratchet) {
+                    let found =
+                        self.schemas.breaks(ctx, &view, &update.id, &*compiled.validator, None).await?;
+                    if found.total > 0 {
+                        return Err(Error::SchemaBreaksDocuments(found));
+                    }
+                }
+                update.checked = if ctx.dry_run { domain::Revision(u64::MAX) } else { view.state.revision() };
+            }
+            // `decide` refuses a command whose check is missing or outdated.
+            _ => {}
+        }
+        self.layers.check(ctx, &view, command, None).await
+    }
+
+    /// The rules of `decide` that need no documents, so that their refusal comes before any validation.
+    fn admissible(&self, ctx: &RequestContext, view: &View, id: &NumberedId) -> Result<(), Rejection> {
+        let (state, now) = (&view.state, self.core.env.clock.now());
+        let request = state.visible_change(ctx.principal(), id, now)?;
+        if ctx.route == ChangeRoute::Review {
+            return Ok(());
+        }
+        state.may_apply(ctx.principal(), request, now)?;
+        state.require_applicable(request, now)?;
+        state.impact_of_change(request, now).refusal(true).map_or(Ok(()), |refusal| Err(refusal.into()))
+    }
+
+    /// Validates a document against the present schema. The check of layers does so for layered environments.
+    async fn validate(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        write: &mut ConfigWrite,
+    ) -> Result<(), Error> {
+        if !view.state.is_layered(&write.id.environment_id()) {
+            let binding = resulting_binding(view, &write.id, &write.binding);
+            let checked =
+                check_document(&*self.engine, view, &write.id, binding.as_ref(), &write.content, &write.kind)
+                    .await;
+            write.checked =
+                checked.map_err(|error| self.core.without_schema(ctx, view, &write.id.project, error))?;
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn stored_command(view: &View, id: &NumberedId) -> Result<Command, Error> {
+    let body = view.archive.change_body(id)?;
+    Ok(body.ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?.command)
+}
+
+/// A reference of a proposed schema now resolves to another version than the approvers saw.
+fn stale(id: &NumberedId) -> Error {
+    Error::Rejected(ReviewRefusal::Stale(id.number).into())
+}
+
+/// Whether the error says something about the change, and not about the cluster at this moment.
+pub(super) fn is_about_change(error: &Error) -> bool {
+    match error {
+        Error::Step { error, .. } => is_about_change(error),
+        Error::Rejected(rejection) | Error::Withheld(rejection) => *rejection != Rejection::ReadOnly,
+        Error::ValidationFailed { .. }
+        | Error::StepsInvalid(_)
+        | Error::CheckTooExpensive { .. }
+        | Error::SchemaInvalid(_)
+        | Error::SchemaBreaksDocuments(_)
+        | Error::ChangeBreaksDocuments(_)
+        | Error::MergeNeedsObject(_)
+        | Error::MergeTooLarge { .. } => true,
+        _ => false,
+    }
+}

@@ -1,0 +1,167 @@
+//! Everything that a reviewer needs about one change request.
+
+use super::apply::{is_about_change, stored_command};
+use super::{ChangeRequests, ChangeSummary, summary};
+use crate::commit::effects::add_differences;
+use crate::ports::{Freshness, View};
+use crate::{AtRevision, ChangeRoute, CommitMode, Effect, EffectAction, Error, RequestContext, ResourceKind};
+use domain::{
+    Actor, ChangeRequest, ChangeSubject, ChangeTarget, Command, Content, LayerMode, NumberedId, Operation,
+    SchemaCreation, SchemaUpdate, SchemaVersion, State, Timestamp, Version,
+};
+use std::sync::Arc;
+
+/// Once the earlier documents of a request reach this size, in bytes, further effects have none.
+const EARLIER_BYTES_MAX: usize = 16 * 1024 * 1024;
+
+#[derive(Debug)]
+pub struct ChangeDetail {
+    pub summary: ChangeSummary,
+    /// The changes to documents and schemas.
+    pub effects: Vec<Effect>,
+    /// The stored command.
+    pub command: Command,
+    /// The state that the command would change; `None` if it never will, or if the caller may not read all targets.
+    pub before: Option<Arc<State>>,
+    /// Whether the command passes its checks now; `None` if they did not run.
+    pub validation: Option<Result<(), Error>>,
+    pub offers: Vec<ChangeOffer>,
+    /// The time for which all this holds.
+    pub now: Timestamp,
+}
+
+/// Something that the caller may do with a request now.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum ChangeOffer {
+    Approve,
+    Apply,
+    Comment,
+    Reject,
+    Withdraw,
+}
+
+impl ChangeRequests {
+    /// A request with its diffs. While it can be applied, they come from a dry run, and so cover the effective
+    /// documents of every environment that it reaches.
+    pub async fn detail(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        freshness: Freshness,
+    ) -> Result<AtRevision<ChangeDetail>, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        ctx.check_credential(&view, now)?;
+        let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
+        let (summary, command) = (summary(ctx, &view.state, request, now), stored_command(&view, id)?);
+        let is_live = summary.ending.is_none() && !summary.is_stale;
+        let (mut effects, mut validation) = (None, None);
+        // A dry run needs a leader, which a stale read does not wait for.
+        if is_live && view.stale_for_ms.is_none() && !view.state.header().read_only {
+            let review = RequestContext { dry_run: true, route: ChangeRoute::Review, ..ctx.clone() };
+            validation = Some(match self.run(&review, id).await {
+                Ok(tried) => {
+                    effects = if let CommitMode::DryRun(found) = tried.mode { Some(found) } else { None };
+                    Ok(())
+                }
+                Err(error) if is_about_change(&error) => Err(error),
+                Err(error) => return Err(error),
+            });
+        }
+        let mut effects = effects.map_or_else(|| written(ctx, &view, request, &command, now), Ok)?;
+        effects.retain(|one| {
+            matches!(one.kind, ResourceKind::Config | ResourceKind::Schema) || one.unreadable > 0
+        });
+        let reads = |one: &ChangeTarget| may_read(ctx, &view, one, now);
+        let before = (is_live && request.targets.iter().all(reads)).then(|| view.state.clone());
+        let offers = offers(ctx, &view.state, &summary, now);
+        Ok(AtRevision::new(
+            ChangeDetail { summary, effects, command, before, validation, offers, now },
+            &view,
+        ))
+    }
+}
+
+fn may_read(ctx: &RequestContext, view: &View, target: &ChangeTarget, now: Timestamp) -> bool {
+    ctx.require(view, target.subject.read_permission(), target.subject.resource(), now).is_ok()
+}
+
+fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Timestamp) -> Vec<ChangeOffer> {
+    let (who, request, is_open) = (ctx.principal(), &summary.request, summary.ending.is_none());
+    let adds_something = |new: domain::Approval| {
+        request
+            .approvals
+            .iter()
+            .all(|old| Actor::User(old.user.clone()) != ctx.actor || old.environments != new.environments)
+    };
+    let is_author = request.author == ctx.actor;
+    let all = [
+        (
+            ChangeOffer::Approve,
+            is_open && !summary.is_stale && state.approval_by(who, request, now).is_ok_and(adds_something),
+        ),
+        (ChangeOffer::Apply, summary.is_ready && state.may_apply(who, request, now).is_ok()),
+        (ChangeOffer::Comment, state.may_comment(who, request, now).is_ok()),
+        (ChangeOffer::Reject, is_open && !is_author && state.may_reject(who, request, now).is_ok()),
+        (ChangeOffer::Withdraw, is_open && is_author),
+    ];
+    all.into_iter().filter_map(|(offer, is_possible)| is_possible.then_some(offer)).collect()
+}
+
+/// The layers and schemas that the command writes, each against its version at the submission, if that is retained.
+fn written(
+    ctx: &RequestContext,
+    view: &View,
+    request: &ChangeRequest,
+    command: &Command,
+    now: Timestamp,
+) -> Result<Vec<Effect>, Error> {
+    let (mut effects, mut bytes) = (Vec::new(), 0);
+    for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
+        let is_shown = bytes < EARLIER_BYTES_MAX && may_read(ctx, view, target, now);
+        let (kind, name, before) = match &target.subject {
+            ChangeSubject::Config(id) => {
+                let found =
+                    if is_shown { view.archive.config_revision(id, Version(target.version))? } else { None };
+                (ResourceKind::Config, id.to_string(), found.map(|found| found.content))
+            }
+            ChangeSubject::Schema(id) => {
+                let found = if is_shown {
+                    view.archive.schema_revision(id, SchemaVersion(target.version))?
+                } else {
+                    None
+                };
+                (ResourceKind::Schema, id.to_string(), found.map(|found| Some(found.schema)))
+            }
+            ChangeSubject::Environment(_) | ChangeSubject::Policy(_) | ChangeSubject::Project(_) => continue,
+        };
+        let from_version =
+            (before.is_some() || (is_shown && target.version == 0)).then_some(Version(target.version));
+        let (before, after) = (before.flatten(), proposed(command, number).cloned());
+        bytes += before.as_ref().map_or(0, |before| before.as_str().len());
+        let action = match (&after, target.version) {
+            (None, _) => EffectAction::Delete,
+            (Some(_), 0) => EffectAction::Create,
+            (Some(_), _) => EffectAction::Update,
+        };
+        let to_version = from_version.map(Version::next);
+        effects.push(Effect { from_version, to_version, before, after, ..Effect::plain(action, kind, name) });
+    }
+    add_differences(&mut effects)?;
+    Ok(effects)
+}
+
+/// The content that the command gives to its target with this index; `None` if it deletes or hides the target.
+fn proposed(command: &Command, number: usize) -> Option<&Content> {
+    let write = match command {
+        Command::CreateSchema(SchemaCreation { schema, .. })
+        | Command::UpdateSchema(SchemaUpdate { schema, .. }) => {
+            return Some(schema);
+        }
+        Command::PutConfig { write, .. } => write,
+        other => match other.properties().operations.get(number)? {
+            Operation::Put(write) => write,
+            Operation::Check { .. } | Operation::Delete { .. } => return None,
+        },
+    };
+    (write.mode != LayerMode::Hide).then_some(&write.content)
+}

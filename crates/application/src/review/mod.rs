@@ -1,0 +1,222 @@
+//! Use cases for change requests, policies and alerts. The rules are the domain's; a change becomes a request on
+//! [its route](crate::ChangeRoute).
+
+mod alerts;
+mod apply;
+mod detail;
+mod policies;
+mod schedule;
+mod summary;
+
+pub use alerts::Alerts;
+pub use detail::{ChangeDetail, ChangeOffer};
+pub use policies::Policies;
+pub use summary::ChangeSummary;
+pub(crate) use summary::{summary, visible_impact};
+
+use crate::debug::debug_by_name;
+use crate::layers::LayerChecks;
+use crate::ports::{Freshness, SchemaEngine};
+use crate::{
+    AtRevision, ChangeResult, ChangeRoute, Core, Error, Page, PageRequest, RequestContext, ResourceKind,
+    Schemas, Transact, Transactions,
+};
+use domain::{
+    Actor, ChangeCommand, ChangeRequest, ChangeWindow, Command, CommentText, Digest, Ending, EnvironmentName,
+    NumberedId, ProjectName,
+};
+use std::sync::Arc;
+
+/// Maximum number of requests in an inbox.
+const INBOX_MAX: usize = 200;
+
+/// Use cases for change requests.
+#[derive(Clone)]
+pub struct ChangeRequests {
+    core: Core,
+    engine: Arc<dyn SchemaEngine>,
+    layers: LayerChecks,
+    schemas: Schemas,
+    transactions: Transactions,
+}
+debug_by_name!(ChangeRequests);
+
+/// The states that a list selects.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub enum ChangeStates {
+    #[default]
+    All,
+    Open,
+    Closed,
+    Only(Ending),
+}
+
+/// The requests that a list selects.
+#[derive(Clone, Debug, Default)]
+pub struct ChangeFilter {
+    pub states: ChangeStates,
+    /// Only requests that reached this environment at their submission.
+    pub environment: Option<EnvironmentName>,
+}
+
+impl ChangeFilter {
+    fn selects(&self, request: &ChangeRequest, ending: Option<Ending>) -> bool {
+        let has_state = match self.states {
+            ChangeStates::All => true,
+            ChangeStates::Open => ending.is_none(),
+            ChangeStates::Closed => ending.is_some(),
+            ChangeStates::Only(wanted) => ending == Some(wanted),
+        };
+        has_state && self.environment.as_ref().is_none_or(|name| request.environments.contains(name))
+    }
+}
+
+impl ChangeRequests {
+    pub(crate) fn new(core: Core, engine: Arc<dyn SchemaEngine>, transactions: Transactions) -> Self {
+        let (layers, schemas) =
+            (LayerChecks::new(core.clone(), engine.clone()), Schemas::new(core.clone(), engine.clone()));
+        Self { core, engine, layers, schemas, transactions }
+    }
+
+    /// Submits a transaction as a request. Fails if it would change nothing.
+    pub async fn submit(
+        &self,
+        ctx: &RequestContext,
+        transaction: Transact,
+        window: ChangeWindow,
+        replaces: Option<u64>,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let ctx = RequestContext { route: ChangeRoute::Propose { window, replaces }, ..ctx.clone() };
+        let tried = match self.transactions.transact(&ctx, transaction).await {
+            Err(Error::Proposed(proposed)) => return Ok(*proposed),
+            other => other?,
+        };
+        let changed =
+            tried.item.results.iter().find(|one| one.step != crate::StepKind::Check && !one.unchanged);
+        let (Some(changed), Some(after)) = (changed, tried.after.clone()) else {
+            return Err(Error::Invalid {
+                field: "operations",
+                message: "the operations change nothing".to_owned(),
+            });
+        };
+        let request = after.changes(&changed.id.project).next_back().ok_or_else(Error::unexpected_receipt)?;
+        tried.map(|_| Ok(summary(&ctx, &after, request, self.core.env.clock.now())))
+    }
+
+    pub async fn approve(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        digest: Digest,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        self.commit(ctx, id, ChangeCommand::Approve { id: id.clone(), digest }).await
+    }
+
+    pub async fn comment(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        text: CommentText,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        self.commit(ctx, id, ChangeCommand::Comment { id: id.clone(), text }).await
+    }
+
+    /// Ends a request as an approver. The message of the context is the reason.
+    pub async fn reject(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let reason = ctx.origin.message.clone().unwrap_or_default();
+        self.commit(ctx, id, ChangeCommand::Reject { id: id.clone(), reason }).await
+    }
+
+    /// Ends a request as its author. The message of the context is the reason.
+    pub async fn withdraw(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let reason = ctx.origin.message.clone().unwrap_or_default();
+        self.commit(ctx, id, ChangeCommand::Withdraw { id: id.clone(), reason }).await
+    }
+
+    async fn commit(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        command: ChangeCommand,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let changed = self.core.commit(ctx, Command::Change(command)).await?;
+        let state = self.core.state_after(&changed).await?;
+        let request =
+            state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
+        changed.map(|_| Ok(summary(ctx, &state, request, self.core.env.clock.now())))
+    }
+
+    /// A request without its diffs.
+    pub async fn get(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        freshness: Freshness,
+    ) -> Result<AtRevision<ChangeSummary>, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        ctx.check_credential(&view, now)?;
+        let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
+        Ok(AtRevision::new(summary(ctx, &view.state, request, now), &view))
+    }
+
+    /// The requests of a project that the caller may read, the newest first.
+    pub async fn list(
+        &self,
+        ctx: &RequestContext,
+        project: &ProjectName,
+        filter: &ChangeFilter,
+        page: PageRequest<u64>,
+        freshness: Freshness,
+    ) -> Result<Page<ChangeSummary, u64>, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        ctx.check_credential(&view, now)?;
+        view.state.may_list_changes(ctx.principal(), project, now).map_err(Error::Rejected)?;
+        let found = view
+            .state
+            .changes(project)
+            .rev()
+            .filter(|one| page.after.is_none_or(|after| one.id.number < after))
+            .filter(|one| filter.selects(one, one.ending_at(now)))
+            .filter(|one| view.state.may_read_change(ctx.principal(), one, now));
+        Ok(Page::take(found, page.size, &view, |one| one.id.number)
+            .map(|one| summary(ctx, &view.state, one, now)))
+    }
+
+    /// The open requests of all projects that lack an approval which the caller can give. Empty for an API key.
+    pub async fn inbox(
+        &self,
+        ctx: &RequestContext,
+        freshness: Freshness,
+    ) -> Result<AtRevision<Vec<ChangeSummary>>, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        ctx.check_credential(&view, now)?;
+        let Actor::User(user) = &ctx.actor else { return Ok(AtRevision::new(Vec::new(), &view)) };
+        let (state, who) = (&view.state, ctx.principal());
+        let waits = |request: &&ChangeRequest| {
+            let is_candidate = request.ending_at(now).is_none()
+                && state.may_comment(who, request, now).is_ok()
+                && request.approvals.iter().all(|approval| approval.user != *user);
+            is_candidate
+                && state.approval_by(who, request, now).is_ok_and(|approval| {
+                    let helps = |demand: &domain::PolicyDemand| {
+                        demand.missing() > 0
+                            && approval.environments.contains(&demand.environment.name)
+                            && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
+                    };
+                    (request.lacks_writer() && approval.covers_targets)
+                        || state.impact_of_change(request, now).demands.iter().any(helps)
+                })
+                && !state.is_stale(request)
+        };
+        let found = state.open_changes().filter(waits).take(INBOX_MAX);
+        Ok(AtRevision::new(found.map(|request| summary(ctx, state, request, now)).collect(), &view))
+    }
+}

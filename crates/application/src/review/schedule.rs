@@ -1,0 +1,143 @@
+//! The leader's job that applies scheduled change requests, records expiries, and removes old requests. Every step is a
+//! command that `decide` checks, so a repetition by the next leader is refused.
+
+use super::ChangeRequests;
+use super::apply::is_about_change;
+use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::ports::Freshness;
+use crate::{Error, RequestContext};
+use async_trait::async_trait;
+use domain::{
+    Actor, ChangeCommand, ChangeRequest, Command, CommentText, NumberedId, ProjectName, Rejection,
+    ReviewRefusal, State, Timestamp,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+/// The pause after a request was refused. A schema or a quota may change again.
+const RETRY_PAUSE: Duration = Duration::from_secs(30);
+/// The interval of the search for requests that ended long ago.
+const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
+
+struct ScheduleJob {
+    own: ChangeRequests,
+    /// The uptime at which each open request was last refused.
+    refused: BTreeMap<NumberedId, Duration>,
+    swept: Duration,
+}
+
+impl ChangeRequests {
+    pub fn job(&self) -> Box<dyn Job> {
+        Box::new(ScheduleJob { own: self.clone(), refused: BTreeMap::new(), swept: Duration::ZERO })
+    }
+
+    fn system(&self) -> RequestContext {
+        RequestContext::new(Actor::System, self.core.env.ids.request_id())
+    }
+
+    /// Says in the discussion why a scheduled request was not applied, unless the system said the same last time.
+    async fn explain(&self, request: &ChangeRequest, error: &Error) -> Result<(), Error> {
+        // Whoever reads the request reads the comment, so it quotes neither a schema nor a stored value.
+        let cause = match error {
+            Error::Rejected(Rejection::Review(refusal)) if matches!(**refusal, ReviewRefusal::Stale(_)) => {
+                "the request is stale"
+            }
+            Error::Rejected(Rejection::Review(_)) => return Ok(()),
+            Error::Rejected(Rejection::QuotaExceeded { .. }) => "it would exceed a quota of the project",
+            Error::Rejected(_) => "the present state refuses it",
+            _ => "a document or a schema no longer passes validation",
+        };
+        let text = format!("Not applied on schedule: {cause}. The checks of the request have the details.");
+        let last = request.comments.iter().rfind(|comment| comment.by == Actor::System);
+        if last.is_some_and(|last| last.text.as_str() == text) {
+            return Ok(());
+        }
+        let text = CommentText::parse(&text).map_err(|error| Error::Internal(error.into()))?;
+        self.comment(&self.system(), &request.id, text).await.map(drop)
+    }
+}
+
+impl ScheduleJob {
+    /// The requests whose window has begun and whose policies are met, with one request of each project first.
+    fn due_requests<'a>(&self, state: &'a State, time: JobTime) -> Vec<&'a ChangeRequest> {
+        let is_due = |request: &&ChangeRequest| {
+            request.window.not_before.is_some_and(|start| start <= time.now)
+                && request.ending_at(time.now).is_none()
+                && self.refused.get(&request.id).is_none_or(|at| time.left(*at, RETRY_PAUSE).is_zero())
+                && !request.lacks_writer()
+                && state.impact_of_change(request, time.now).refusal(true).is_none()
+        };
+        let mut due: Vec<_> = state.open_changes().filter(is_due).collect();
+        due.sort_by_key(|request| request.window.not_before);
+        let mut turns: BTreeMap<&ProjectName, usize> = BTreeMap::new();
+        due.sort_by_cached_key(|request| {
+            *turns.entry(&request.id.project).and_modify(|turn| *turn += 1).or_default()
+        });
+        due.retain(|_| !state.header().read_only);
+        due
+    }
+
+    fn untidy_projects(&self, state: &State, time: JobTime) -> BTreeSet<ProjectName> {
+        let mut projects: BTreeSet<_> = expired(state, time.now).map(|one| one.id.project.clone()).collect();
+        if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
+            let old =
+                state.projects_with_changes().filter(|project| !state.tidying(project, time.now).is_empty());
+            projects.extend(old.cloned());
+        }
+        projects
+    }
+}
+
+fn expired(state: &State, now: Timestamp) -> impl Iterator<Item = &ChangeRequest> {
+    state.open_changes().filter(move |request| request.expires_at() <= now)
+}
+
+#[async_trait]
+impl Job for ScheduleJob {
+    fn plan(&self) -> JobPlan {
+        let failure = "change requests not applied or expired";
+        JobPlan { name: "change-requests", failure, is_of_leader: true, interval: INTERVAL }
+    }
+
+    async fn due(&self, time: JobTime) -> Option<Duration> {
+        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
+        let has_work =
+            expired(&state, time.now).next().is_some() || !self.due_requests(&state, time).is_empty();
+        let starts = state.open_changes().filter_map(|request| request.window.not_before);
+        let next = starts.filter(|start| *start > time.now).min();
+        let until_next =
+            next.map_or(Duration::MAX, |next| Duration::from_millis(next.0.abs_diff(time.now.0)));
+        Some(if has_work { Duration::ZERO } else { time.left(self.swept, SWEEP_INTERVAL).min(until_next) })
+    }
+
+    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
+        let state = self.own.core.state.view(Freshness::STALE).await?.state;
+        self.refused.retain(|id, _| state.change(id).is_some_and(|request| request.end.is_none()));
+        let (due, mut applied, mut failure) = (self.due_requests(&state, time), 0, None);
+        for (request, done) in due.iter().zip(0..) {
+            handle.report(done, Some(due.len() as u64), "change requests");
+            // One request that fails must not hold up the others.
+            match self.own.apply(&self.own.system(), &request.id).await {
+                Ok(_) => applied += 1,
+                Err(error) if is_about_change(&error) => {
+                    self.refused.insert(request.id.clone(), time.uptime);
+                    failure = self.own.explain(request, &error).await.err().or(failure);
+                }
+                Err(error) => failure = Some(error),
+            }
+        }
+        for project in self.untidy_projects(&state, time) {
+            self.own
+                .core
+                .commit(&self.own.system(), Command::Change(ChangeCommand::Tidy { project }))
+                .await?;
+        }
+        if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
+            self.swept = time.uptime;
+        }
+        failure.map_or(Ok((applied > 0).then(|| format!("change requests applied: {applied}"))), |error| {
+            Err(error.into())
+        })
+    }
+}

@@ -1,0 +1,323 @@
+//! The messages of webhooks, made from entries of the audit chain. A message has listed fields and a link, and never a
+//! document.
+
+use crate::Error;
+use domain::{
+    Actor, AuditEntry, ChangeAction as A, EnvironmentId, EnvironmentName, ProjectName, RequestId, Revision,
+    State, Timestamp, Webhook, WebhookFormat,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The audit actions that are events.
+pub(super) const EVENT_TYPES: &[A] = &[
+    A::AlertAcknowledge,
+    A::AlertOpen,
+    A::AlertResolve,
+    A::ChangeApply,
+    A::ChangeApprove,
+    A::ChangeComment,
+    A::ChangeEmergency,
+    A::ChangeExpire,
+    A::ChangePropose,
+    A::ChangeReject,
+    A::ChangeUnapprove,
+    A::ChangeWithdraw,
+    A::ConfigDelete,
+    A::ConfigPut,
+    A::EnvironmentCreate,
+    A::EnvironmentDelete,
+    A::EnvironmentUpdate,
+    A::PolicyDelete,
+    A::PolicySet,
+    A::SchemaDelete,
+    A::SchemaRegister,
+];
+
+#[derive(Clone, Debug)]
+pub(super) struct WebhookMessage {
+    /// The same on every member and in every attempt.
+    pub(super) id: String,
+    pub(super) kind: String,
+    at: Timestamp,
+    /// The page of the console, below the project.
+    page: String,
+    data: MessageData,
+}
+
+/// The member `data` of a message, without the link.
+#[derive(Clone, Debug, Default, Serialize)]
+struct MessageData {
+    project: String,
+    revision: u64,
+    actor: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    environment: Option<EnvironmentName>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    environments: Vec<EnvironmentName>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    schema: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    version: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    change_request: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alert: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+}
+
+/// What messages use of a record of [`domain::audit`].
+#[derive(Deserialize)]
+struct OutboxRecord {
+    actor: String,
+    at: Timestamp,
+    changes: Vec<OutboxChange>,
+    message: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct OutboxChange {
+    action: String,
+    resource: String,
+    environment: Option<EnvironmentName>,
+    #[serde(default)]
+    environments: Vec<EnvironmentName>,
+    message: Option<String>,
+    reason: Option<String>,
+    version: Option<u64>,
+}
+
+impl OutboxChange {
+    /// The project and the rest of the resource; `None` unless the change is an event.
+    fn place(&self) -> Option<(&str, &str)> {
+        let is_event = EVENT_TYPES.iter().any(|action| action.as_str() == self.action);
+        is_event.then(|| self.resource.split_once('/').unwrap_or((&self.resource, "")))
+    }
+
+    /// The number at the end of the resource.
+    fn number(&self) -> Option<u64> {
+        self.resource.rsplit_once('/')?.1.parse().ok()
+    }
+}
+
+fn record(entry: &AuditEntry) -> Result<OutboxRecord, Error> {
+    serde_json::from_str(&entry.record).map_err(|error| Error::Internal(error.into()))
+}
+
+/// Whether a type such as `change.apply` matches itself, `change.*` or `*`.
+pub(super) fn matches(pattern: &str, kind: &str) -> bool {
+    let prefix = pattern.strip_suffix('*').filter(|prefix| prefix.is_empty() || prefix.ends_with('.'));
+    prefix.map_or(pattern == kind, |prefix| kind.starts_with(prefix))
+}
+
+/// The revision in the id of an event.
+pub(super) fn revision_of(id: &str) -> Option<Revision> {
+    id.strip_prefix("msg_")?.split('_').next()?.parse().ok().map(Revision)
+}
+
+/// The projects that have events in an entry.
+pub(super) fn projects(entry: &AuditEntry) -> Result<Vec<ProjectName>, Error> {
+    let record = record(entry)?;
+    let mut names: Vec<&str> = record.changes.iter().filter_map(|change| Some(change.place()?.0)).collect();
+    names.dedup();
+    Ok(names.into_iter().filter_map(|name| ProjectName::parse(name).ok()).collect())
+}
+
+/// The messages of an entry for a webhook, in order. A change to a base reaches the environments that inherit from it
+/// in `state`.
+pub(super) fn messages(
+    entry: &AuditEntry,
+    webhook: &Webhook,
+    state: &State,
+) -> Result<Vec<WebhookMessage>, Error> {
+    let (project, settings) = (&webhook.id.project, &webhook.settings);
+    if !entry.record.contains(project.as_str()) {
+        return Ok(Vec::new());
+    }
+    let record = record(entry)?;
+    let applied = record
+        .changes
+        .iter()
+        .rfind(|one| one.action == A::ChangeApply.as_str())
+        .and_then(OutboxChange::number);
+    let message = |(index, change): (usize, &OutboxChange)| {
+        let (_, rest) = change.place().filter(|(owner, _)| *owner == project.as_str())?;
+        if !settings.events.is_empty() && !settings.events.iter().any(|one| matches(one, &change.action)) {
+            return None;
+        }
+        let text = change.message.clone().filter(|text| !text.is_empty());
+        let mut data = MessageData {
+            environment: change.environment.clone(),
+            environments: change.environments.clone(),
+            change_request: applied,
+            message: text.or_else(|| record.message.clone()),
+            reason: change.reason.clone(),
+            version: change.version,
+            ..MessageData::new(webhook, &record.actor, entry.revision)
+        };
+        let page = data.describe(change, rest, |name| {
+            let above = state.subtree(&EnvironmentId { project: project.clone(), name: name.clone() });
+            above.into_iter().map(|id| id.name).collect()
+        });
+        data.narrow(webhook)?;
+        let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
+        Some(WebhookMessage { id, kind: change.action.clone(), at: record.at, page, data })
+    };
+    Ok(record.changes.iter().enumerate().filter_map(message).collect())
+}
+
+impl MessageData {
+    fn new(webhook: &Webhook, actor: &impl ToString, revision: Revision) -> Self {
+        Self {
+            project: webhook.id.project.to_string(),
+            revision: revision.0,
+            actor: actor.to_string(),
+            ..Self::default()
+        }
+    }
+
+    /// Sets the fields that the resource names, and returns the page of the console.
+    fn describe(
+        &mut self,
+        change: &OutboxChange,
+        rest: &str,
+        subtree: impl Fn(&EnvironmentName) -> Vec<EnvironmentName>,
+    ) -> String {
+        match change.action.split_once('.').map_or("", |(area, _)| area) {
+            "alert" => {
+                self.alert = change.number();
+                return "alerts".to_owned();
+            }
+            "change" => {
+                self.change_request = change.number();
+                return self
+                    .change_request
+                    .map_or_else(|| "alerts".to_owned(), |number| format!("changes/{number}"));
+            }
+            "policy" => {
+                self.environment = EnvironmentName::parse(rest).ok();
+                return "policies".to_owned();
+            }
+            "schema" => self.schema = Some(rest.to_owned()),
+            _ => {
+                let (environment, key) =
+                    rest.split_once('/').map_or((rest, None), |(name, key)| (name, Some(key)));
+                (self.environment, self.key) =
+                    (EnvironmentName::parse(environment).ok(), key.map(str::to_owned));
+                self.environments = self.environment.iter().flat_map(subtree).collect();
+            }
+        }
+        "activity".to_owned()
+    }
+
+    /// Keeps the environments that the webhook names; `None` if the event concerns only others.
+    fn narrow(&mut self, webhook: &Webhook) -> Option<()> {
+        let named = &webhook.settings.environments;
+        if named.is_empty() || (self.environment.is_none() && self.environments.is_empty()) {
+            return Some(());
+        }
+        self.environments.retain(|name| named.contains(name));
+        let is_own = self.environment.as_ref().is_some_and(|name| named.contains(name));
+        (is_own || !self.environments.is_empty()).then_some(())
+    }
+}
+
+impl WebhookMessage {
+    pub(super) fn test(
+        webhook: &Webhook,
+        unique: &RequestId,
+        actor: &Actor,
+        revision: Revision,
+        at: Timestamp,
+    ) -> Self {
+        let data = MessageData::new(webhook, actor, revision);
+        Self {
+            id: format!("test_{unique}"),
+            kind: "webhook.test".to_owned(),
+            at,
+            page: "webhooks".to_owned(),
+            data,
+        }
+    }
+
+    /// Says that the events after the revision `after`, up to the pruned entry `through`, are lost.
+    pub(super) fn gap(webhook: &Webhook, after: Revision, through: domain::ChainAnchor) -> Self {
+        let text =
+            format!("the events after revision {after} up to revision {} were pruned", through.revision);
+        let data = MessageData {
+            message: Some(text),
+            ..MessageData::new(webhook, &Actor::System, through.revision)
+        };
+        let id = format!("gap_{after}_{}_{:.8}", through.revision, through.head.to_string());
+        Self { id, kind: "webhook.gap".to_owned(), at: through.at, page: "activity".to_owned(), data }
+    }
+
+    pub(super) fn body(&self, format: WebhookFormat, origin: &str) -> String {
+        let link =
+            format!("{}/ui/projects/{}/{}", origin.trim_end_matches('/'), self.data.project, self.page);
+        match format {
+            WebhookFormat::Standard => {
+                let mut data = json!(self.data);
+                data["link"] = link.into();
+                json!({"type": self.kind, "timestamp": self.at.to_string(), "data": data})
+            }
+            WebhookFormat::Chat => {
+                json!({"text": format!("{} <{}|Open>", escaped(&self.sentence()), escaped(&link))})
+            }
+        }
+        .to_string()
+    }
+
+    fn sentence(&self) -> String {
+        let data = &self.data;
+        let (area, verb) = self.kind.split_once('.').unwrap_or_default();
+        let number = |number: Option<u64>| number.unwrap_or_default();
+        let what = match (area, verb) {
+            ("webhook", "test") => "a test message".to_owned(),
+            ("webhook", _) => "a notice of lost events".to_owned(),
+            ("change", "emergency") => "an emergency change".to_owned(),
+            ("change", _) => format!("change request {}", number(data.change_request)),
+            ("alert", _) => format!("alert {}", number(data.alert)),
+            _ => data
+                .key
+                .as_ref()
+                .or(data.schema.as_ref())
+                .map_or_else(|| format!("the {area}"), |name| format!("{area} {name}")),
+        };
+        let did = match verb {
+            "put" | "update" | "register" | "set" => "changed".to_owned(),
+            "test" | "gap" => "sent".to_owned(),
+            "emergency" => "made".to_owned(),
+            "apply" => "applied".to_owned(),
+            "withdraw" => "withdrew".to_owned(),
+            "unapprove" => "withdrew an approval of".to_owned(),
+            "comment" => "commented on".to_owned(),
+            regular => format!("{}ed", regular.trim_end_matches('e')),
+        };
+        let places =
+            if data.environments.is_empty() { data.environment.as_slice() } else { &data.environments };
+        let places: Vec<&str> = places.iter().map(EnvironmentName::as_str).collect();
+        let place = if places.is_empty() {
+            data.project.clone()
+        } else {
+            format!("{} ({})", data.project, places.join(", "))
+        };
+        let texts: Vec<&str> = data.message.iter().chain(&data.reason).map(String::as_str).collect();
+        let quoted = if texts.is_empty() {
+            ".".to_owned()
+        } else {
+            format!(": {}", texts.join(" / ").replace('\n', " "))
+        };
+        format!("{} {did} {what} in {place}{quoted}", data.actor)
+    }
+}
+
+/// Escapes the characters with which a chat message makes links and mentions.
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}

@@ -1,0 +1,255 @@
+//! Alerts: things in a project that need attention. They open, are acknowledged, and resolve.
+
+use super::rules::{Decision, EntityCommand, EntityEvent};
+use crate::audit::change::AuditChange;
+use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION};
+use crate::{
+    Actor, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
+    EnvironmentName, Event, EventEffect, NumberedId, Permission, ProjectName, Receipt, Rejection, Resource,
+    ResourceKind, ReviewRefusal, Revision, State, Timestamp, UserId,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Alert {
+    pub id: NumberedId,
+    /// The last cause.
+    pub cause: AlertCause,
+    pub actor: Actor,
+    /// How often it was caused while it was open.
+    pub count: u64,
+    /// The revision of the last cause.
+    pub revision: Revision,
+    pub state: AlertState,
+    pub created_at: Timestamp,
+    pub updated_at: Timestamp,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged_by: Option<UserId>,
+}
+
+/// What an alert is about.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct AlertCause {
+    pub kind: AlertKind,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub environment: Option<EnvironmentName>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub webhook: Option<u64>,
+    pub message: String,
+    /// The users who may not acknowledge it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub excluded: BTreeSet<UserId>,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertKind {
+    EmergencyChange,
+    WebhookDisabled,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertState {
+    Open,
+    Acknowledged,
+    Resolved,
+}
+
+impl AlertKind {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::EmergencyChange => "emergency_change",
+            Self::WebhookDisabled => "webhook_disabled",
+        }
+    }
+}
+
+impl AlertState {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Acknowledged => "acknowledged",
+            Self::Resolved => "resolved",
+        }
+    }
+}
+
+impl Alert {
+    /// The environment that it concerns.
+    pub fn environment(&self) -> Option<EnvironmentId> {
+        Some(EnvironmentId { project: self.id.project.clone(), name: self.cause.environment.clone()? })
+    }
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertCommand {
+    Acknowledge { id: NumberedId },
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertEvent {
+    /// An alert opened, or an open alert was caused again.
+    Raised {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    Acknowledged {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    Resolved {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    /// An old alert made room for a new one.
+    Removed {
+        id: NumberedId,
+    },
+}
+
+impl<'a> EntityCommand<'a> for &'a AlertCommand {
+    fn properties(&self) -> CommandProperties<'a> {
+        let AlertCommand::Acknowledge { id } = *self;
+        CommandProperties::new(Some(&id.project), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION)
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        let AlertCommand::Acknowledge { id } = *self;
+        let alert = decision.state.alert(id);
+        let environment = alert.and_then(Alert::environment);
+        let resource = environment.as_ref().map_or(Resource::Project(&id.project), Resource::Environment);
+        decision.require(Permission::AlertAcknowledge, resource)?;
+        decision.require(Permission::EnvironmentRead, resource)?;
+        decision.existing_project(&id.project)?;
+        let alert = alert.ok_or(ReviewRefusal::NoAlert(id.number))?;
+        let Actor::User(user) = &decision.proposal.actor else { return Err(ReviewRefusal::NotAUser.into()) };
+        if alert.cause.excluded.contains(user) {
+            return Err(ReviewRefusal::OwnEmergency.into());
+        }
+        let event = Event::Alert(AlertEvent::Acknowledged { id: id.clone(), cause: alert.cause.clone() });
+        Ok((alert.state == AlertState::Open).then_some(event).into_iter().collect())
+    }
+}
+
+impl<'a> EntityEvent<'a> for &'a AlertEvent {
+    fn evolve(&self, state: &mut State, committed: &Commit) {
+        match *self {
+            // The emergency change may have deleted the project.
+            AlertEvent::Raised { id, .. } if state.project(&id.project).is_none() => {}
+            AlertEvent::Raised { id, cause } => {
+                let earlier = state.alert(id);
+                let alert = Alert {
+                    id: id.clone(),
+                    cause: cause.clone(),
+                    actor: committed.actor.clone(),
+                    count: earlier.map_or(0, |alert| alert.count) + 1,
+                    revision: committed.revision,
+                    state: AlertState::Open,
+                    created_at: earlier.map_or(committed.at, |alert| alert.created_at),
+                    updated_at: committed.at,
+                    acknowledged_by: None,
+                };
+                state.alerts.insert(id.clone(), alert);
+                state.use_number(id, |last| &mut last.alert);
+            }
+            AlertEvent::Acknowledged { id, .. } => {
+                if let (Some(alert), Actor::User(user)) = (state.alerts.get_mut(id), &committed.actor) {
+                    (alert.state, alert.updated_at) = (AlertState::Acknowledged, committed.at);
+                    alert.acknowledged_by = Some(user.clone());
+                }
+            }
+            AlertEvent::Resolved { id, .. } => {
+                if let Some(alert) = state.alerts.get_mut(id) {
+                    (alert.state, alert.updated_at) = (AlertState::Resolved, committed.at);
+                }
+            }
+            AlertEvent::Removed { id } => drop(state.alerts.remove(id)),
+        }
+    }
+
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        let (action, id, cause) = match *self {
+            AlertEvent::Raised { id, cause } => (ChangeAction::AlertOpen, id, cause),
+            AlertEvent::Acknowledged { id, cause } => (ChangeAction::AlertAcknowledge, id, cause),
+            AlertEvent::Resolved { id, cause } => (ChangeAction::AlertResolve, id, cause),
+            AlertEvent::Removed { .. } => return None,
+        };
+        Some(AuditChange {
+            environment: cause.environment.as_ref(),
+            kind: Some(cause.kind.name()),
+            message: Some(&cause.message),
+            ..AuditChange::new(action, &id.path("alerts"))
+        })
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        let AlertEvent::Acknowledged { id, .. } = *self else { return None };
+        Some(EventEffect::new(EffectAction::Update, ResourceKind::Alert, &id.path("alerts"), None))
+    }
+
+    fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
+        None
+    }
+}
+
+impl State {
+    pub fn alert(&self, id: &NumberedId) -> Option<&Alert> {
+        self.alerts.get(id)
+    }
+
+    /// The alerts of a project, the oldest first.
+    pub fn alerts(&self, project: &ProjectName) -> impl DoubleEndedIterator<Item = &Alert> + use<'_> {
+        self.alerts.range(NumberedId::all(project)).map(|(_, alert)| alert)
+    }
+
+    /// The events that open alerts. An open alert of the same actor about the same thing is reused. Never refuses: in a
+    /// full project the oldest alerts go, open ones last.
+    pub(crate) fn raise_alerts(
+        &self,
+        project: &ProjectName,
+        actor: &Actor,
+        causes: Vec<AlertCause>,
+    ) -> Vec<Event> {
+        let (mut last, mut count) = (self.last_numbers(project).alert, self.alerts(project).count());
+        let mut raised = Vec::new();
+        for cause in causes {
+            let is_same = |alert: &&Alert| {
+                let own = &alert.cause;
+                (alert.state, &alert.actor) == (AlertState::Open, actor)
+                    && (own.kind, &own.environment, own.webhook)
+                        == (cause.kind, &cause.environment, cause.webhook)
+            };
+            let id = if let Some(open) = self.alerts(project).find(is_same) {
+                open.id.clone()
+            } else {
+                let id = self.numbered_after(project, last);
+                (last, count) = (id.number, count + 1);
+                id
+            };
+            raised.push((id, cause));
+        }
+        let mut old: Vec<&Alert> =
+            self.alerts(project).filter(|alert| raised.iter().all(|(id, _)| *id != alert.id)).collect();
+        old.sort_by_key(|alert| alert.state == AlertState::Open);
+        old.truncate(count.saturating_sub(ALERTS_PER_PROJECT_MAX));
+        let removed = old.into_iter().map(|alert| AlertEvent::Removed { id: alert.id.clone() });
+        let raised = raised.into_iter().map(|(id, cause)| AlertEvent::Raised { id, cause });
+        removed.chain(raised).map(Event::Alert).collect()
+    }
+
+    /// The events that resolve the alerts about a webhook.
+    pub(crate) fn resolve_alerts_of(&self, webhook: &NumberedId) -> Vec<Event> {
+        let about = |alert: &&Alert| {
+            alert.cause.webhook == Some(webhook.number) && alert.state != AlertState::Resolved
+        };
+        let resolved =
+            |alert: &Alert| AlertEvent::Resolved { id: alert.id.clone(), cause: alert.cause.clone() };
+        self.alerts(&webhook.project).filter(about).map(resolved).map(Event::Alert).collect()
+    }
+}

@@ -1,0 +1,244 @@
+//! The commands of change requests, and how a request is applied or ended.
+
+use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, Passage, intent};
+use crate::entities::rules::{Decision, EntityCommand};
+use crate::limits::{CHANGE_RETENTION_MS, REVIEW_FORMAT_VERSION};
+use crate::planted::planted;
+use crate::{
+    Actor, AlertCause, AlertKind, Authority, Command, CommandProperties, CommandWeight, CommentText, Digest,
+    Event, Message, NumberedId, Permission, ProjectName, Reason, Rejection, ReviewRefusal, State, Timestamp,
+    UserId, UserRights,
+};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ChangeCommand {
+    /// Stores a command that the state would accept now, were it not for policies.
+    Submit(Submission),
+    Approve {
+        id: NumberedId,
+        digest: Digest,
+    },
+    Comment {
+        id: NumberedId,
+        text: CommentText,
+    },
+    /// Applies a request. `command` is its command, checked again: `decide` cannot read the archive.
+    Apply {
+        id: NumberedId,
+        command: Box<Command>,
+    },
+    Reject {
+        id: NumberedId,
+        reason: Message,
+    },
+    Withdraw {
+        id: NumberedId,
+        reason: Message,
+    },
+    /// Applies a command in spite of approvals and freezes, and opens an alert.
+    Emergency {
+        reason: Reason,
+        command: Box<Command>,
+    },
+    /// Records the expiries in a project, and removes the requests that ended long ago. System actor only.
+    Tidy {
+        project: ProjectName,
+    },
+    /// Withdraws the requests and approvals for which the user no longer has the rights. System actor only.
+    Reassess {
+        project: ProjectName,
+        user: UserId,
+        rights: UserRights,
+    },
+}
+
+/// A new change request.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Submission {
+    pub command: Box<Command>,
+    pub message: Message,
+    pub window: ChangeWindow,
+    /// An earlier request of the same author.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<u64>,
+}
+
+impl<'a> EntityCommand<'a> for &'a ChangeCommand {
+    fn properties(&self) -> CommandProperties<'a> {
+        let wrapped = |command: &'a Command| {
+            let inner = command.properties();
+            CommandProperties { format_version: inner.format_version.max(REVIEW_FORMAT_VERSION), ..inner }
+        };
+        let (project, weight) = match *self {
+            ChangeCommand::Submit(submission) => {
+                let inner = wrapped(&submission.command);
+                let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
+                return CommandProperties { weight, ..inner };
+            }
+            ChangeCommand::Apply { command, .. } | ChangeCommand::Emergency { command, .. } => {
+                return wrapped(command);
+            }
+            ChangeCommand::Approve { id, .. } => (&id.project, CommandWeight::Steady),
+            ChangeCommand::Comment { id, .. } => (&id.project, CommandWeight::Grows { content_bytes: 0 }),
+            ChangeCommand::Reject { id, .. } | ChangeCommand::Withdraw { id, .. } => {
+                (&id.project, CommandWeight::Upkeep)
+            }
+            ChangeCommand::Tidy { project } | ChangeCommand::Reassess { project, .. } => {
+                (project, CommandWeight::Upkeep)
+            }
+        };
+        CommandProperties::new(Some(project), weight, REVIEW_FORMAT_VERSION)
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
+        match *self {
+            ChangeCommand::Submit(submission) => decision.submit(submission),
+            ChangeCommand::Approve { id, digest } => decision.approve(id, *digest),
+            ChangeCommand::Comment { id, text } => decision.comment(id, text),
+            ChangeCommand::Apply { id, command } => decision.apply_change(id, command),
+            ChangeCommand::Reject { id, reason } => {
+                let request = state.visible_change(who, id, at)?;
+                state.may_reject(who, request, at)?;
+                Ok(vec![request.require_open(at)?.closed(Ending::Rejected, reason.clone())])
+            }
+            ChangeCommand::Withdraw { id, reason } => {
+                let request = decision.own_change(id)?;
+                Ok(vec![request.require_open(at)?.closed(Ending::Withdrawn, reason.clone())])
+            }
+            ChangeCommand::Emergency { reason, command } => decision.emergency(reason, command),
+            ChangeCommand::Tidy { project } => decision.require_system().map(|()| state.tidying(project, at)),
+            ChangeCommand::Reassess { project, user, rights } => {
+                decision.require_system().map(|()| state.reassessment(project, user, rights, at))
+            }
+        }
+    }
+}
+
+impl Decision<'_> {
+    /// A request of the actor.
+    pub(super) fn own_change(&self, id: &NumberedId) -> Result<&ChangeRequest, Rejection> {
+        let request = self.state.visible_change(self.proposal.principal(), id, self.proposal.at)?;
+        if request.author == self.proposal.actor {
+            Ok(request)
+        } else {
+            Err(ReviewRefusal::NotAuthor(id.number).into())
+        }
+    }
+
+    /// The gate then checks approvals and freezes against the policies of this moment.
+    fn apply_change(&self, id: &NumberedId, command: &Command) -> Result<Vec<Event>, Rejection> {
+        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let request = self.state.visible_change(who, id, at)?;
+        self.state.may_apply(who, request, at)?;
+        let is_again = request.ending_at(at) == Some(Ending::Applied) && planted!(ApplyRequestTwice);
+        if !is_again {
+            self.state.require_applicable(request, at)?;
+        }
+        if intent::digest(command, &request.message, request.window) != request.digest {
+            return Err(ReviewRefusal::DigestMismatch(id.number).into());
+        }
+        let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
+        let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
+        let passage = Passage::Request { number: id.number, author: request.author.clone(), approvers };
+        events.push(Event::Change(ChangeEvent::Passed { label: request.label(), passage }));
+        Ok(events)
+    }
+
+    fn emergency(&self, reason: &Reason, command: &Command) -> Result<Vec<Event>, Rejection> {
+        let (project, subjects) = reviewable(command)?;
+        for (subject, _) in &subjects {
+            self.require(Permission::EmergencyWrite, subject.resource())?;
+        }
+        let mut events = self.events(command)?;
+        if events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. })) {
+            return Ok(events);
+        }
+        let impact = self.state.impact(self.proposal, &events);
+        let mut places: Vec<_> =
+            impact.demands.iter().map(|one| Some(one.environment.name.clone())).collect();
+        if places.is_empty() {
+            places.push(impact.environments.first().filter(|_| impact.environments.len() == 1).cloned());
+        }
+        let cause = |environment| AlertCause {
+            kind: AlertKind::EmergencyChange,
+            environment,
+            webhook: None,
+            message: reason.as_str().to_owned(),
+            excluded: self.state.users_behind(&self.proposal.actor),
+        };
+        let causes = places.into_iter().map(cause).collect();
+        events.extend(self.state.raise_alerts(&project, &self.proposal.actor, causes));
+        let id = NumberedId { project, number: 0 };
+        let label = ChangeLabel { id, message: Message::default(), environments: impact.environments };
+        let passage = Passage::Emergency { reason: reason.clone() };
+        events.push(Event::Change(ChangeEvent::Passed { label, passage }));
+        Ok(events)
+    }
+}
+
+/// The subjects of a command with the permissions that it needs for them.
+pub(super) type Subjects = Vec<(crate::ChangeSubject, Permission)>;
+
+/// The one project of a reviewable command, and its subjects.
+pub(super) fn reviewable(command: &Command) -> Result<(ProjectName, Subjects), Rejection> {
+    let subjects = command.subjects();
+    let project = subjects.first().map(|(first, _)| first.project().clone());
+    let project = project.filter(|project| subjects.iter().all(|(subject, _)| subject.project() == project));
+    Ok((project.ok_or(ReviewRefusal::NotReviewable)?, subjects))
+}
+
+impl ChangeRequest {
+    pub fn require_open(&self, at: Timestamp) -> Result<&Self, ReviewRefusal> {
+        self.ending_at(at)
+            .map_or(Ok(self), |ending| Err(ReviewRefusal::Closed { number: self.id.number, ending }))
+    }
+
+    pub(super) fn closed(&self, ending: Ending, reason: Message) -> Event {
+        Event::Change(ChangeEvent::Closed { label: self.label(), ending, reason })
+    }
+
+    /// The event with which the cluster itself withdraws the request.
+    pub(super) fn withdrawn(&self, reason: &str) -> Event {
+        self.closed(Ending::Withdrawn, Message::parse(reason).expect("the reasons are plain text"))
+    }
+}
+
+impl State {
+    /// Checks everything about the request itself that applying it needs. Policies are the gate's.
+    pub fn require_applicable(&self, request: &ChangeRequest, at: Timestamp) -> Result<(), ReviewRefusal> {
+        request.require_open(at)?;
+        if self.is_stale(request) {
+            return Err(ReviewRefusal::Stale(request.id.number));
+        }
+        if let Some(start) = request.window.not_before.filter(|start| at < *start) {
+            return Err(ReviewRefusal::NotDue(start));
+        }
+        if request.lacks_writer() { Err(ReviewRefusal::WriterMissing) } else { Ok(()) }
+    }
+
+    /// The events of [`ChangeCommand::Tidy`].
+    pub fn tidying(&self, project: &ProjectName, at: Timestamp) -> Vec<Event> {
+        let tidied = |request: &ChangeRequest| match &request.end {
+            None => (request.expires_at() <= at).then(|| request.closed(Ending::Expired, Message::default())),
+            Some(end) => (end.at.0.saturating_add(CHANGE_RETENTION_MS) <= at.0).then(|| request.removed()),
+        };
+        self.changes(project).filter_map(tidied).collect()
+    }
+
+    /// The events that withdraw the open requests of a revoked API key.
+    pub(crate) fn withdrawals_of(&self, author: &Actor) -> impl Iterator<Item = Event> {
+        let own = self.open_changes().filter(move |request| request.author == *author);
+        own.map(|request| request.withdrawn("the API key of the author was revoked"))
+    }
+
+    /// The events that end what a restore would revive: open requests may have been applied or rejected since the
+    /// backup, and endpoints may not expect the new cluster.
+    pub(crate) fn after_loss(&self) -> Vec<Event> {
+        let closed =
+            self.open_changes().map(|one| one.withdrawn("the cluster was restored to an earlier state"));
+        closed.chain(self.pause_webhooks()).collect()
+    }
+}

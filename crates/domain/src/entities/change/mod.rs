@@ -1,0 +1,159 @@
+//! Change requests: stored commands that wait for approvals or for their time. The commands themselves are in the
+//! archive. Emergency changes are here too, as the only other way through [the gate](crate::state::gate).
+
+mod commands;
+mod events;
+mod intent;
+pub(crate) mod refusal;
+mod review;
+mod submit;
+mod table;
+pub(crate) mod target;
+
+pub use commands::{ChangeCommand, Submission};
+pub(crate) use events::passage;
+pub use events::{ChangeEvent, ChangeLabel};
+
+use crate::limits::CHANGE_LIFETIME_MS;
+use crate::{
+    Actor, Command, CommentText, Digest, EnvironmentName, Message, NumberedId, Reason, Revision, Timestamp,
+    UserId,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use target::ChangeTarget;
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeRequest {
+    pub id: NumberedId,
+    /// The digest of the command and the window.
+    pub digest: Digest,
+    pub message: Message,
+    pub author: Actor,
+    /// The users who count as the author.
+    pub excluded: BTreeSet<UserId>,
+    /// Whether the author could make the change without a policy. If not, it needs one approval in any case.
+    pub is_by_writer: bool,
+    pub created_at: Timestamp,
+    /// The revision of the submission.
+    pub revision: Revision,
+    pub window: ChangeWindow,
+    pub targets: Vec<ChangeTarget>,
+    /// The environments that it reached at its submission.
+    pub environments: BTreeSet<EnvironmentName>,
+    pub approvals: Vec<Approval>,
+    pub comments: Vec<ChangeComment>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaces: Option<u64>,
+    /// `None` while it is open.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub end: Option<ChangeEnd>,
+    /// What the command and the targets count for in the quota, in bytes.
+    pub body_bytes: u64,
+}
+
+/// When a request may be applied.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeWindow {
+    /// From this time on, the leader applies the request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_before: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub not_after: Option<Timestamp>,
+}
+
+/// The approval of one user, with the rights that the user had.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Approval {
+    pub user: UserId,
+    pub at: Timestamp,
+    /// The environments in which the user may approve this change.
+    pub environments: BTreeSet<EnvironmentName>,
+    /// Whether the user may approve changes to all targets.
+    pub covers_targets: bool,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeComment {
+    pub text: CommentText,
+    pub by: Actor,
+    pub at: Timestamp,
+}
+
+/// How a request ended.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeEnd {
+    pub ending: Ending,
+    pub reason: Message,
+    pub by: Actor,
+    pub at: Timestamp,
+    pub revision: Revision,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Ending {
+    Applied,
+    Rejected,
+    Withdrawn,
+    Expired,
+}
+
+impl Ending {
+    /// The state in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Applied => "applied",
+            Self::Rejected => "rejected",
+            Self::Withdrawn => "withdrawn",
+            Self::Expired => "expired",
+        }
+    }
+}
+
+/// The command of a request, as the archive stores it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeBody {
+    pub id: NumberedId,
+    /// Without the wrapper [`Command::Layered`]: the checks are repeated when it is applied.
+    pub command: Command,
+}
+
+/// How a change passed the policies. The history records it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Passage {
+    Request { number: u64, author: Actor, approvers: Vec<UserId> },
+    Emergency { reason: Reason },
+}
+
+impl ChangeRequest {
+    pub fn expires_at(&self) -> Timestamp {
+        let start = self.window.not_before.map_or(self.created_at, |start| start.max(self.created_at));
+        self.window.not_after.unwrap_or(Timestamp(start.0.saturating_add(CHANGE_LIFETIME_MS)))
+    }
+
+    /// How it has ended by the time `at`, even if the leader has not recorded its expiry yet; `None` if it is open.
+    pub fn ending_at(&self, at: Timestamp) -> Option<Ending> {
+        let recorded = self.end.as_ref().map(|end| end.ending);
+        recorded.or_else(|| (self.expires_at() <= at).then_some(Ending::Expired))
+    }
+
+    /// Whether it lacks the approval that an author without the right to write needs.
+    pub fn lacks_writer(&self) -> bool {
+        !self.is_by_writer && !self.approvals.iter().any(|approval| approval.covers_targets)
+    }
+
+    /// What it counts for in the quota, in bytes.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.body_bytes + self.comments.iter().map(|one| one.text.as_str().len() as u64).sum::<u64>()
+    }
+
+    pub(crate) fn label(&self) -> ChangeLabel {
+        ChangeLabel {
+            id: self.id.clone(),
+            message: self.message.clone(),
+            environments: self.environments.clone(),
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! The refusals of policies, change requests, alerts and webhooks. Variants are only added.
+
+use crate::limits::WINDOW_DAYS_MAX;
+use crate::{Ending, EnvironmentId, EnvironmentName, Freeze, Rejection, Timestamp};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize, thiserror::Error)]
+#[serde(rename_all = "snake_case")]
+pub enum ReviewRefusal {
+    /// A change without a request reaches an environment that demands approvals.
+    #[error("environment {} is protected: a change needs a change request with {}", .environment.name, approvals(*.missing))]
+    RequestRequired { environment: EnvironmentId, missing: u32 },
+    #[error("the change request needs {} more for environment {}", approvals(*.missing), .environment.name)]
+    ApprovalsMissing { environment: EnvironmentId, missing: u32 },
+    #[error("the change request needs an approval, because its author may only propose this change")]
+    WriterMissing,
+    #[error("environment {} is frozen until {}: {}", .environment.name, .freeze.until, .freeze.reason.as_str())]
+    Frozen { environment: EnvironmentId, freeze: Freeze },
+    #[error("change request {0} does not exist")]
+    NoChange(u64),
+    #[error("change request {number} is {}", .ending.name())]
+    Closed { number: u64, ending: Ending },
+    #[error("change request {0} is stale: what it changes was changed after its submission")]
+    Stale(u64),
+    #[error("the change request may not be applied before {0}")]
+    NotDue(Timestamp),
+    #[error("change request {0} has another digest")]
+    DigestMismatch(u64),
+    #[error(
+        "the author cannot approve a change request; for an API key, nor can a user who created or rotated it"
+    )]
+    OwnRequest,
+    #[error(
+        "another user must acknowledge an emergency change; for an API key, one who neither created nor rotated it"
+    )]
+    OwnEmergency,
+    #[error("only a user can do this, not an API key")]
+    NotAUser,
+    #[error("the policy lists its approvers, and the caller is not among them")]
+    NotListed,
+    #[error("only the author can withdraw or replace change request {0}; an approver can reject it")]
+    NotAuthor(u64),
+    #[error("this command cannot be a change request or an emergency change")]
+    NotReviewable,
+    #[error("not_after must be in the future, and after not_before")]
+    EmptyWindow,
+    #[error("not_before and not_after may be at most {WINDOW_DAYS_MAX} days ahead")]
+    DistantWindow,
+    #[error("environment {0} has no policy")]
+    NoPolicy(EnvironmentName),
+    #[error("the policy of environment {0} does not have the expected version")]
+    PolicyConflict(EnvironmentName),
+    #[error("nobody could satisfy the policy: approvers must list at least {approvals}, or be left out")]
+    TooFewApprovers { approvals: u32 },
+    #[error("a freeze must end after it begins")]
+    EmptyFreeze,
+    #[error("alert {0} does not exist")]
+    NoAlert(u64),
+    #[error("webhook {0} does not exist")]
+    NoWebhook(u64),
+}
+
+fn approvals(count: u32) -> String {
+    format!("{count} approval{}", if count == 1 { "" } else { "s" })
+}
+
+impl From<ReviewRefusal> for Rejection {
+    fn from(refusal: ReviewRefusal) -> Self {
+        Self::Review(Box::new(refusal))
+    }
+}

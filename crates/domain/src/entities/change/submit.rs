@@ -1,0 +1,125 @@
+//! Submitting a change request, and the room that requests and comments need.
+
+use super::commands::reviewable;
+use super::target::ChangeTarget;
+use super::{ChangeBody, ChangeComment, ChangeEvent, ChangeRequest, ChangeWindow, Submission, intent};
+use crate::entities::rules::{Decision, within};
+use crate::limits::{
+    CHANGE_BYTES_PER_PROJECT_MAX, CHANGES_PER_PROJECT_MAX, COMMENTS_PER_CHANGE_MAX, HISTORY_ROW_BYTES,
+    OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
+};
+use crate::{
+    Authority, Command, CommentText, Event, Limit, NumberedId, Permission, ProjectName, Rejection,
+    ReviewRefusal, Timestamp,
+};
+use std::collections::BTreeSet;
+
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+
+impl Decision<'_> {
+    pub(super) fn submit(&self, submission: &Submission) -> Result<Vec<Event>, Rejection> {
+        let Submission { command, message, window, replaces } = submission;
+        let (state, at) = (self.state, self.proposal.at);
+        let (project, subjects) = reviewable(command)?;
+        for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
+            self.require(Permission::ChangePropose, subject.resource())?;
+        }
+        let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
+        state.may_rebind(self.proposal, &planned)?;
+        check_window(*window, at)?;
+        let replaced =
+            replaces.map(|number| self.own_change(&NumberedId { project: project.clone(), number }));
+        let replaced = replaced.transpose()?;
+
+        let guarded: BTreeSet<_> =
+            planned.iter().filter_map(|one| state.guarded(self.proposal, one)).collect();
+        let base = match command.unlayered() {
+            Command::DefineEnvironment(new) => new.base.as_ref().map(|base| new.id.sibling(base)),
+            _ => None,
+        };
+        let target = |(subject, permission)| ChangeTarget {
+            version: state.subject_version(&subject),
+            is_guarded: guarded.contains(&subject),
+            base: base.clone(),
+            subject,
+            permission,
+        };
+        let targets: Vec<ChangeTarget> = subjects.into_iter().map(target).collect();
+        let rows =
+            if let Command::PurgeDeleted(purge) = &**command { purge.configs.len() } else { targets.len() };
+        let request = ChangeRequest {
+            id: state.numbered_after(&project, state.last_numbers(&project).change),
+            digest: intent::digest(command, message, *window),
+            message: message.clone(),
+            author: self.proposal.actor.clone(),
+            excluded: state.users_behind(&self.proposal.actor),
+            is_by_writer: self.events(command).is_ok(),
+            created_at: at,
+            revision: state.revision().next(),
+            window: *window,
+            environments: state.reach(&guarded).into_iter().map(|id| id.name).collect(),
+            body_bytes: command.properties().content_bytes() as u64 + (rows as u64 + 1) * HISTORY_ROW_BYTES,
+            targets,
+            approvals: Vec::new(),
+            comments: replaced.map(|old| old.comments.clone()).unwrap_or_default(),
+            replaces: *replaces,
+            end: None,
+        };
+
+        let withdrawn = replaced.filter(|old| old.end.is_none());
+        let open = state.changes(&project).filter(|one| one.end.is_none()).count();
+        within(Limit::OpenChanges, open - usize::from(withdrawn.is_some()), OPEN_CHANGES_PER_PROJECT_MAX)?;
+        let removed = self.make_room(&project, 1, request.bytes(), None)?;
+        let withdrawn =
+            withdrawn.map(|old| old.withdrawn(&format!("replaced by change request {}", request.id.number)));
+        let body = ChangeBody { id: request.id.clone(), command: command.unlayered().clone() };
+        let submitted = ChangeEvent::Submitted { request: Box::new(request), body: Box::new(body) };
+        Ok([Event::Change(submitted)].into_iter().chain(withdrawn).chain(removed).collect())
+    }
+
+    /// A request that has ended can still be discussed.
+    pub(super) fn comment(&self, id: &NumberedId, text: &CommentText) -> Result<Vec<Event>, Rejection> {
+        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let request = self.state.visible_change(who, id, at)?;
+        self.state.may_comment(who, request, at)?;
+        within(Limit::Comments, request.comments.len(), COMMENTS_PER_CHANGE_MAX)?;
+        let removed = self.make_room(&id.project, 0, text.as_str().len() as u64, Some(id))?;
+        let comment = ChangeComment { text: text.clone(), by: self.proposal.actor.clone(), at };
+        let commented = ChangeEvent::Commented { label: request.label(), comment };
+        Ok([Event::Change(commented)].into_iter().chain(removed).collect())
+    }
+
+    /// The events that remove the oldest ended requests, except `kept`, until the new ones fit.
+    fn make_room(
+        &self,
+        project: &ProjectName,
+        requests: usize,
+        bytes: u64,
+        kept: Option<&NumberedId>,
+    ) -> Result<Vec<Event>, Rejection> {
+        let mut count = self.state.changes(project).count() + requests;
+        let mut used: u64 = self.state.changes(project).map(ChangeRequest::bytes).sum();
+        let mut ended = self.state.changes(project).filter(|one| one.end.is_some() && Some(&one.id) != kept);
+        let mut removed = Vec::new();
+        while count > CHANGES_PER_PROJECT_MAX || used + bytes > CHANGE_BYTES_PER_PROJECT_MAX {
+            let Some(oldest) = ended.next() else {
+                let (project, max) = (project.clone(), CHANGE_BYTES_PER_PROJECT_MAX);
+                return Err(Rejection::QuotaExceeded { project, limit: Limit::ChangeBytes, max, used });
+            };
+            (count, used) = (count - 1, used - oldest.bytes());
+            removed.push(oldest.removed());
+        }
+        Ok(removed)
+    }
+}
+
+fn check_window(window: ChangeWindow, now: Timestamp) -> Result<(), ReviewRefusal> {
+    let ChangeWindow { not_before, not_after } = window;
+    if not_after.is_some_and(|end| end <= now || Some(end) <= not_before) {
+        return Err(ReviewRefusal::EmptyWindow);
+    }
+    if not_before.max(not_after) > Some(Timestamp(now.0.saturating_add(WINDOW_DAYS_MAX * DAY_MS))) {
+        return Err(ReviewRefusal::DistantWindow);
+    }
+    Ok(())
+}

@@ -1,0 +1,77 @@
+//! The table of change requests, and the index of the open ones.
+
+use super::ChangeRequest;
+use crate::planted::planted;
+use crate::{AlertKind, AlertState, EnvironmentId, NumberedId, ProjectName, ReviewCounts, State};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+impl State {
+    pub fn change(&self, id: &NumberedId) -> Option<&ChangeRequest> {
+        self.changes.get(id).map(Arc::as_ref)
+    }
+
+    /// The requests of a project, the oldest first.
+    pub fn changes(
+        &self,
+        project: &ProjectName,
+    ) -> impl DoubleEndedIterator<Item = &ChangeRequest> + use<'_> {
+        self.changes.range(NumberedId::all(project)).map(|(_, request)| &**request)
+    }
+
+    /// The projects that have requests.
+    pub fn projects_with_changes(&self) -> impl Iterator<Item = &ProjectName> {
+        self.numbers.keys().filter(|project| self.changes(project).next().is_some())
+    }
+
+    /// The requests of all projects whose end is not recorded, sorted by id.
+    pub fn open_changes(&self) -> impl Iterator<Item = &ChangeRequest> {
+        self.open_changes.iter().filter_map(|id| self.change(id))
+    }
+
+    /// Whether something that the request changes, or a layer or base near it, has changed since its submission.
+    pub fn is_stale(&self, request: &ChangeRequest) -> bool {
+        !planted!(ApplyStaleRequest)
+            && request.targets.iter().any(|target| self.has_moved(target, request.revision))
+    }
+
+    /// The environments that the request would reach now.
+    pub fn reach_of_change(&self, request: &ChangeRequest) -> BTreeSet<EnvironmentId> {
+        self.reach(request.targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject))
+    }
+
+    /// Reads every alert and webhook of the cluster.
+    pub fn review_counts(&self) -> ReviewCounts {
+        let alerts = |kind| {
+            let open = self.alerts.values().filter(|alert| alert.state == AlertState::Open);
+            open.filter(|alert| alert.cause.kind == kind).count() as u64
+        };
+        let webhooks = |state| self.all_webhooks().filter(|webhook| webhook.state() == state).count() as u64;
+        ReviewCounts {
+            protected_environments: self.policies.len() as u64,
+            open_changes: self.open_changes.len() as u64,
+            emergency_alerts: alerts(AlertKind::EmergencyChange),
+            webhook_alerts: alerts(AlertKind::WebhookDisabled),
+            webhooks_enabled: webhooks(crate::WebhookState::Enabled),
+            webhooks_failing: webhooks(crate::WebhookState::Failing),
+            webhooks_disabled: webhooks(crate::WebhookState::Disabled),
+        }
+    }
+
+    pub(crate) fn insert_change(&mut self, request: ChangeRequest) {
+        if request.end.is_none() {
+            self.open_changes.insert(request.id.clone());
+        } else {
+            self.open_changes.remove(&request.id);
+        }
+        self.changes.insert(request.id.clone(), Arc::new(request));
+    }
+
+    /// Does nothing if there is no such request: it may have deleted its own project.
+    pub(super) fn edit_change(&mut self, id: &NumberedId, edit: impl FnOnce(&mut ChangeRequest)) {
+        if let Some(mut request) = self.change(id).cloned() {
+            edit(&mut request);
+            self.insert_change(request);
+        }
+    }
+}

@@ -1,0 +1,294 @@
+//! The commands and events of webhooks.
+
+use super::{Webhook, WebhookPause, WebhookSecret, WebhookSettings};
+use crate::access::{Denial, Principal, authorize};
+use crate::audit::change::AuditChange;
+use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
+use crate::limits::{API_KEY_OVERLAP_MS_MAX, REVIEW_FORMAT_VERSION, WEBHOOKS_PER_PROJECT_MAX};
+use crate::{
+    Actor, AlertCause, AlertKind, ChangeAction, CommandProperties, CommandWeight, Commit, Digest,
+    EffectAction, EnvironmentId, Event, EventEffect, Limit, NumberedId, Permission, ProjectName, Receipt,
+    Rejection, Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WebhookCommand {
+    Create {
+        project: ProjectName,
+        settings: WebhookSettings,
+        secret: WebhookSecret,
+    },
+    /// `None` leaves a value unchanged.
+    Update {
+        id: NumberedId,
+        settings: Option<WebhookSettings>,
+        enabled: Option<bool>,
+    },
+    Rotate {
+        id: NumberedId,
+        secret: WebhookSecret,
+        overlap_ms: u64,
+    },
+    Delete {
+        id: NumberedId,
+    },
+    /// Records how far deliveries have come. System actor only.
+    Advance {
+        progress: Vec<WebhookProgress>,
+    },
+}
+
+/// What the leader knows about the deliveries of one webhook.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct WebhookProgress {
+    pub id: NumberedId,
+    /// The revision of the webhook that the leader used. After a later change, only the cursor counts.
+    pub seen: Revision,
+    pub cursor: Revision,
+    pub failing_since: Option<Timestamp>,
+    pub disabled: Option<WebhookPause>,
+}
+
+/// Each event but `Deleted` has the webhook as it is afterwards.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WebhookEvent {
+    Created(Box<Webhook>),
+    Updated(Box<Webhook>),
+    Rotated(Box<Webhook>),
+    Disabled(Box<Webhook>),
+    Advanced(Box<Webhook>),
+    Deleted(NumberedId),
+}
+
+impl<'a> EntityCommand<'a> for &'a WebhookCommand {
+    fn properties(&self) -> CommandProperties<'a> {
+        let (project, weight) = match *self {
+            WebhookCommand::Create { project, .. } => {
+                (Some(project), CommandWeight::Grows { content_bytes: 0 })
+            }
+            WebhookCommand::Update { id, .. } | WebhookCommand::Rotate { id, .. } => {
+                (Some(&id.project), CommandWeight::Steady)
+            }
+            WebhookCommand::Delete { id } => (Some(&id.project), CommandWeight::Upkeep),
+            WebhookCommand::Advance { .. } => (None, CommandWeight::Upkeep),
+        };
+        CommandProperties::new(project, weight, REVIEW_FORMAT_VERSION)
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
+        let revision = state.revision().next();
+        match *self {
+            WebhookCommand::Create { project, settings, secret } => {
+                decision.may_set_up(project, settings)?;
+                within(Limit::Webhooks, state.webhooks(project).count(), WEBHOOKS_PER_PROJECT_MAX)?;
+                Ok(vec![Event::Webhook(WebhookEvent::Created(Box::new(Webhook {
+                    id: state.numbered_after(project, state.last_numbers(project).webhook),
+                    settings: settings.clone(),
+                    secret: secret.clone(),
+                    previous: None,
+                    cursor: revision,
+                    failing_since: None,
+                    disabled: None,
+                    created_at: at,
+                    created_by: decision.proposal.actor.clone(),
+                    created_revision: revision,
+                    revision,
+                })))])
+            }
+            WebhookCommand::Update { id, settings, enabled } => {
+                let mut webhook =
+                    Webhook { revision, failing_since: None, ..state.usable_webhook(who, id, at)?.clone() };
+                if let Some(settings) = settings {
+                    decision.may_set_up(&id.project, settings)?;
+                    webhook.settings = settings.clone();
+                }
+                webhook.disabled = match enabled {
+                    Some(true) => None,
+                    Some(false) => webhook.disabled.or(Some(WebhookPause::ByUser)),
+                    None => webhook.disabled,
+                };
+                let resolved =
+                    if webhook.disabled.is_none() { state.resolve_alerts_of(id) } else { Vec::new() };
+                Ok([vec![Event::Webhook(WebhookEvent::Updated(Box::new(webhook)))], resolved].concat())
+            }
+            WebhookCommand::Rotate { id, secret, overlap_ms } => {
+                let old = state.usable_webhook(who, id, at)?;
+                if *overlap_ms > API_KEY_OVERLAP_MS_MAX {
+                    return Err(Rejection::LimitReached {
+                        limit: Limit::OverlapMs,
+                        max: API_KEY_OVERLAP_MS_MAX,
+                    });
+                }
+                let until = Timestamp(at.0.saturating_add_unsigned(*overlap_ms));
+                let previous = (*overlap_ms > 0).then(|| (old.secret.clone(), until));
+                let webhook = Webhook { secret: secret.clone(), previous, revision, ..old.clone() };
+                Ok(vec![Event::Webhook(WebhookEvent::Rotated(Box::new(webhook)))])
+            }
+            WebhookCommand::Delete { id } => {
+                state.managed_webhook(who, id, at)?;
+                Ok([vec![Event::Webhook(WebhookEvent::Deleted(id.clone()))], state.resolve_alerts_of(id)]
+                    .concat())
+            }
+            WebhookCommand::Advance { progress } => {
+                decision.require_system().map(|()| state.advances(progress))
+            }
+        }
+    }
+}
+
+impl Decision<'_> {
+    fn may_set_up(&self, project: &ProjectName, settings: &WebhookSettings) -> Result<(), Rejection> {
+        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        self.state.may_receive(who, project, settings, at).map_err(Rejection::Denied)?;
+        self.existing_project(project)?;
+        let id =
+            |name: &crate::EnvironmentName| EnvironmentId { project: project.clone(), name: name.clone() };
+        settings.environments.iter().try_for_each(|name| self.existing_environment(&id(name)).map(drop))
+    }
+}
+
+impl State {
+    /// Checks that the principal may manage webhooks, and read all that these settings cover.
+    pub fn may_receive(
+        &self,
+        who: Principal<'_>,
+        project: &ProjectName,
+        settings: &WebhookSettings,
+        at: Timestamp,
+    ) -> Result<(), Denial> {
+        for permission in [Permission::WebhookWrite, Permission::SchemaRead, Permission::EnvironmentRead] {
+            authorize(self, who, permission, Resource::Project(project), at)?;
+        }
+        let reads = |resource: Resource<'_>| authorize(self, who, Permission::DocumentRead, resource, at);
+        let all = reads(Resource::Project(project));
+        if all.is_ok() || settings.environments.is_empty() {
+            return all;
+        }
+        let id =
+            |name: &crate::EnvironmentName| EnvironmentId { project: project.clone(), name: name.clone() };
+        settings.environments.iter().try_for_each(|name| reads(Resource::Environment(&id(name))))
+    }
+
+    /// A webhook that the principal may see and delete.
+    pub fn managed_webhook(
+        &self,
+        who: Principal<'_>,
+        id: &NumberedId,
+        at: Timestamp,
+    ) -> Result<&Webhook, Rejection> {
+        authorize(self, who, Permission::WebhookWrite, Resource::Project(&id.project), at)
+            .map_err(Rejection::Denied)?;
+        self.project(&id.project).ok_or_else(|| Rejection::ProjectNotFound(id.project.clone()))?;
+        Ok(self.webhook(id).ok_or(ReviewRefusal::NoWebhook(id.number))?)
+    }
+
+    /// A webhook whose events the principal may also direct.
+    pub fn usable_webhook(
+        &self,
+        who: Principal<'_>,
+        id: &NumberedId,
+        at: Timestamp,
+    ) -> Result<&Webhook, Rejection> {
+        let webhook = self.managed_webhook(who, id, at)?;
+        self.may_receive(who, &id.project, &webhook.settings, at).map_err(Rejection::Denied)?;
+        Ok(webhook)
+    }
+
+    /// Never moves a cursor back, because an earlier leader's progress may arrive late.
+    fn advances(&self, progress: &[WebhookProgress]) -> Vec<Event> {
+        let advanced = progress.iter().filter_map(|one| {
+            let old = self.webhook(&one.id).filter(|old| old.disabled.is_none())?;
+            let mut new = Webhook { cursor: old.cursor.max(one.cursor.min(self.revision())), ..old.clone() };
+            if one.seen == old.revision {
+                (new.failing_since, new.disabled) = (one.failing_since, one.disabled);
+            }
+            Some(new)
+        });
+        self.with_alerts(advanced)
+    }
+
+    /// The events that disable all webhooks after a restore.
+    pub(crate) fn pause_webhooks(&self) -> Vec<Event> {
+        let enabled = self.all_webhooks().filter(|webhook| webhook.disabled.is_none());
+        self.with_alerts(enabled.map(|old| Webhook { disabled: Some(WebhookPause::Restored), ..old.clone() }))
+    }
+
+    /// The events with which the system stores webhooks that were enabled, and alerts about those that no longer are.
+    fn with_alerts(&self, webhooks: impl Iterator<Item = Webhook>) -> Vec<Event> {
+        let (mut events, mut causes) = (Vec::new(), BTreeMap::<ProjectName, Vec<AlertCause>>::new());
+        for webhook in webhooks {
+            let Some(pause) = webhook.disabled else {
+                events.push(Event::Webhook(WebhookEvent::Advanced(Box::new(webhook))));
+                continue;
+            };
+            causes.entry(webhook.id.project.clone()).or_default().push(AlertCause {
+                kind: AlertKind::WebhookDisabled,
+                environment: None,
+                webhook: Some(webhook.id.number),
+                message: format!("webhook {} is disabled: {}", webhook.id.number, pause.reason()),
+                excluded: BTreeSet::new(),
+            });
+            events.push(Event::Webhook(WebhookEvent::Disabled(Box::new(webhook))));
+        }
+        for (project, causes) in causes {
+            events.extend(self.raise_alerts(&project, &Actor::System, causes));
+        }
+        events
+    }
+}
+
+impl<'a> EntityEvent<'a> for &'a WebhookEvent {
+    fn evolve(&self, state: &mut State, _: &Commit) {
+        use WebhookEvent as E;
+        match *self {
+            E::Created(new) | E::Updated(new) | E::Rotated(new) | E::Disabled(new) | E::Advanced(new) => {
+                state.use_number(&new.id, |last| &mut last.webhook);
+                state.webhooks.insert(new.id.clone(), Webhook::clone(new));
+            }
+            E::Deleted(id) => drop(state.webhooks.remove(id)),
+        }
+    }
+
+    /// The URL may contain a credential, so only its digest is recorded.
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        let (action, webhook) = match *self {
+            WebhookEvent::Created(webhook) => (ChangeAction::WebhookCreate, webhook),
+            WebhookEvent::Updated(webhook) => (ChangeAction::WebhookUpdate, webhook),
+            WebhookEvent::Rotated(webhook) => (ChangeAction::WebhookRotate, webhook),
+            WebhookEvent::Disabled(webhook) => (ChangeAction::WebhookDisable, webhook),
+            WebhookEvent::Deleted(id) => {
+                return Some(AuditChange::new(ChangeAction::WebhookDelete, &id.path("webhooks")));
+            }
+            WebhookEvent::Advanced(_) => return None,
+        };
+        Some(AuditChange {
+            digest: Some(Digest::of(&[webhook.settings.url.as_bytes()])),
+            environments: Some(&webhook.settings.environments).filter(|named| !named.is_empty()),
+            reason: webhook.disabled.map(WebhookPause::reason),
+            ..AuditChange::new(action, &webhook.id.path("webhooks"))
+        })
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        let (action, id) = match *self {
+            WebhookEvent::Created(webhook) => (EffectAction::Create, &webhook.id),
+            WebhookEvent::Updated(webhook) | WebhookEvent::Rotated(webhook) => {
+                (EffectAction::Update, &webhook.id)
+            }
+            WebhookEvent::Deleted(id) => (EffectAction::Delete, id),
+            WebhookEvent::Disabled(_) | WebhookEvent::Advanced(_) => return None,
+        };
+        let needs = Some((Permission::WebhookWrite, Resource::Project(&id.project)));
+        Some(EventEffect::new(action, ResourceKind::Webhook, &id.path("webhooks"), needs))
+    }
+
+    fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
+        let WebhookEvent::Created(webhook) = *self else { return None };
+        Some(Receipt::Webhook(webhook.id.clone()))
+    }
+}

@@ -1,0 +1,13 @@
+//! Deliberate bugs, which show that the simulation finds them. Without the feature `simulation` there are none.
+
+/// Whether the named fault is planted.
+macro_rules! planted {
+    ($fault:ident) => {{
+        #[cfg(feature = "simulation")]
+        let is_planted = ::planted::is(::planted::Fault::$fault);
+        #[cfg(not(feature = "simulation"))]
+        let is_planted = false;
+        is_planted
+    }};
+}
+pub(crate) use planted;
