@@ -1,8 +1,10 @@
 //! Successful responses.
 
 use crate::error::Error;
+use guardian_api::ImpactBody;
 use reqwest::Response;
 use reqwest::header::{ETAG, HeaderMap};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::time::Duration;
 
@@ -39,6 +41,16 @@ impl ApiResponse {
         };
         let body: &[u8] = if self.status == 204 { b"{}" } else { &self.body };
         serde_json::from_slice(body).map_err(invalid)
+    }
+
+    /// What the change of a dry run reaches, and what the policies there demand. `None` for other responses, and for
+    /// a server of a release without policies.
+    pub fn impact(&self) -> Result<Option<ImpactBody>, Error> {
+        #[derive(Deserialize)]
+        struct Members {
+            impact: Option<ImpactBody>,
+        }
+        Ok(self.json::<Members>()?.impact)
     }
 }
 

@@ -4,9 +4,11 @@ use crate::answer::{ApiResponse, Download};
 use crate::error::Error;
 use crate::pages::Pages;
 use crate::precondition::CallPrecondition;
+use crate::proposal::ProposalOptions;
 use crate::request::Request;
 use crate::transport::Transport;
 use futures_util::Stream;
+use guardian_api::ChangeRequestBody;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Body, Method};
 use serde::Serialize;
@@ -106,9 +108,49 @@ impl Call {
         self
     }
 
+    /// Skips the approvals and freezes of protected environments. This needs its own permission, and opens an alert.
+    pub fn emergency(self, reason: impl Display) -> Self {
+        self.query("emergency", reason)
+    }
+
+    /// Makes the call submit a change request. It then ends with [`Error::Proposed`], so that the request cannot be
+    /// mistaken for a change that was made. A dry run, and a change that changes nothing, succeed as usual.
+    pub fn as_proposal(self, options: &ProposalOptions) -> Self {
+        self.query("propose", true)
+            .query_if("not_before", options.not_before.as_ref())
+            .query_if("not_after", options.not_after.as_ref())
+            .query_if("replaces", options.replaces)
+    }
+
+    /// Submits the change as a change request. Returns `None` if it would change nothing.
+    ///
+    /// ```no_run
+    /// # async fn example(project: guardian_client::ProjectClient) -> Result<(), guardian_client::Error> {
+    /// use guardian_client::{Method, ProposalOptions};
+    /// let call = project.call(Method::DELETE, &["environments", "prod", "policy"]);
+    /// if let Some(request) = call.propose(&ProposalOptions::default()).await? {
+    ///     println!("{} approvals are missing", request.impact.approvals_needed);
+    /// }
+    /// # Ok(()) }
+    /// ```
+    pub async fn propose(self, options: &ProposalOptions) -> Result<Option<ChangeRequestBody>, Error> {
+        match self.as_proposal(options).send().await {
+            Err(Error::Proposed(request)) => Ok(Some(*request)),
+            other => other.map(|_| None),
+        }
+    }
+
     /// Makes the call.
     pub async fn send(self) -> Result<ApiResponse, Error> {
-        self.transport.run(&self.request, ApiResponse::read).await
+        self.unless_proposed(self.transport.run(&self.request, ApiResponse::read).await?)
+    }
+
+    /// Within a project, the status 202 means that the change became a change request.
+    fn unless_proposed(&self, answer: ApiResponse) -> Result<ApiResponse, Error> {
+        if answer.status == 202 && self.request.path().starts_with("/api/v1/projects/") {
+            return Err(Error::Proposed(answer.json()?));
+        }
+        Ok(answer)
     }
 
     /// Makes the call and returns the body of the response.
@@ -133,6 +175,6 @@ impl Call {
         S: Stream<Item = io::Result<Vec<u8>>> + Send + 'static,
     {
         self = self.header(CONTENT_TYPE.as_str(), media_type);
-        self.transport.run_once(&self.request, Body::wrap_stream(body)).await
+        self.unless_proposed(self.transport.run_once(&self.request, Body::wrap_stream(body)).await?)
     }
 }

@@ -2,8 +2,11 @@
 
 use crate::call::Call;
 use crate::error::Error;
+use crate::proposal::ProposalOptions;
 use futures_util::future::BoxFuture;
-use guardian_api::{BindingBody, BindingField, ConfigBody, ConfigPut, Document, DryRunAnswer};
+use guardian_api::{
+    BindingBody, BindingField, ChangeRequestBody, ConfigBody, ConfigPut, Document, DryRunAnswer,
+};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::future::IntoFuture;
@@ -53,6 +56,16 @@ impl Put {
         self.ready()?.query("dry_run", true).json().await
     }
 
+    /// See [`Call::emergency`].
+    pub fn emergency(self, reason: impl AsRef<str>) -> Self {
+        Self { call: self.call.emergency(reason.as_ref()), ..self }
+    }
+
+    /// Submits the change as a change request. Returns `None` if it would change nothing.
+    pub async fn propose(self, options: &ProposalOptions) -> Result<Option<ChangeRequestBody>, Error> {
+        self.ready()?.propose(options).await
+    }
+
     fn ready(self) -> Result<Call, Error> {
         let body = self.body.map_err(|error| Error::Invalid(format!("the document is not JSON: {error}")))?;
         Ok(self.call.body(&body))
@@ -89,6 +102,16 @@ impl<T: DeserializeOwned + Send + 'static> Change<T> {
     /// Checks the change and commits nothing.
     pub async fn dry_run(self) -> Result<DryRunAnswer<T>, Error> {
         self.call.query("dry_run", true).json().await
+    }
+
+    /// See [`Call::emergency`].
+    pub fn emergency(self, reason: impl AsRef<str>) -> Self {
+        Self::new(self.call.emergency(reason.as_ref()))
+    }
+
+    /// Submits the change as a change request. Returns `None` if it would change nothing.
+    pub async fn propose(self, options: &ProposalOptions) -> Result<Option<ChangeRequestBody>, Error> {
+        self.call.propose(options).await
     }
 }
 

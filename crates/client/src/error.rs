@@ -1,6 +1,6 @@
 //! Why a call failed.
 
-use guardian_api::{Code, ProblemBody, ProblemCode};
+use guardian_api::{ChangeRequestBody, Code, ProblemBody, ProblemCode};
 use std::error::Error as StdError;
 use std::io;
 
@@ -67,6 +67,9 @@ pub enum Error {
     /// A setting of the client or a request is invalid.
     #[error("{0}")]
     Invalid(String),
+    /// The change was not made: it was stored as this change request. See [`Call::as_proposal`](crate::Call::as_proposal).
+    #[error("the change was not made; it is the change request {} of the project {}", .0.id, .0.project)]
+    Proposed(Box<ChangeRequestBody>),
 }
 
 impl Error {

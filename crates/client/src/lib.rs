@@ -14,6 +14,12 @@
 //! which is idempotent. With any other method, they are retried only if they were certainly not applied; if that is
 //! unknown, the call ends with [`Error::OutcomeUnknown`].
 //!
+//! # Protected environments
+//!
+//! A policy refuses a change with [`api::Code::ApprovalRequired`] or [`api::Code::Frozen`]. [`Call::propose`] submits
+//! the change as a change request instead, and [`Call::emergency`] skips the policy. [`Put`] and [`Change`] have the
+//! same methods.
+//!
 //! # Example
 //!
 //! ```no_run
@@ -50,6 +56,7 @@ mod pages;
 mod precondition;
 mod private_file;
 mod project;
+mod proposal;
 mod request;
 mod session;
 mod slashes;
@@ -71,6 +78,7 @@ pub use guardian_api as api;
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;
 pub use project::ProjectClient;
+pub use proposal::ProposalOptions;
 pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
 pub use snapshot::{Item, Snapshot, SnapshotState};

@@ -5,7 +5,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::operation;
 use crate::transport::Transport;
-use guardian_api::{TransactionAnswer, TransactionBody};
+use guardian_api::{ChangeRequestBody, NewChangeRequestBody, TransactionAnswer, TransactionBody};
 use reqwest::Method;
 use std::sync::Arc;
 
@@ -39,5 +39,20 @@ impl ProjectClient {
     /// Changes up to 2,000 configs (128 before format version 3), all or none, with one revision.
     pub async fn transaction(&self, transaction: &TransactionBody) -> Result<TransactionAnswer, Error> {
         self.call(Method::POST, &["transactions"]).body(transaction).json().await
+    }
+
+    /// Submits the operations of a transaction as a change request.
+    pub async fn submit_change(&self, request: &NewChangeRequestBody) -> Result<ChangeRequestBody, Error> {
+        self.call(Method::POST, &["changes"]).body(request).json().await
+    }
+
+    /// Reads a change request with its diffs, checks and comments.
+    pub async fn change_request(&self, id: u64) -> Result<ChangeRequestBody, Error> {
+        self.call(Method::GET, &["changes", &id.to_string()]).json().await
+    }
+
+    /// Applies a change request that is `ready`.
+    pub async fn apply_change(&self, id: u64) -> Result<ChangeRequestBody, Error> {
+        self.call(Method::POST, &["changes", &id.to_string(), "apply"]).json().await
     }
 }

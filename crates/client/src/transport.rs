@@ -133,13 +133,11 @@ impl<'a> RetryState<'a> {
         let disposition = failure.disposition();
         match disposition {
             Disposition::Final => return Err(self.error(failure)),
-            Disposition::Unknown if change => {
-                if !self.request.is_repeatable {
-                    return Err(self.error(failure));
-                }
-            }
+            Disposition::Unknown if change && !self.request.is_repeatable => return Err(self.error(failure)),
             // A read that failed with an internal error would fail again.
-            Disposition::Unknown if failure.code() == Some(Code::Internal) => return Err(self.error(failure)),
+            Disposition::Unknown if !change && failure.code() == Some(Code::Internal) => {
+                return Err(self.error(failure));
+            }
             _ => {}
         }
         let now = Instant::now();
