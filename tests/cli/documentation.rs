@@ -216,6 +216,12 @@ async fn the_example_of_environments_is_correct() {
     assert!(!run("docs/environments.md", &cluster, &reader(&cluster)).is_empty(), "the page has a session");
 }
 
+#[tokio::test]
+async fn the_page_about_changes_is_correct() {
+    let cluster = cluster().await;
+    assert!(!run("docs/changes.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+}
+
 #[test]
 fn the_page_shows_every_client_command() {
     let page = read("docs/cli.md");

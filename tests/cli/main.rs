@@ -4,6 +4,7 @@
 mod agent;
 mod bad_days;
 mod canned;
+mod changes;
 mod client_library;
 mod completion;
 mod configs;

@@ -18,6 +18,13 @@ pub fn of(error: &Error) -> Option<String> {
         Error::DecodedSlash { .. } => {
             "make the proxy pass paths unchanged. nginx: end proxy_pass with the host, without a path or a slash (docs/proxies.md)"
         }
+        Error::Refused(problem) if error.code() == Some(Code::Frozen) => {
+            let until = problem.other.get("until").and_then(|until| until.as_str()).unwrap_or("TIME");
+            return Some(format!(
+                "to make the change after the freeze, repeat the command with --propose --at {until}; if it cannot \
+                 wait, with --emergency REASON"
+            ));
+        }
         Error::Refused(_) => return error.code().and_then(of_code).map(str::to_owned),
         _ => return None,
     };
@@ -82,6 +89,16 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::UpgradeIncomplete => {
             "once `guardian cluster members` shows the new release for all members: guardian cluster activate"
         }
+        Code::ApprovalRequired => {
+            "to ask for approval, repeat the command with --propose; add --wait to apply it once it is approved"
+        }
+        Code::ChangeNotFound => "see the change requests: guardian change list --state all",
+        Code::DigestMismatch => "review the request again: guardian change show ID",
+        Code::ChangeStale => "propose the change again, with --replaces ID",
+        Code::PolicyNotFound => "see the protected environments: guardian policy list",
+        Code::AlertNotFound => "see the alerts: guardian alert list --state all",
+        Code::WebhookNotFound => "see the webhooks: guardian webhook list",
+        Code::EventNotFound => "see the ids of events: guardian webhook attempts ID",
         Code::DiskFull => "free up disk space on the nodes; deletes still work",
         _ => return None,
     })

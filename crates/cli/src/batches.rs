@@ -1,10 +1,12 @@
 //! Changes to many configs that the server selects: rollbacks, promotions and bindings. They take one transaction, or
 //! several on request.
 
+use crate::change::ReviewArgs;
 use crate::failure::{Failure, Result};
+use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
-use guardian_client::api::{Code, DryRunAnswer, TransactionAnswer};
+use guardian_client::api::{Code, DryRunAnswer, ImpactBody, TransactionAnswer};
 use guardian_client::{Call, Error};
 
 /// A limit above this many bytes is that of a transaction, not of a document.
@@ -24,6 +26,30 @@ pub struct BatchPlan {
     /// The results and effects of all transactions, and the revision of the first.
     pub answer: DryRunAnswer<TransactionAnswer>,
     pub transactions: usize,
+    /// What the transactions reach together.
+    pub impact: Option<ImpactBody>,
+}
+
+impl BatchPlan {
+    pub fn print(&self, invocation: &Invocation) -> Result {
+        invocation.out.dry_run(&self.answer.dry_run, self.impact.as_ref())
+    }
+}
+
+/// Adds the impact of one more change to that of the earlier ones.
+pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
+    let Some(next) = next else { return };
+    let Some(total) = total else {
+        *total = Some(next);
+        return;
+    };
+    total.approvals_needed = total.approvals_needed.max(next.approvals_needed);
+    total.environments.extend(next.environments);
+    total.environments.sort_unstable();
+    total.environments.dedup();
+    total.policies.extend(next.policies);
+    total.policies.sort_by(|a, b| a.environment.cmp(&b.environment));
+    total.policies.dedup_by(|a, b| a.environment == b.environment);
 }
 
 /// A sentence on the number of transactions.
@@ -34,34 +60,50 @@ pub fn count_text(transactions: usize) -> String {
 
 impl BatchArgs {
     /// Makes a dry run of each transaction. With `--batches`, says how many there are.
-    pub async fn plan(self, call: &Call) -> Result<BatchPlan> {
-        let dry_run =
-            |after| self.batch(call, after).query("dry_run", true).json::<DryRunAnswer<TransactionAnswer>>();
-        let mut answer = dry_run(None).await.map_err(advised)?;
+    pub async fn plan(self, call: &Call, review: &ReviewArgs) -> Result<BatchPlan> {
+        if self.batches && review.proposes() {
+            let failure = Failure::usage("a change request is one transaction, so it cannot have --batches");
+            return Err(failure.advise("propose the change in parts, with --prefix"));
+        }
+        let dry_run = |after| review.attach(self.batch(call, after)).query("dry_run", true).send();
+        let first = dry_run(None).await.map_err(advised)?;
+        let (mut answer, mut impact) = (first.json::<DryRunAnswer<TransactionAnswer>>()?, first.impact()?);
         let mut transactions = usize::from(!answer.body.results.is_empty());
         if self.batches && transactions > 0 {
             loop {
-                let next = dry_run(last_key(&answer.body)).await?;
+                let response = dry_run(last_key(&answer.body)).await?;
+                let next: DryRunAnswer<TransactionAnswer> = response.json()?;
                 if next.body.results.is_empty() {
                     break;
                 }
                 transactions += 1;
+                add_impact(&mut impact, response.impact()?);
                 answer.body.results.extend(next.body.results);
                 answer.dry_run.effects.extend(next.dry_run.effects);
                 answer.dry_run.unbound.extend(next.dry_run.unbound);
             }
             note(&count_text(transactions));
         }
-        Ok(BatchPlan { answer, transactions })
+        Ok(BatchPlan { answer, transactions, impact })
     }
 
     /// Makes the change. Returns the results of all transactions, and the revision of the last. `planned` is the number
-    /// of transactions, if the call has a precondition that fixes it.
-    pub async fn commit(self, call: &Call, planned: Option<usize>) -> Result<TransactionAnswer> {
-        let mut all: TransactionAnswer = self.batch(call, None).json().await.map_err(advised)?;
+    /// of transactions, if the call has a precondition that fixes it. Returns `None` if the change was proposed.
+    pub async fn commit(
+        self,
+        invocation: &Invocation,
+        call: &Call,
+        review: &ReviewArgs,
+        planned: Option<usize>,
+    ) -> Result<Option<TransactionAnswer>> {
+        let Some(first) = invocation.submit(self.batch(call, None), review, advised).await? else {
+            return Ok(None);
+        };
+        let mut all: TransactionAnswer = first.json()?;
         let mut done = 1;
         while self.batches && !all.results.is_empty() && planned != Some(done) {
-            let next: TransactionAnswer = self.batch(call, last_key(&all)).json().await.map_err(|error| {
+            let next = review.attach(self.batch(call, last_key(&all)));
+            let next: TransactionAnswer = next.json().await.map_err(|error| {
                 let (configs, transactions) =
                     (counted(&all.results.len(), "config"), counted(&done, "transaction"));
                 Failure::from(error).detail(format!("already changed: {configs} in {transactions}"))
@@ -72,7 +114,7 @@ impl BatchArgs {
             (all.revision, done) = (next.revision, done + 1);
             all.results.extend(next.results);
         }
-        Ok(all)
+        Ok(Some(all))
     }
 
     fn batch(self, call: &Call, after: Option<String>) -> Call {

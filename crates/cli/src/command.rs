@@ -1,20 +1,17 @@
 //! The client commands of `guardian`, and their groups in its help.
 
 use crate::context::{self, ContextArgs, Options};
-use crate::failure::{Failure, Result};
+use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::noun::{
-    account, api, api_key, audit, cluster, environment, group, invitation, login, member, organisation,
-    project, role, schema, session, transfer, user,
+    account, alert, api, api_key, audit, change_request, cluster, environment, group, invitation, login,
+    member, organisation, policy, project, role, schema, session, transfer, user, webhook,
 };
-use crate::output::{Output, note};
+use crate::output::Output;
+use crate::runtime::run_to_end;
 use crate::{complete, config, exit, folder, misspelt, process};
 use clap::{ArgMatches, Args as _, FromArgMatches, Subcommand};
 use std::process::ExitCode;
-
-/// Maximum number of threads for file operations. Without this limit, an agent that updates many files concurrently
-/// would start one thread per file, which wastes memory.
-const BLOCKING_THREADS_MAX: usize = 8;
 
 /// The commands in groups, as the help of the program lists them.
 pub const GROUPS: &[(&str, &[&str])] = &[
@@ -27,6 +24,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ),
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
+    ("Protected environments", &["policy", "change", "alert", "webhook"]),
     ("Projects", &["project", "env", "schema", "api-key", "member", "export", "import"]),
     ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "audit"]),
     ("This computer", &["login", "logout", "whoami", "can", "account", "context", "completion"]),
@@ -116,11 +114,25 @@ enum CommandTree {
     ///
     /// Up to 2,000 configs and 8 MiB change in one transaction; the plan says if it takes more. The command stops at
     /// the first config that was changed concurrently. It can be interrupted and run again.
-    #[command(after_help = "Example: guardian apply -f config --yes -m \"$(git rev-parse HEAD)\"")]
+    #[command(
+        after_help = "Examples:\n  guardian apply -f config --yes -m \"$(git rev-parse HEAD)\"\n  guardian apply -f config --propose --wait"
+    )]
     Apply(folder::ApplyArgs),
     /// Write the configs and schemas of the server to a folder
     #[command(after_help = "Example: guardian pull -f config --project shop")]
     Pull(folder::PullArgs),
+    /// Approvals and freezes that protect environments
+    #[command(subcommand)]
+    Policy(policy::PolicyCommand),
+    /// Change requests: review, approve and apply them
+    #[command(subcommand)]
+    Change(change_request::ChangeRequestCommand),
+    /// Alerts about emergency changes and disabled webhooks
+    #[command(subcommand)]
+    Alert(alert::AlertCommand),
+    /// Endpoints that receive the events of the project
+    #[command(subcommand)]
+    Webhook(webhook::WebhookCommand),
     /// Projects and their quotas
     #[command(subcommand)]
     Project(project::ProjectCommand),
@@ -241,24 +253,6 @@ impl ClientCommand {
     }
 }
 
-/// Runs a command that returns its exit status, and prints its failure.
-pub fn run_to_end(command: impl Future<Output = Result<u8>>) -> ExitCode {
-    crate::memory::use_small_pages();
-    let mut runtime = tokio::runtime::Builder::new_current_thread();
-    let runtime = runtime.max_blocking_threads(BLOCKING_THREADS_MAX).enable_all().build();
-    let done = match runtime {
-        Ok(runtime) => runtime.block_on(command),
-        Err(error) => Err(Failure::io("cannot start", &error)),
-    };
-    let status = done.unwrap_or_else(|failure| {
-        if !failure.is_silent() {
-            note(&failure.to_string());
-        }
-        failure.status
-    });
-    ExitCode::from(status)
-}
-
 /// Adds the options that every client command has.
 pub fn with_options(command: clap::Command) -> clap::Command {
     command.args(Options::augment_args(clap::Command::new("guardian")).get_arguments())
@@ -305,6 +299,10 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Plan(args) => folder::plan(invocation, args).await,
         CommandTree::Apply(args) => folder::apply(invocation, args).await,
         CommandTree::Pull(args) => folder::pull(invocation, args).await,
+        CommandTree::Policy(command) => policy::run(invocation, command).await,
+        CommandTree::Change(command) => change_request::run(invocation, command).await,
+        CommandTree::Alert(command) => alert::run(invocation, command).await,
+        CommandTree::Webhook(command) => webhook::run(invocation, command).await,
         CommandTree::Project(command) => project::run(invocation, command).await,
         CommandTree::Environment(command) => environment::run(invocation, command).await,
         CommandTree::Schema(command) => schema::run(invocation, command).await,
@@ -376,6 +374,11 @@ mod tests {
         }
         let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
         if help.starts_with("Example") { Vec::new() } else { vec![command.get_name().to_owned()] }
+    }
+
+    #[test]
+    fn no_two_options_of_a_command_clash() {
+        ClientCommand::augment_subcommands(clap::Command::new("guardian")).debug_assert();
     }
 
     #[test]

@@ -19,6 +19,12 @@ pub const UNAVAILABLE: u8 = 7;
 pub const DIFFERENT: u8 = 8;
 /// The change may or may not have been made.
 pub const UNKNOWN: u8 = 9;
+/// The change request was rejected or withdrawn.
+pub const REJECTED: u8 = 10;
+/// The change request has expired.
+pub const EXPIRED: u8 = 11;
+/// The change request is stale: what it changes was changed after its submission.
+pub const STALE: u8 = 12;
 /// `guardian run` itself failed; otherwise it exits with the status of its command.
 pub const RUN_FAILED: u8 = 125;
 /// `guardian run`: the command cannot be executed.

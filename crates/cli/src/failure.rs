@@ -159,6 +159,7 @@ fn status_of(error: &Error) -> u8 {
             exit::INVALID
         }
         (Some(Code::OutcomeUnknown), _) => exit::UNKNOWN,
+        (Some(Code::ChangeStale), _) => exit::STALE,
         (Some(Code::Contended), _) | (_, 429 | 503) => exit::UNAVAILABLE,
         (Some(Code::UnknownSchema), _) | (_, 404 | 410) => exit::NOT_FOUND,
         (_, 409 | 412) => exit::CONFLICT,

@@ -1,11 +1,12 @@
 //! One run of a client command: its target and its output.
 
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, ReviewArgs};
 use crate::context::{Options, Target};
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::output::Output;
-use guardian_client::api::DryRunBody;
-use guardian_client::{Call, Client, EnvironmentClient, Method, ProjectClient};
+use crate::proposal;
+use guardian_client::api::ChangeRequestBody;
+use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -66,12 +67,33 @@ impl Invocation {
     ) -> Result {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
-            let answer: DryRunBody = call.query("dry_run", true).json().await?;
-            return self.out.dry_run(&answer);
+            let answer = args.review.attach(call).query("dry_run", true).send().await?;
+            return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref());
         }
-        let answer: T = call.json().await?;
+        let Some(answer) = self.submit(call, &args.review, Failure::from).await? else { return Ok(()) };
+        let answer: T = answer.json()?;
         let Confirmation { name, text } = done(&answer);
         self.out.value(&answer, &name, || text)
+    }
+
+    /// Makes or proposes a change. Returns `None` if it became a change request, which is printed and, with `--wait`,
+    /// applied. `explain` turns a refusal of the call into a failure.
+    pub async fn submit(
+        &self,
+        call: Call,
+        review: &ReviewArgs,
+        explain: impl FnOnce(Error) -> Failure,
+    ) -> Result<Option<ApiResponse>> {
+        match review.attach(call).send().await {
+            Ok(answer) => Ok(Some(answer)),
+            Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
+            Err(error) => Err(explain(error)),
+        }
+    }
+
+    /// Prints a new change request. With `--wait`, applies it once it is approved.
+    pub async fn proposed(&self, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
+        proposal::announce(&self.target, &self.out, request, review.wait).await
     }
 }
 

@@ -27,13 +27,16 @@ mod noun;
 pub mod output;
 pub mod process;
 mod prompt;
+mod proposal;
 mod replacement;
+mod runtime;
 mod schema_warnings;
 mod suggest;
 pub mod writer;
 
-pub use command::{ClientCommand, GROUPS, command_names, run_to_end, with_options};
+pub use command::{ClientCommand, GROUPS, command_names, with_options};
 pub use complete::complete;
 pub use context::{Context, store_context};
 pub use given_time::{GivenTime, seconds};
 pub use noun::audit::VerifyArgs;
+pub use runtime::run_to_end;

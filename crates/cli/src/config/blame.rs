@@ -1,6 +1,6 @@
 //! `guardian blame`: who set each value of a document, when and why.
 
-use super::history_text::author;
+use super::history_text::{author, name_approvers, review};
 use super::suggest;
 use crate::complete;
 use crate::exit;
@@ -37,12 +37,13 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
     let environment = invocation.environment()?;
     let call =
         environment.call(Method::GET, &["configs", &key, "blame"]).query_if("pointer", pointer.as_ref());
-    let BlameBody { values, changes, more } =
+    let BlameBody { values, mut changes, more } =
         suggest(&environment, &key, call.json().await.map_err(Failure::from)).await?;
     if let Some(pointer) = pointer.filter(|_| values.is_empty() && !more) {
         let failure = Failure::new(exit::NOT_FOUND, format!("{key} has no value at {pointer}"));
         return Err(failure.advise("an array of scalars counts as one value"));
     }
+    name_approvers(invocation, changes.iter_mut().filter_map(|one| one.review.as_mut())).await;
     let lines: Vec<BlameLine> = values
         .into_iter()
         .map(|value| BlameLine {
@@ -67,6 +68,9 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         .column("MESSAGE", |line| {
             line.change.as_ref().map(|one| one.item.message.clone()).unwrap_or_default()
         });
+    let reviewed = |line: &BlameLine| review(line.change.as_ref().and_then(|one| one.review.as_ref()));
+    let table =
+        if changes.iter().any(|one| one.review.is_some()) { table.column("REVIEW", reviewed) } else { table };
     invocation.out.list(&lines, &table)?;
     if more {
         note("The document has more values. Select a part with --pointer.");

@@ -3,6 +3,7 @@
 
 use super::merge::merge;
 use super::{suggest, written};
+use crate::change::ReviewArgs;
 use crate::complete;
 use crate::document::{self, Syntax};
 use crate::exit;
@@ -12,8 +13,8 @@ use crate::output::{note, pretty};
 use crate::writer::yaml;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
-use guardian_client::api::{Code, ConfigBody, ConfigMeta, Document, LayerBody, LayerModeBody};
-use guardian_client::{CallPrecondition, EnvironmentClient};
+use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerBody, LayerModeBody};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient, Error, Method};
 use std::io::{ErrorKind, Write as _};
 use std::process::Command;
 use tempfile::NamedTempFile;
@@ -30,6 +31,8 @@ pub struct EditArgs {
     /// Reason for the change; recorded in the history and the audit
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
+    #[command(flatten)]
+    review: ReviewArgs,
 }
 
 /// A document in the editor.
@@ -66,25 +69,29 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Some(_) => Err(draft.abandon()),
             };
         }
-        let failure = match document::parse(&draft.text, syntax, "the document") {
+        let content = document::parse(&draft.text, syntax, "the document");
+        let failure = match content.and_then(|content| save(&environment, &args, &base, content)) {
             Err(failure) => failure,
-            Ok(content) => match save(&environment, &args, &base, &content).await {
+            Ok(call) => match call.json::<ConfigBody>().await {
                 Ok(config) => {
                     let done = written(&config);
                     return invocation.out.value(&config, &done.name, || done.text);
                 }
-                Err(failure) if failure.code == Some(Code::VersionConflict) => {
+                Err(Error::Proposed(request)) => {
+                    return invocation.proposed(*request, &args.review).await.inspect_err(|_| draft.keep());
+                }
+                Err(error) if error.code() == Some(Code::VersionConflict) => {
                     base =
                         draft.merge_with_newest(&environment, &base).await.inspect_err(|_| draft.keep())?;
                     continue;
                 }
-                Err(failure) if matches!(failure.status, exit::INVALID | exit::USAGE) => failure,
-                Err(failure) => {
-                    draft.keep();
-                    return Err(failure);
-                }
+                Err(error) => Failure::from(error),
             },
         };
+        if !matches!(failure.status, exit::INVALID | exit::USAGE) {
+            draft.keep();
+            return Err(failure);
+        }
         draft.is_merged = false;
         draft.remarks =
             [failure.message().to_owned()].into_iter().chain(failure.details().iter().cloned()).collect();
@@ -98,27 +105,24 @@ fn show(document: &Document, syntax: Syntax) -> Result<String> {
     }
 }
 
-async fn save(
-    environment: &EnvironmentClient,
-    args: &EditArgs,
-    base: &ConfigBody,
-    new: &Document,
-) -> Result<ConfigBody> {
+/// The call that writes the new document.
+fn save(environment: &EnvironmentClient, args: &EditArgs, base: &ConfigBody, new: Document) -> Result<Call> {
     let ConfigMeta { version, revision, .. } = base.meta;
-    if is_merged(base) {
+    let path = ["configs", &args.key];
+    let call = if is_merged(base) {
         // Only the changed members are written to the layer of this environment.
-        let patch = difference(&base.content, new)?;
-        let change = environment.merge(&args.key, &patch, CallPrecondition::Layers { version, revision });
-        return Ok(match &args.message {
-            Some(message) => change.message(message).await?,
-            None => change.await?,
-        });
-    }
-    let put = environment.put(&args.key, new, CallPrecondition::Version(version));
-    Ok(match &args.message {
-        Some(message) => put.message(message).await?,
-        None => put.await?,
-    })
+        let changes = difference(&base.content, &new)?;
+        let call = environment
+            .call(Method::PATCH, &path)
+            .bytes("application/merge-patch+json", changes.as_str().into());
+        call.precondition(CallPrecondition::Layers { version, revision })
+    } else {
+        environment
+            .call(Method::PUT, &path)
+            .body(&ConfigPut::new(new))
+            .precondition(CallPrecondition::Version(version))
+    };
+    Ok(args.review.attach(call).query_if("message", args.message.as_ref()))
 }
 
 /// Whether the document is merged from layers.

@@ -48,7 +48,7 @@ impl EnvironmentRollbackRun<'_> {
         let results = &plan.answer.body.results;
         let (is_last_step, mut remarked) = (self.change.dry_run || results.is_empty(), None);
         if is_last_step || !yes {
-            out.dry_run(&plan.answer.dry_run)?;
+            plan.print(self.invocation)?;
             remarked = self.remark(&plan.answer.dry_run.effects).await.inspect(|text| note(text));
         }
         if is_last_step {
@@ -77,8 +77,9 @@ impl EnvironmentRollbackRun<'_> {
         let answer = if is_exact {
             self.commit_exactly(to_revision, &plan).await?
         } else {
-            self.batches().commit(&self.call(to_revision, None), None).await?
+            self.commit(&self.call(to_revision, None), None).await?
         };
+        let Some(answer) = answer else { return Ok(()) };
         let count = counted(&answer.results.len(), "config");
         out.value(&answer, name, || format!("Rolled back {count} of {name} to revision {to_revision}."))?;
         if let Some(text) = self.remark(&[]).await
@@ -90,7 +91,8 @@ impl EnvironmentRollbackRun<'_> {
     }
 
     async fn plan(&self, to_revision: u64) -> Result<BatchPlan> {
-        let plan = self.batches().plan(&self.call(to_revision, self.options.if_revision)).await;
+        let call = self.call(to_revision, self.options.if_revision);
+        let plan = self.batches().plan(&call, &self.change.review).await;
         // The earlier layers may be refused because they do not fit the base as it is now.
         if let Some(
             Code::BaseRequired
@@ -106,9 +108,9 @@ impl EnvironmentRollbackRun<'_> {
     }
 
     /// Makes the planned changes, unless one of the configs has changed since.
-    async fn commit_exactly(&self, to_revision: u64, plan: &BatchPlan) -> Result<TransactionAnswer> {
+    async fn commit_exactly(&self, to_revision: u64, plan: &BatchPlan) -> Result<Option<TransactionAnswer>> {
         let call = self.call(to_revision, Some(plan.answer.body.revision));
-        match self.batches().commit(&call, Some(plan.transactions)).await {
+        match self.commit(&call, Some(plan.transactions)).await {
             Err(failure)
                 if failure.code == Some(Code::UnknownField) && self.options.if_revision.is_none() =>
             {
@@ -120,10 +122,14 @@ impl EnvironmentRollbackRun<'_> {
                     let changed = Failure::new(exit::CONFLICT, format!("{name} has changed since the plan"));
                     return Err(changed.advise(NEW_PLAN));
                 }
-                self.batches().commit(&self.call(to_revision, None), None).await
+                self.commit(&self.call(to_revision, None), None).await
             }
             done => done.map_err(|failure| self.outdated(failure)),
         }
+    }
+
+    async fn commit(&self, call: &Call, planned: Option<usize>) -> Result<Option<TransactionAnswer>> {
+        self.batches().commit(self.invocation, call, &self.change.review, planned).await
     }
 
     fn outdated(&self, failure: Failure) -> Failure {

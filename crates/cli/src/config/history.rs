@@ -1,7 +1,7 @@
 //! `guardian history`: the versions of a config.
 
-use super::base_changes::{effective_history, explain, is_from_base, mention, origin};
-use super::history_text::{actor, circumstances, kind};
+use super::base_changes::{explain, is_from_base, mention, origin};
+use super::history_text::{actor, circumstances, kind, name_approvers, review};
 use super::list::schema;
 use super::suggest;
 use crate::complete;
@@ -10,8 +10,8 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note, pretty};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{Code, HistoryItem, HistoryVersion};
-use guardian_client::{EnvironmentClient, Method, Pages};
+use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion};
+use guardian_client::{Call, EnvironmentClient, Method};
 
 /// `guardian history`.
 #[derive(Args, Debug)]
@@ -36,9 +36,9 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     if let Some(version) = version {
         return one_version(invocation, &environment, &key, version).await;
     }
-    let all_changes = || newest(effective_history(&environment, &key), limit);
-    let mut versions =
-        if effective { all_changes().await } else { newest(environment.history(&key), limit).await };
+    let call = || environment.call(Method::GET, &["configs", &key, "history"]);
+    let all_changes = || newest(call().query("layer", "effective"), limit);
+    let mut versions = if effective { all_changes().await } else { newest(call(), limit).await };
     if !effective
         && versions.as_ref().is_err_and(|failure| failure.code == Some(Code::ConfigNotFound))
         && let Ok(inherited) = all_changes().await
@@ -46,8 +46,10 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
         note(&format!("{} has no versions of {key}. These changes come from its base.", environment.name()));
         (versions, effective) = (Ok(inherited), true);
     }
-    let versions = suggest(&environment, &key, versions).await?;
-    invocation.out.list(&versions, &table(effective))?;
+    let mut versions = suggest(&environment, &key, versions).await?;
+    name_approvers(invocation, versions.iter_mut().filter_map(|one| one.review.as_mut())).await;
+    invocation.out.list(&versions, &table(effective, versions.iter().any(|one| one.review.is_some())))?;
+    let versions: Vec<HistoryItem> = versions.into_iter().map(|one| one.item).collect();
     if !effective && let Some(oldest) = versions.last() {
         mention(invocation, &environment, &key, oldest.version).await;
     } else if let Some(last) = versions.first().filter(|last| is_from_base(&environment, last)) {
@@ -56,20 +58,23 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     Ok(())
 }
 
-async fn newest(history: Pages<HistoryItem>, limit: usize) -> Result<Vec<HistoryItem>> {
-    Ok(history.take(limit).try_collect().await?)
+async fn newest(history: Call, limit: usize) -> Result<Vec<Authored<HistoryItem>>> {
+    Ok(history.pages().take(limit).try_collect().await?)
 }
 
-fn table(effective: bool) -> ListTable<HistoryItem> {
-    let table = ListTable::new("versions", "VERSION", |item: &HistoryItem| item.version.to_string())
-        .column("CHANGE", kind);
-    let table = if effective { table.column("ENVIRONMENT", |item| origin(item).to_owned()) } else { table };
-    table
-        .column("WHEN", |item| ago(&item.created_at))
-        .column("BY", actor)
-        .minor_column("SCHEMA", |item| schema(item.schema.as_ref()))
-        .minor_column("REVISION", |item| item.revision.to_string())
-        .column("MESSAGE", |item| item.message.clone())
+fn table(effective: bool, reviewed: bool) -> ListTable<Authored<HistoryItem>> {
+    let table =
+        ListTable::new("versions", "VERSION", |one: &Authored<HistoryItem>| one.item.version.to_string())
+            .column("CHANGE", |one| kind(&one.item));
+    let table =
+        if effective { table.column("ENVIRONMENT", |one| origin(&one.item).to_owned()) } else { table };
+    let table = table
+        .column("WHEN", |one| ago(&one.item.created_at))
+        .column("BY", |one| actor(&one.item))
+        .minor_column("SCHEMA", |one| schema(one.item.schema.as_ref()))
+        .minor_column("REVISION", |one| one.item.revision.to_string())
+        .column("MESSAGE", |one| one.item.message.clone());
+    if reviewed { table.column("REVIEW", |one| review(one.review.as_ref())) } else { table }
 }
 
 async fn one_version(

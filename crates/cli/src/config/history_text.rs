@@ -1,7 +1,13 @@
 //! The items of a history as text for users.
 
-use crate::output::ago;
-use guardian_client::api::HistoryItem;
+use crate::invocation::Invocation;
+use crate::output::{actor_name, ago, inert};
+use guardian_client::Method;
+use guardian_client::api::{ChangeRequestBody, HistoryItem, ReviewBody};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of change requests that are read for the names of their approvers.
+const NAMED_REQUESTS_MAX: usize = 10;
 
 pub fn kind(item: &HistoryItem) -> String {
     match (item.from_version, &item.from_environment) {
@@ -25,4 +31,40 @@ pub fn author(item: &HistoryItem, name: Option<&String>) -> String {
 pub fn circumstances(item: &HistoryItem) -> String {
     let message = if item.message.is_empty() { String::new() } else { format!(": {}", item.message) };
     format!("{} by {}{message}", ago(&item.created_at), actor(item))
+}
+
+/// The change request with its approvers, or the reason of the emergency change.
+pub fn review(review: Option<&ReviewBody>) -> String {
+    match review {
+        Some(ReviewBody { emergency: Some(reason), .. }) => format!("emergency: {}", inert(reason)),
+        Some(ReviewBody { change_request: Some(id), approved_by, .. }) if approved_by.is_empty() => {
+            format!("request {id}")
+        }
+        Some(ReviewBody { change_request: Some(id), approved_by, .. }) => {
+            format!("request {id}, approved by {}", approved_by.join(", "))
+        }
+        _ => String::new(),
+    }
+}
+
+/// For text output, replaces the ids of approvers with their names, as far as the caller may see them.
+pub async fn name_approvers(invocation: &Invocation, reviews: impl Iterator<Item = &mut ReviewBody>) {
+    let (mut names, mut read) = (BTreeMap::new(), BTreeSet::new());
+    for review in reviews.filter(|_| invocation.out.is_text()) {
+        if let Some(id) = review.change_request
+            && review.approved_by.iter().any(|user| !names.contains_key(user))
+            && read.len() < NAMED_REQUESTS_MAX
+            && read.insert(id)
+            && let Ok(project) = invocation.project()
+        {
+            let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
+            // The request may have been removed since.
+            names.extend(
+                call.json::<ChangeRequestBody>().await.map(|request| request.names).unwrap_or_default(),
+            );
+        }
+        for user in &mut review.approved_by {
+            *user = actor_name(&names, user);
+        }
+    }
 }

@@ -1,7 +1,7 @@
 //! `guardian log`: the changes of an environment or of a project.
 
 use super::base_changes::origin;
-use super::history_text::{author, kind};
+use super::history_text::{author, kind, name_approvers, review};
 use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
@@ -32,7 +32,8 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     let call = call.query_if("environment", (!args.all_envs).then(|| invocation.target.environment_name()));
     let pages =
         call.query("page_size", args.limit.clamp(1, PAGE_SIZE_MAX.into())).pages::<Authored<ActivityItem>>();
-    let changes: Vec<Authored<ActivityItem>> = pages.take(args.limit).try_collect().await?;
+    let mut changes: Vec<Authored<ActivityItem>> = pages.take(args.limit).try_collect().await?;
+    name_approvers(invocation, changes.iter_mut().filter_map(|one| one.review.as_mut())).await;
     let table = ListTable::new("changes", "REVISION", |Authored { item, .. }: &Authored<ActivityItem>| {
         item.change.revision.to_string()
     })
@@ -44,5 +45,7 @@ pub async fn run(invocation: &Invocation, args: LogArgs) -> Result {
     .column("WHEN", |Authored { item, .. }| ago(&item.change.created_at))
     .column("BY", |one| author(&one.item.change, one.created_by_name.as_ref()))
     .column("MESSAGE", |Authored { item, .. }| item.change.message.clone());
+    let is_reviewed = changes.iter().any(|one| one.review.is_some());
+    let table = if is_reviewed { table.column("REVIEW", |one| review(one.review.as_ref())) } else { table };
     invocation.out.list(&changes, &table)
 }

@@ -1,6 +1,6 @@
 //! `guardian promote`: applies changes from one environment to another.
 
-use crate::batches::{BatchArgs, BatchPlan};
+use crate::batches::BatchArgs;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::failure::Result;
@@ -77,17 +77,19 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
         message: args.change.message,
     };
     let call = invocation.project()?.call(Method::POST, &["promotions"]);
-    let BatchPlan { answer: plan, transactions } = args.batches.plan(&call.clone().body(&body)).await?;
-    let count = plan.body.results.len();
+    let review = &args.change.review;
+    let plan = args.batches.plan(&call.clone().body(&body), review).await?;
+    let (count, yes) = (plan.answer.body.results.len(), args.yes || review.proposes());
     if args.change.dry_run || count == 0 {
-        return invocation.out.dry_run(&plan.dry_run);
+        return plan.print(invocation);
     }
-    if !args.yes {
-        invocation.out.dry_run(&plan.dry_run)?;
+    if !yes {
+        plan.print(invocation)?;
     }
-    confirm(&format!("Promote {} from {from} to {to}?", counted(&count, "config")), args.yes)?;
-    body.expected_revision = Some(plan.body.revision);
-    let answer = args.batches.commit(&call.body(&body), Some(transactions)).await?;
+    confirm(&format!("Promote {} from {from} to {to}?", counted(&count, "config")), yes)?;
+    body.expected_revision = Some(plan.answer.body.revision);
+    let answer = args.batches.commit(invocation, &call.body(&body), review, Some(plan.transactions)).await?;
+    let Some(answer) = answer else { return Ok(()) };
     let configs = counted(&answer.results.len(), "config");
     invocation.out.value(&answer, &to, || format!("Promoted {configs} from {from} to {to}."))
 }

@@ -44,6 +44,11 @@ pub struct RollbackArgs {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
+    // Reading commands take the past with --at, so here it is likely a slip.
+    if args.change.review.at.is_some() && !args.change.review.propose {
+        let failure = Failure::usage("--at is the time at which the rollback is made");
+        return Err(failure.advise("to return to a time, use --to; to schedule the rollback, add --propose"));
+    }
     let environment = invocation.environment()?;
     if let Some(EarlierState::Time(time)) = &args.to {
         time.announce();
@@ -53,7 +58,7 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         let (options, change) = (&args.options, &args.change);
         let rollback =
             EnvironmentRollbackRun { invocation, environment: &environment, state, options, change };
-        return rollback.run(args.yes).await;
+        return rollback.run(args.yes || change.review.proposes()).await;
     };
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
     let done = match (args.version, &args.to) {

@@ -5,7 +5,7 @@
 
 use super::pointer::{PartPointer, uncover};
 use super::written;
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, ReviewArgs};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
@@ -80,7 +80,7 @@ impl PartChange<'_> {
         let patch = self.pointer.merge_patch(&old, &new);
         let (patch, list) = patch.map_err(|reason| self.refused(&reason).advise(REPLACE))?;
         let precondition = CallPrecondition::Layers { version, revision };
-        let call = self.merge(&config, patch, &new, precondition).await?;
+        let call = self.merge(&config, patch, &new, precondition, &change.review).await?;
         invocation.change(call.precondition(precondition), change, written).await?;
         if let Some(list) = list {
             let name = self.environment.name();
@@ -98,6 +98,7 @@ impl PartChange<'_> {
         patch: JsonNode<'_>,
         wanted: &JsonNode<'_>,
         precondition: CallPrecondition,
+        review: &ReviewArgs,
     ) -> Result<Call> {
         let call = |method| self.environment.call(method, &["configs", self.key]);
         let simple = call(Method::PATCH).bytes("application/merge-patch+json", patch.text().into_bytes());
@@ -114,7 +115,7 @@ impl PartChange<'_> {
         let unmergeable = || self.refused("the layer cannot express this change").advise(REPLACE);
         let layer = compose(layer, patch).ok_or_else(unmergeable)?;
         let trial = self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition);
-        let trial: ConfigBody = trial.query("dry_run", true).json().await?;
+        let trial: ConfigBody = review.attach(trial).query("dry_run", true).json().await?;
         let removals = merge_patch(&tree(trial.content.as_str())?, wanted).ok_or_else(unmergeable)?;
         self.put(&compose(layer, removals).ok_or_else(unmergeable)?, Some(LayerModeBody::Merge))
     }

@@ -75,6 +75,17 @@ impl Target {
             .map_or("default", String::as_str)
     }
 
+    /// The value of `--env`. The variable and the context are only defaults, and do not count.
+    pub fn explicit_environment(&self) -> Option<&str> {
+        self.options.explicit.environment.as_deref()
+    }
+
+    /// The URL of a page of the console, on the first of the servers.
+    pub fn console_url(&self, path: &str) -> Result<String> {
+        let server = self.servers()?.first().map_or("", |server| server.trim_end_matches('/'));
+        Ok(format!("{server}{path}"))
+    }
+
     /// For commands that take their environments from `source`, such as a file. Fails if `--env` is given, because the
     /// command would ignore it and change other environments.
     pub fn refuse_environment(&self, source: &str) -> Result {

@@ -1,18 +1,21 @@
 //! `guardian apply`: applies the folder to the server.
 
-use super::batch::transact;
+use super::batch;
 use super::change::PlannedChange;
+use super::environments::EnvironmentDifference;
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::plan::Plan;
 use super::prune::PruneArgs;
+use super::submission::PlanSubmission;
+use crate::change::ReviewArgs;
 use crate::exit;
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
-use crate::output::{Progress, note};
+use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
 use clap::Args;
-use guardian_client::ProjectClient;
+use guardian_client::api::{Code, PlanStepBody};
 use std::path::PathBuf;
 
 /// `guardian apply`.
@@ -29,6 +32,8 @@ pub struct ApplyArgs {
     /// Reason for the changes, such as the id of a commit
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
+    #[command(flatten)]
+    review: ReviewArgs,
 }
 
 /// Runs the command. It can be interrupted and repeated: completed changes are not repeated.
@@ -41,61 +46,109 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     if plan.is_empty() {
         return plan.print(invocation);
     }
-    if !args.yes {
+    let yes = args.yes || args.review.proposes();
+    if !yes {
         plan.print(invocation)?;
     } else if let Some(text) = plan.transactions() {
         note(&text);
     }
     plan.check_unless_atomic(&project).await?;
-    confirm(&format!("Apply this to the project {}?", project.name()), args.yes)?;
-    plan.apply(&project, args.message.as_deref()).await?;
-    invocation.out.text(&format!("Applied: {}.", plan.counts(|action| format!("{action}d"))))
+    confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
+    let message = args.message.as_deref();
+    plan.apply(PlanSubmission { invocation, project: &project, message, review: args.review }, "Applied")
+        .await
 }
 
 impl Plan {
-    /// Makes the changes. After an interruption, a new plan contains only the remaining changes.
-    pub async fn apply(&self, project: &ProjectClient, message: Option<&str>) -> Result {
+    /// Makes or proposes the changes, and prints their numbers after `verb`. After an interruption, a new plan contains
+    /// only the remaining changes.
+    pub async fn apply(&self, mut submission: PlanSubmission<'_>, verb: &str) -> Result {
+        if submission.review.proposes() {
+            self.require_proposable(&submission.review)?;
+        }
         let mut etags = Vec::new();
         for environment in &self.environments {
             etags.push(
                 environment
-                    .make(project, environment.preparation(), environment.etag.clone(), message)
+                    .make(&mut submission, environment.preparation(), environment.etag.clone())
                     .await?,
             );
         }
         for schema in &self.schemas {
-            schema.apply(project, message).await?;
+            schema.apply(&mut submission).await?;
         }
         let batches = self.batches();
         // An older server could not check the documents before it had their environments and schemas.
         if !self.changes_only_configs() && batches.len() > 1 {
-            self.check_configs(project).await?;
+            self.check_configs(submission.project).await?;
         }
-        change(project, &batches, message).await?;
+        change(&mut submission, &batches).await?;
         for (environment, etag) in self.environments.iter().zip(etags) {
-            environment.make(project, environment.completion(), etag, message).await?;
+            environment.make(&mut submission, environment.completion(), etag).await?;
         }
-        Ok(())
+        let text = format!("{verb}: {}.", self.counts(|action| format!("{action}d")));
+        match &submission.review {
+            review if !review.proposes() => submission.invocation.out.text(&text),
+            review if review.wait => submission.invocation.out.remark(&text),
+            _ => Ok(()),
+        }
+    }
+
+    /// A request has one change, and is checked when it is submitted. So the changes of a larger plan can only be
+    /// proposed one after the other, each once the one before it was applied.
+    fn require_proposable(&self, review: &ReviewArgs) -> Result {
+        let environments = |step: fn(&EnvironmentDifference) -> Option<PlanStepBody>| {
+            self.environments.iter().filter(move |one| step(one).is_some()).map(EnvironmentDifference::place)
+        };
+        let steps: Vec<String> = environments(EnvironmentDifference::preparation)
+            .chain(self.schemas.iter().map(|schema| format!("schema {}", schema.name)))
+            .chain(self.batches().iter().map(|batch| counted(&batch.len(), "config")))
+            .chain(environments(EnvironmentDifference::completion))
+            .collect();
+        if steps.len() == 1 {
+            return Ok(());
+        }
+        let text =
+            format!("takes {} change requests, one after the other: {}", steps.len(), steps.join(", "));
+        let advice = if review.at.is_some() {
+            "--at needs one request; apply the schemas and environments first"
+        } else if !review.wait {
+            "add --wait, which proposes each request once the one before it was applied"
+        } else {
+            note(&format!("This {text}."));
+            return Ok(());
+        };
+        Err(Failure::usage(format!("this {text}")).detail("nothing was proposed").advise(advice))
     }
 }
 
 /// Changes the configs, one transaction for each batch.
-async fn change(project: &ProjectClient, batches: &[&[PlannedChange]], message: Option<&str>) -> Result {
+async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]]) -> Result {
     let total: usize = batches.iter().map(|batch| batch.len()).sum();
-    let progress = Progress::items("Changing configs", Some(total as u64));
+    // A bar would overwrite the link of a request.
+    let progress =
+        (!submission.review.proposes()).then(|| Progress::items("Changing configs", Some(total as u64)));
     let mut done = 0;
     for batch in batches {
-        transact(project, batch, message, false).await.map_err(|failure| {
+        let explain = |error| {
+            let failure =
+                batch::failure(error, batch).detail(format!("{done} of {total} configs were changed"));
             let advice = match failure.status {
                 exit::CONFLICT => "a config was changed concurrently; see the differences: guardian plan",
                 _ => "fix the error and repeat the command; it continues where it stopped",
             };
-            let failure = failure.detail(format!("{done} of {total} configs were changed"));
-            // Without a code, the failure is that of a proxy or the network, and its own advice says more.
-            if failure.code.is_some() { failure.advise(advice) } else { failure.or_advise(advice) }
-        })?;
+            match failure.code {
+                Some(Code::ApprovalRequired | Code::Frozen | Code::ChangeClosed) => failure,
+                // Without a code, the failure is that of a proxy or the network, and its own advice says more.
+                None => failure.or_advise(advice),
+                Some(_) => failure.advise(advice),
+            }
+        };
+        submission.send(batch::transaction(submission.project, batch, submission.message), explain).await?;
         done += batch.len();
-        progress.add(batch.len() as u64);
+        if let Some(progress) = &progress {
+            progress.add(batch.len() as u64);
+        }
     }
     Ok(())
 }

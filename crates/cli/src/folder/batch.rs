@@ -2,8 +2,8 @@
 
 use super::change::PlannedChange;
 use crate::failure::{Failure, Result};
-use guardian_client::api::TransactionBody;
-use guardian_client::{Error, Method, ProjectClient};
+use guardian_client::api::{Code, ImpactBody, TransactionBody};
+use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
 
 /// Maximum size of the documents in a transaction.
 const DOCUMENT_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -57,15 +57,29 @@ fn whole_keys(configs: &[PlannedChange], count: usize) -> usize {
     (1..=count).rev().find(is_between).unwrap_or(count)
 }
 
-/// Sends a batch as one transaction, or as a dry run. The failure names the file.
-pub async fn transact(
-    project: &ProjectClient,
-    batch: &[PlannedChange],
-    message: Option<&str>,
-    dry_run: bool,
-) -> Result {
-    let call = project.call(Method::POST, &["transactions"]).query_if("dry_run", dry_run.then_some(true));
-    call.body(&body(batch, message)).send().await.map(drop).map_err(|error| failure(error, batch))
+/// The call that sends a batch as one transaction.
+pub fn transaction(project: &ProjectClient, batch: &[PlannedChange], message: Option<&str>) -> Call {
+    project.call(Method::POST, &["transactions"]).body(&body(batch, message))
+}
+
+/// Makes a dry run of a batch, and returns its impact. The failure names the file.
+pub async fn try_batch(project: &ProjectClient, batch: &[PlannedChange]) -> Result<Option<ImpactBody>> {
+    let answer = check_call(transaction(project, batch, None).query("dry_run", true)).await;
+    answer.and_then(|answer| answer.impact()).map_err(|error| failure(error, batch))
+}
+
+/// Sends a call that changes nothing. If the caller may not make the change, checks it as a proposal.
+pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
+    match call.clone().send().await {
+        Err(refusal) if refusal.code() == Some(Code::Forbidden) => {
+            let proposal = call.another().as_proposal(&ProposalOptions::default());
+            proposal.send().await.map_err(|error| match error.code() {
+                Some(Code::Forbidden | Code::UnknownParameter | Code::UpgradeIncomplete) => refusal,
+                _ => error,
+            })
+        }
+        answer => answer,
+    }
 }
 
 pub fn body(batch: &[PlannedChange], message: Option<&str>) -> TransactionBody {

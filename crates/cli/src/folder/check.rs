@@ -1,13 +1,17 @@
 //! Checks a plan on the server, without changing anything.
 
-use super::batch::{self, BatchLimits, batches, transact};
+use super::batch::{self, BatchLimits, batches, check_call, try_batch};
 use super::change::PlannedChange;
 use super::environments::EnvironmentDifference;
+use super::impact;
 use super::plan::Plan;
+use crate::batches::add_impact;
 use crate::failure::{Failure, Result};
 use crate::output::note;
 use crate::schema_warnings;
-use guardian_client::api::{Code, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody};
+use guardian_client::api::{
+    Code, ImpactBody, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody,
+};
 use guardian_client::{Error, Method, ProjectClient};
 
 /// The server's limits for one check.
@@ -53,10 +57,11 @@ impl Plan {
         batches(&self.configs, self.limits)
     }
 
-    /// Checks every change, and prints the warnings about schemas.
+    /// Checks every change, and prints the warnings about schemas and the demands of policies.
     pub async fn check(&self, project: &ProjectClient) -> Result {
         if self.changes_only_configs() {
-            return self.check_configs(project).await;
+            impact::print(self.check_configs(project).await?.as_ref());
+            return Ok(());
         }
         match self.check_in_order(project).await? {
             CheckVerdict::Accepted(warnings) => {
@@ -74,13 +79,18 @@ impl Plan {
                 self.warn_unchecked(reason);
             }
         }
+        self.print_impact_of_steps(project).await;
         Ok(())
     }
 
     /// Checks the plan if it takes several changes, so that it does not fail after the first.
     pub(super) async fn check_unless_atomic(&self, project: &ProjectClient) -> Result {
         if self.changes_only_configs() {
-            return if self.batches().len() > 1 { self.check_configs(project).await } else { Ok(()) };
+            return if self.batches().len() > 1 {
+                self.check_configs(project).await.map(drop)
+            } else {
+                Ok(())
+            };
         }
         if let CheckVerdict::Unchecked(reason) = self.check_in_order(project).await? {
             self.warn_unchecked(reason);
@@ -98,11 +108,12 @@ impl Plan {
     }
 
     /// Checks the documents with dry runs. The server must have the environments and schemas of the folder.
-    pub(super) async fn check_configs(&self, project: &ProjectClient) -> Result {
+    pub(super) async fn check_configs(&self, project: &ProjectClient) -> Result<Option<ImpactBody>> {
+        let mut impact = None;
         for batch in self.batches() {
-            transact(project, batch, None, true).await?;
+            add_impact(&mut impact, try_batch(project, batch).await?);
         }
-        Ok(())
+        Ok(impact)
     }
 
     /// Checks the changes in the order in which `apply` makes them.
@@ -185,7 +196,7 @@ async fn send(
     project: &ProjectClient,
     steps: Vec<PlanStepBody>,
 ) -> std::result::Result<PlanCheckBody, Error> {
-    project.call(Method::POST, &["plan-checks"]).body(&PlanBody::new(steps)).json().await
+    check_call(project.call(Method::POST, &["plan-checks"]).body(&PlanBody::new(steps))).await?.json()
 }
 
 /// The failure of a check, with the file or the environment that was refused.

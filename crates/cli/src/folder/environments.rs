@@ -2,11 +2,12 @@
 
 use super::manifest::{EnvironmentSettings, Manifest};
 use super::server::entity_tag;
+use super::submission::PlanSubmission;
 use crate::failure::{Failure, Result};
 use guardian_client::api::{
     BaseField, Code, EnvironmentBody, EnvironmentChange, NamedEnvironmentChange, NewEnvironment, PlanStepBody,
 };
-use guardian_client::{Method, ProjectClient};
+use guardian_client::{Call, Method, ProjectClient};
 use std::iter::successors;
 
 /// An environment that does not exist on the server, or has another base there.
@@ -77,33 +78,43 @@ impl EnvironmentDifference {
         Some(step)
     }
 
-    /// Makes the preparation or the completion, if there is one. Fails unless the environment still has the entity tag
-    /// `etag`. Returns its next one.
-    pub async fn make(
+    /// The call that makes the preparation or the completion, if there is one.
+    pub fn call(
         &self,
         project: &ProjectClient,
         step: Option<PlanStepBody>,
-        etag: Option<String>,
-        message: Option<&str>,
-    ) -> Result<Option<String>> {
-        let call = match step {
-            Some(PlanStepBody { create_environment: Some(new), .. }) => {
-                project.call(Method::POST, &["environments"]).body(&new)
+        etag: Option<&str>,
+    ) -> Option<Call> {
+        match step? {
+            PlanStepBody { create_environment: Some(new), .. } => {
+                Some(project.call(Method::POST, &["environments"]).body(&new))
             }
-            Some(PlanStepBody { update_environment: Some(named), .. }) => {
+            PlanStepBody { update_environment: Some(named), .. } => {
                 let call = project.call(Method::PATCH, &["environments", &self.name]);
-                call.header("If-Match", etag.as_deref().unwrap_or("*")).body(&named.change)
+                Some(call.header("If-Match", etag.unwrap_or("*")).body(&named.change))
             }
-            _ => return Ok(etag),
-        };
-        let made = call.query_if("message", message).send().await;
-        made.map(|made| entity_tag(&made)).map_err(|error| {
+            _ => None,
+        }
+    }
+
+    /// Makes the preparation or the completion, if there is one. Fails unless the environment still has the entity tag
+    /// `etag`. Returns its next one, which a change request does not tell.
+    pub async fn make(
+        &self,
+        submission: &mut PlanSubmission<'_>,
+        step: Option<PlanStepBody>,
+        etag: Option<String>,
+    ) -> Result<Option<String>> {
+        let Some(call) = self.call(submission.project, step, etag.as_deref()) else { return Ok(etag) };
+        let explain = |error| {
             let failure = Failure::from(error).during(self.place());
             if failure.code != Some(Code::VersionConflict) {
                 return failure;
             }
             failure.advise("the environment was changed concurrently; see the differences: guardian plan")
-        })
+        };
+        let made = submission.send(call.query_if("message", submission.message), explain).await?;
+        Ok(made.as_ref().and_then(entity_tag))
     }
 
     /// The environment, as a failure names it.

@@ -3,6 +3,7 @@
 use super::files::DocumentFile;
 use super::layout::DocumentFolder;
 use super::server;
+use super::submission::PlanSubmission;
 use crate::failure::{Failure, Result};
 use crate::output::{compact, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
@@ -61,10 +62,12 @@ impl SchemaDifference {
     }
 
     /// Creates the version.
-    pub async fn apply(&self, project: &ProjectClient, message: Option<&str>) -> Result {
-        let made = self.call(project).query_if("message", message).json().await;
-        let warnings = made.map_err(|error| Failure::from(error).during(self.path.display()))?;
-        crate::schema_warnings::print(&self.path.display(), &warnings);
+    pub async fn apply(&self, submission: &mut PlanSubmission<'_>) -> Result {
+        let call = self.call(submission.project).query_if("message", submission.message);
+        let explain = |error| Failure::from(error).during(self.path.display());
+        if let Some(made) = submission.send(call, explain).await? {
+            crate::schema_warnings::print(&self.path.display(), &made.json()?);
+        }
         Ok(())
     }
 

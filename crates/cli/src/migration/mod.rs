@@ -13,8 +13,9 @@ mod plan;
 mod spring;
 mod walk;
 
+use crate::change::ReviewArgs;
 use crate::failure::{Failure, Result};
-use crate::folder::DocumentFile;
+use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use findings::ForeignConfig;
@@ -42,7 +43,7 @@ pub struct Migration {
 
 impl Migration {
     /// Shows the plan, asks for confirmation, and makes the changes. Checks every document before the first change.
-    pub async fn run(&self, invocation: &Invocation, message: Option<&str>) -> Result {
+    pub async fn run(&self, invocation: &Invocation, message: Option<&str>, review: &ReviewArgs) -> Result {
         let Self { source, prefix, options, .. } = self;
         options.check(self.system)?;
         let (project, base) = (invocation.project()?, invocation.target.environment_name());
@@ -77,7 +78,8 @@ impl Migration {
         }
         let plan = layers.plan(&project, base).await?;
         plan.check(&project).await?;
-        let shows_plan = self.dry_run || !self.yes || plan.is_empty();
+        let yes = self.yes || review.proposes();
+        let shows_plan = self.dry_run || !yes || plan.is_empty();
         names.print(if shows_plan { "" } else { prefix });
         if shows_plan {
             plan.print(invocation)?;
@@ -85,8 +87,11 @@ impl Migration {
         if self.dry_run || plan.is_empty() {
             return Ok(());
         }
-        confirm(&format!("Import this into the project {}?", project.name()), self.yes)?;
-        plan.apply(&project, message).await?;
-        invocation.out.text(&format!("Imported: {}.", plan.counts(|action| format!("{action}d"))))
+        confirm(&format!("Import this into the project {}?", project.name()), yes)?;
+        plan.apply(
+            PlanSubmission { invocation, project: &project, message, review: review.clone() },
+            "Imported",
+        )
+        .await
     }
 }

@@ -4,9 +4,10 @@ use crate::document;
 use crate::download::verify_response;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
+use crate::output::json_text;
 use clap::Args;
-use guardian_client::Method;
-use guardian_client::api::Document;
+use guardian_client::api::{Code, Document};
+use guardian_client::{Error, Method};
 use std::path::Path;
 
 const BASE: &str = "/api/v1/";
@@ -45,7 +46,17 @@ pub async fn run(invocation: &Invocation, args: ApiArgs) -> Result {
     for (name, value) in args.headers {
         call = call.header(&name, value);
     }
-    let answer = call.send().await?;
+    let answer = match call.send().await {
+        Ok(answer) => answer,
+        Err(Error::Proposed(request)) => {
+            return invocation.out.document(&Document::from_checked(json_text(&request)?.into()));
+        }
+        Err(error) if matches!(error.code(), Some(Code::ApprovalRequired | Code::Frozen)) => {
+            let advice = "a change takes the query parameter propose=true, or emergency=REASON";
+            return Err(Failure::from(error).advise(advice));
+        }
+        Err(error) => return Err(error.into()),
+    };
     if is_get {
         verify_response(&path, &answer)?;
     }

@@ -1,7 +1,7 @@
 //! `guardian api-key`.
 
 use super::whole;
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
 use crate::failure::Result;
 use crate::given_time::{GivenTime, seconds};
@@ -58,7 +58,7 @@ pub struct CreateArgs {
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
     expires_at: Option<GivenTime>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: DirectChangeArgs,
 }
 
 /// `guardian api-key rotate`.
@@ -70,7 +70,7 @@ pub struct RotateArgs {
     #[arg(long, value_name = "SECONDS", value_parser = seconds::<u64>)]
     overlap: Option<u64>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: DirectChangeArgs,
 }
 
 /// `guardian api-key revoke`.
@@ -79,7 +79,7 @@ pub struct RevokeArgs {
     /// Id of the API key, as `guardian api-key list` shows it
     id: String,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: DirectChangeArgs,
 }
 
 pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
@@ -107,16 +107,17 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 key_prefixes: some(args.key_prefixes),
                 expires_at: args.expires_at.map(|time| time.announce().to_owned()),
             };
-            issue(invocation, project.call(Method::POST, &["api-keys"]).body(&body), &args.change).await
+            issue(invocation, project.call(Method::POST, &["api-keys"]).body(&body), &args.change.into())
+                .await
         }
         ApiKeyCommand::Rotate(RotateArgs { id, overlap, change }) => {
             let call = project.call(Method::POST, &["api-keys", &id, "rotate"]);
-            issue(invocation, call.query_if("overlap_seconds", overlap), &change).await
+            issue(invocation, call.query_if("overlap_seconds", overlap), &change.into()).await
         }
         ApiKeyCommand::Revoke(RevokeArgs { id, change }) => {
             let call = project.call(Method::DELETE, &["api-keys", &id]);
             let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
-            invocation.change(call, &change, done).await
+            invocation.change(call, &change.into(), done).await
         }
     }
 }

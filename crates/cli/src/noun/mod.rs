@@ -1,12 +1,14 @@
 //! The commands for everything except configs: `guardian NOUN VERB`.
 
 pub mod account;
+pub mod alert;
 pub mod api;
 pub mod api_key;
 pub mod audit;
 pub mod audit_retention;
 pub mod backup;
 mod bundle;
+pub mod change_request;
 pub mod cluster;
 pub mod environment;
 pub mod group;
@@ -15,6 +17,7 @@ mod jobs;
 pub mod login;
 pub mod member;
 pub mod organisation;
+pub mod policy;
 pub mod project;
 mod purge;
 pub mod role;
@@ -22,9 +25,13 @@ pub mod schema;
 pub mod session;
 pub mod transfer;
 pub mod user;
+pub mod webhook;
 
+use crate::failure::Result;
 use clap::Args;
+use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::{Call, PAGE_SIZE_MAX};
+use serde::de::DeserializeOwned;
 
 /// The name of something that a command reads, changes or deletes.
 #[derive(Args, Clone, Debug)]
@@ -36,4 +43,10 @@ pub struct NameArg {
 /// Sets the largest page size, so that reading a whole list needs few requests.
 fn whole(call: Call) -> Call {
     call.query("page_size", PAGE_SIZE_MAX)
+}
+
+/// The first items of a list, at most `limit`.
+async fn first<T: DeserializeOwned + Send + 'static>(call: Call, limit: usize) -> Result<Vec<T>> {
+    let pages = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages();
+    Ok(pages.take(limit).try_collect().await?)
 }

@@ -1,7 +1,7 @@
 //! `guardian project`.
 
 use super::{NameArg, purge, whole};
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
@@ -47,7 +47,7 @@ pub struct CreateArgs {
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: DirectChangeArgs,
 }
 
 /// `guardian project delete`.
@@ -122,7 +122,7 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
             let body = NewProject { name, display_name };
             let call = invocation.call(Method::POST, &["projects"])?.body(&body);
             invocation
-                .change(call, &change, |project: &ProjectBody| {
+                .change(call, &change.into(), |project: &ProjectBody| {
                     Confirmation::new(&project.name, format!("Created the project {}.", project.name))
                 })
                 .await

@@ -1,14 +1,16 @@
 //! `guardian project purge` and `guardian project purge-policy`.
 
 use crate::change::ChangeArgs;
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{counted, note};
+use crate::output::{counted, impact_lines, note};
 use crate::prompt;
 use clap::Args;
 use guardian_client::Method;
-use guardian_client::api::{DryRunAnswer, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
+use guardian_client::api::{
+    DryRunAnswer, ImpactAnswer, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody,
+};
 
 /// What a purge costs.
 const LOSS: &str = "Their history is lost, and their environments cannot be rolled back to a time before their \
@@ -58,14 +60,16 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
         let call = invocation.call(Method::POST, &["projects", &name, "purge"]);
         call.map(|call| call.body(&body).query_if("message", change.message.as_ref()))
     };
-    let plan: DryRunAnswer<PurgeReportBody> = call()?.query("dry_run", true).json().await?;
+    let tried = change.review.attach(call()?).query("dry_run", true).send().await?;
+    let (plan, impact) = (tried.json::<DryRunAnswer<PurgeReportBody>>()?, tried.impact()?);
     let count = format!("{}{}", if plan.body.more { "more than " } else { "" }, deleted(plan.body.purged));
     if change.dry_run {
-        return invocation.out.value(&plan, &name, || {
+        let demands = impact.as_ref().map(impact_lines).unwrap_or_default();
+        return invocation.out.value(&ImpactAnswer { body: &plan, impact }, &name, || {
             let names = plan.dry_run.effects.iter().map(|effect| format!("would purge {}", effect.name));
             let loss = if plan.body.purged > 0 { format!(" {LOSS}") } else { String::new() };
             let sum = format!("Would purge {count}.{loss}{}", kept(plan.body.kept));
-            names.chain([sum]).collect::<Vec<_>>().join("\n")
+            names.chain([sum]).chain(demands).collect::<Vec<_>>().join("\n")
         });
     }
     let mut total = PurgeReportBody { purged: 0, kept: plan.body.kept, more: plan.body.purged > 0 };
@@ -74,11 +78,18 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
         prompt::confirm(&question, yes)?;
     }
     while total.more {
-        let done: PurgeReportBody = call()?.json().await.inspect_err(|_| {
+        let done = invocation.submit(call()?, &change.review, Failure::from).await.inspect_err(|_| {
             if total.purged > 0 {
                 note(&format!("Purged {} before the error.", deleted(total.purged)));
             }
         })?;
+        let Some(done) = done else {
+            if plan.body.more {
+                note("The request covers only the first part. Repeat the command after it was applied.");
+            }
+            return Ok(());
+        };
+        let done: PurgeReportBody = done.json()?;
         total = PurgeReportBody { purged: total.purged + done.purged, ..done };
     }
     invocation.out.value(&total, &name, || format!("Purged {}.{}", deleted(total.purged), kept(total.kept)))

@@ -6,15 +6,16 @@ use crate::change::ChangeArgs;
 use crate::complete;
 use crate::config::binding;
 use crate::document::{self, Syntax};
-use crate::failure::{Result, failing};
+use crate::failure::{Failure, Result, failing};
 use crate::inference::{self, InferArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, counted};
 use crate::schema_warnings;
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
-    BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, DryRunBody, NewSchema,
-    NoBody, SchemaAnswer, SchemaChange, SchemaItem, SchemaModeBody, SchemaVersionBody,
+    BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, DryRunBody,
+    ImpactAnswer, NewSchema, NoBody, SchemaAnswer, SchemaChange, SchemaItem, SchemaModeBody,
+    SchemaVersionBody,
 };
 use guardian_client::{Method, ProjectClient};
 
@@ -227,9 +228,9 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         }
         Err(error) => return Err(error.into()),
     };
-    let ChangeArgs { message, dry_run } = args.change;
-    let answer =
-        call.query_if("message", message).query_if("dry_run", dry_run.then_some(true)).send().await?;
+    let ChangeArgs { message, dry_run, review } = args.change;
+    let call = call.query_if("message", message).query_if("dry_run", dry_run.then_some(true));
+    let Some(answer) = invocation.submit(call, &review, Failure::from).await? else { return Ok(()) };
     schema_warnings::print(&format_args!("schema {name}"), &answer.json()?);
     let out = &invocation.out;
     if !dry_run {
@@ -239,10 +240,11 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         });
     }
     let plan: SchemaAnswer<DryRunBody> = answer.json()?;
-    match out.format() {
-        None | Some(Format::Table) => out.dry_run(&plan.body),
-        _ => out.value(&plan, "", String::new),
+    let impact = answer.impact()?;
+    if out.is_text() {
+        return out.dry_run(&plan.body, impact.as_ref());
     }
+    out.value(&ImpactAnswer { body: plan, impact }, "", String::new)
 }
 
 async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs) -> Result {
@@ -251,12 +253,12 @@ async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs
     let call = invocation.environment()?.call(Method::POST, &["bindings"]).body(&body);
     // Check all batches before the first is committed.
     if change.dry_run || batches.batches {
-        let plan = batches.plan(&call).await?;
+        let plan = batches.plan(&call, &change.review).await?;
         if change.dry_run {
-            return invocation.out.dry_run(&plan.answer.dry_run);
+            return plan.print(invocation);
         }
     }
-    let answer = batches.commit(&call, None).await?;
+    let Some(answer) = batches.commit(invocation, &call, &change.review, None).await? else { return Ok(()) };
     let changed = answer.results.iter().filter(|result| result.unchanged != Some(true)).count();
     invocation.out.value(&answer, "", || format!("Changed the binding of {}.", counted(&changed, "config")))
 }

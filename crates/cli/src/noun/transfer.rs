@@ -1,15 +1,16 @@
 //! `guardian export` and `guardian import`: projects and environments as files.
 
+use crate::change::ReviewArgs;
 use crate::document;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, MigrationOptions, System};
-use crate::output::{Progress, note};
+use crate::output::{Progress, impact_lines, note};
 use clap::{Args, ValueEnum};
 use futures_util::stream;
-use guardian_client::api::{ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
-use guardian_client::{Method, ProjectClient};
+use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
+use guardian_client::{Error, Method, ProjectClient};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::io::{self, IsTerminal as _};
@@ -70,6 +71,8 @@ pub struct ImportArgs {
     /// Reason for the changes
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
+    #[command(flatten)]
+    review: ReviewArgs,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -113,7 +116,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let prefix = args.strip_prefix.unwrap_or_default();
         let ImportArgs { file: source, options, dry_run, yes, .. } = args;
         let migration = Migration { system, source, prefix, options, dry_run, yes };
-        return migration.run(invocation, args.message.as_deref()).await;
+        return migration.run(invocation, args.message.as_deref(), &args.review).await;
     }
     invocation.target.refuse_environment("the file")?;
     let is_document = document::Syntax::of(&args.file).is_some_and(|syntax| syntax != document::Syntax::Json);
@@ -151,9 +154,16 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     let call = invocation.project()?.call(Method::POST, &["import"]).query("mode", mode);
     let call = call.query_if("bases", args.change_bases.then_some("change"));
     let call = call.query_if("dry_run", args.dry_run.then_some(true)).query_if("message", args.message);
-    let answer: ImportReportBody = call.upload(MEDIA_TYPE, body).await?.json()?;
+    let sent = args.review.attach(call).upload(MEDIA_TYPE, body).await;
     drop(progress);
-    invocation.out.value(&answer, &answer.project, || {
+    if let Err(Error::Proposed(request)) = sent {
+        return invocation.proposed(*request, &args.review).await;
+    }
+    let sent = sent?;
+    let (answer, impact) = (sent.json::<ImportReportBody>()?, sent.impact()?);
+    let demands: String =
+        impact.iter().flat_map(impact_lines).flat_map(|line| ["\n".to_owned(), line]).collect();
+    invocation.out.value(&ImpactAnswer { body: &answer, impact }, &answer.project, || {
         let verb = if args.dry_run { "Would import" } else { "Imported" };
         let kinds = [
             ("environments", &answer.environments),
@@ -161,7 +171,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
             ("configs", &answer.configs),
         ];
         let lines = kinds.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts)));
-        format!("{verb} into the project {}:{}", answer.project, lines.concat())
+        format!("{verb} into the project {}:{}{demands}", answer.project, lines.concat())
     })
 }
 

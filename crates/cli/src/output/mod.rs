@@ -4,6 +4,7 @@ mod diff;
 mod json;
 mod pager;
 mod progress;
+mod review;
 mod table;
 mod when;
 
@@ -12,13 +13,14 @@ use crate::failure::{Failure, Result};
 use crate::writer::yaml;
 use clap::ValueEnum;
 use console::Term;
-use guardian_client::api::{Document, DryRunBody, EffectBody};
+use guardian_client::api::{Document, DryRunBody, EffectBody, ImpactAnswer, ImpactBody};
 use serde::Serialize;
 use std::io::{self, Write as _};
 
 pub use diff::{coloured, unified};
 pub use json::{compact, pretty};
 pub use progress::Progress;
+pub use review::{actor_name, comment_text, impact_lines, inert, request_page, request_status};
 pub use table::ListTable;
 pub use when::{ago, parse_time};
 
@@ -60,6 +62,20 @@ impl Output {
     /// The requested format, if any.
     pub fn format(&self) -> Option<Format> {
         self.format
+    }
+
+    /// Whether the output is text for users, not data for programs.
+    pub fn is_text(&self) -> bool {
+        matches!(self.format, None | Some(Format::Table))
+    }
+
+    /// Prints text for users: on standard output, unless that is reserved for data.
+    pub fn remark(&self, text: &str) -> Result {
+        if self.is_text() {
+            return self.text(text);
+        }
+        note(text);
+        Ok(())
     }
 
     /// Whether the output is a terminal.
@@ -148,13 +164,14 @@ impl Output {
         }
     }
 
-    /// Prints the effects of a dry run.
-    pub fn dry_run(&self, answer: &DryRunBody) -> Result {
-        self.value(answer, "", || {
+    /// Prints the effects of a dry run, and what policies demand of the change.
+    pub fn dry_run(&self, answer: &DryRunBody, impact: Option<&ImpactBody>) -> Result {
+        self.value(&ImpactAnswer { body: answer, impact: impact.cloned() }, "", || {
             if answer.effects.is_empty() {
                 return "Nothing would change.".to_owned();
             }
-            answer.effects.iter().map(effect).collect::<Vec<_>>().join("\n")
+            let demands = impact.into_iter().flat_map(impact_lines);
+            answer.effects.iter().map(effect).chain(demands).collect::<Vec<_>>().join("\n")
         })
     }
 }

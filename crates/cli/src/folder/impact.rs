@@ -1,0 +1,51 @@
+//! What policies demand of a plan.
+
+use super::batch::{check_call, try_batch};
+use super::plan::Plan;
+use crate::batches::add_impact;
+use crate::output::{impact_lines, note};
+use guardian_client::api::{ImpactBody, PolicyBody};
+use guardian_client::{Method, ProjectClient};
+
+/// Prints the demands of the policies on standard error.
+pub fn print(impact: Option<&ImpactBody>) {
+    for line in impact.into_iter().flat_map(impact_lines) {
+        note(&line);
+    }
+}
+
+impl Plan {
+    /// Prints the impact of a plan whose changes depend on each other. The check of such a plan has no impact, so each
+    /// change is tried on the present state, which may refuse it.
+    pub(super) async fn print_impact_of_steps(&self, project: &ProjectClient) {
+        let policies = project.call(Method::GET, &["policies"]).pages::<PolicyBody>().all().await;
+        let protected: Vec<String> =
+            policies.unwrap_or_default().into_iter().map(|policy| policy.environment).collect();
+        if protected.is_empty() {
+            return;
+        }
+        let existing = self.environments.iter().filter(|one| !one.is_new);
+        let environments = existing
+            .flat_map(|one| [one.preparation(), one.completion()].map(|step| one.call(project, step, None)));
+        let calls = environments.flatten().chain(self.schemas.iter().map(|schema| schema.call(project)));
+        let mut impacts = Vec::new();
+        for call in calls {
+            impacts
+                .push(check_call(call.query("dry_run", true)).await.and_then(|answer| answer.impact()).ok());
+        }
+        for batch in self.batches() {
+            impacts.push(try_batch(project, batch).await.ok());
+        }
+        let (is_complete, mut total) = (impacts.iter().all(Option::is_some), None);
+        for impact in impacts.into_iter().flatten() {
+            add_impact(&mut total, impact);
+        }
+        print(total.as_ref());
+        if !is_complete {
+            note(&format!(
+                "Some changes depend on earlier ones, so their impact is not known yet. Protected: {}.",
+                protected.join(", ")
+            ));
+        }
+    }
+}

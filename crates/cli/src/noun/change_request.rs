@@ -1,0 +1,285 @@
+//! `guardian change`: change requests.
+
+use super::first;
+use crate::document;
+use crate::failure::{Failure, Result};
+use crate::given_time::GivenTime;
+use crate::invocation::Invocation;
+use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status};
+use crate::prompt::{confirm, is_terminal};
+use crate::proposal::{RequestWait, announce};
+use clap::{Args, Subcommand};
+use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
+use guardian_client::{Call, Method};
+
+/// `guardian change`.
+#[derive(Debug, Subcommand)]
+pub enum ChangeRequestCommand {
+    /// List the change requests of the project, newest first. With --env, those that reach that environment
+    #[command(after_help = "Example: guardian change list --state all --env prod")]
+    List(ListArgs),
+    /// List the requests that wait for your approval, in all projects
+    #[command(after_help = "Example: guardian change inbox")]
+    Inbox,
+    /// Show a request with its checks, diffs and comments
+    #[command(visible_alias = "get", after_help = "Example: guardian change show 7")]
+    Show(IdArg),
+    /// Propose changes to several configs, as the operations of a transaction
+    ///
+    /// Other commands propose their change with --propose.
+    #[command(after_help = "Example: guardian change submit @release.yaml -m 'the sale' --wait")]
+    Submit(SubmitArgs),
+    /// Show a request, and approve exactly what was shown
+    #[command(after_help = "Example: guardian change approve 7")]
+    Approve(ApproveArgs),
+    /// Apply an approved request
+    #[command(after_help = "Example: guardian change apply 7")]
+    Apply(IdArg),
+    /// Refuse a request
+    #[command(after_help = "Example: guardian change reject 7 -m 'not before the sale'")]
+    Reject(CloseArgs),
+    /// Take back a request of yours
+    #[command(after_help = "Example: guardian change withdraw 7")]
+    Withdraw(CloseArgs),
+    /// Add a comment to a request
+    #[command(after_help = "Example: guardian change comment 7 'Is 20 enough for the sale?'")]
+    Comment(CommentArgs),
+    /// Wait for the approvals of a request, and apply it
+    ///
+    /// The cluster applies a scheduled request. The exit status is 0 if the request was applied, 10 if it was rejected
+    /// or withdrawn, 11 if it has expired, and 12 if it is stale.
+    #[command(after_help = "Example: guardian change wait 7")]
+    Wait(WaitArgs),
+}
+
+/// The id of a change request.
+#[derive(Args, Clone, Copy, Debug)]
+pub struct IdArg {
+    /// Id of the request, as `guardian change list` shows it
+    id: u64,
+}
+
+/// `guardian change list`.
+#[derive(Args, Debug)]
+pub struct ListArgs {
+    /// Only requests in this state
+    #[arg(long, default_value = "open", value_parser = ["open", "closed", "applied", "rejected", "withdrawn", "expired", "all"])]
+    state: String,
+    /// Maximum number of requests
+    #[arg(long, value_name = "N", default_value_t = 50)]
+    limit: usize,
+}
+
+/// `guardian change submit`.
+#[derive(Args, Debug)]
+pub struct SubmitArgs {
+    /// An object with `operations`: JSON, @FILE, or - for standard input
+    transaction: String,
+    /// Reason for the change; recorded in the history and the audit
+    #[arg(short, long, value_name = "TEXT")]
+    message: Option<String>,
+    /// Let the cluster apply the request at this time, such as 2h or 2027-01-31T02:00:00Z
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
+    at: Option<GivenTime>,
+    /// Let the request expire at this time. Default: after 7 days
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
+    not_after: Option<GivenTime>,
+    /// Withdraw this request of yours, and take over its comments
+    #[arg(long, value_name = "ID")]
+    replaces: Option<u64>,
+    /// Wait for the approvals, and apply the request
+    #[arg(long)]
+    wait: bool,
+}
+
+/// `guardian change approve`.
+#[derive(Args, Debug)]
+pub struct ApproveArgs {
+    #[command(flatten)]
+    request: IdArg,
+    /// The digest of the request that you have reviewed. The command then shows nothing and does not ask
+    #[arg(long, value_name = "SHA256")]
+    digest: Option<String>,
+    /// Do not ask for confirmation
+    #[arg(short, long)]
+    yes: bool,
+}
+
+/// A request to end without applying it.
+#[derive(Args, Debug)]
+pub struct CloseArgs {
+    #[command(flatten)]
+    request: IdArg,
+    /// Reason; shown with the request
+    #[arg(short, long, value_name = "TEXT")]
+    message: Option<String>,
+}
+
+/// `guardian change comment`.
+#[derive(Args, Debug)]
+pub struct CommentArgs {
+    #[command(flatten)]
+    request: IdArg,
+    /// Text of the comment
+    text: String,
+}
+
+/// `guardian change wait`.
+#[derive(Args, Debug)]
+pub struct WaitArgs {
+    #[command(flatten)]
+    request: IdArg,
+    /// Only wait until another user or the cluster has applied the request
+    #[arg(long)]
+    no_apply: bool,
+}
+
+impl IdArg {
+    /// A call that acts on the request.
+    fn post(self, invocation: &Invocation, verb: &str) -> Result<Call> {
+        Ok(invocation.project()?.call(Method::POST, &["changes", &self.id.to_string(), verb]))
+    }
+}
+
+pub async fn run(invocation: &Invocation, command: ChangeRequestCommand) -> Result {
+    let out = &invocation.out;
+    match command {
+        ChangeRequestCommand::List(ListArgs { state, limit }) => {
+            let what = if state == "open" { "open change requests" } else { "change requests" };
+            let call = invocation.project()?.call(Method::GET, &["changes"]);
+            let call = call.query_if("state", (state != "all").then_some(state));
+            let requests =
+                first(call.query_if("environment", invocation.target.explicit_environment()), limit).await?;
+            out.list(&requests, &table(what, false))
+        }
+        ChangeRequestCommand::Inbox => {
+            let requests = invocation.call(Method::GET, &["changes"])?.pages().all().await?;
+            out.list(&requests, &table("change requests wait for your approval", true))
+        }
+        ChangeRequestCommand::Show(IdArg { id }) => {
+            let request = invocation.project()?.change_request(id).await?;
+            if out.is_text() {
+                return out.long_text(&page(invocation, &request)?);
+            }
+            out.value(&request, &id.to_string(), String::new)
+        }
+        ChangeRequestCommand::Submit(args) => submit(invocation, args).await,
+        ChangeRequestCommand::Approve(args) => approve(invocation, args).await,
+        ChangeRequestCommand::Apply(IdArg { id }) => {
+            let applied = invocation.project()?.apply_change(id).await;
+            print_status(invocation, &applied.map_err(|error| unapplied(error.into(), id))?, "")
+        }
+        ChangeRequestCommand::Reject(args) => close(invocation, args, "reject").await,
+        ChangeRequestCommand::Withdraw(args) => close(invocation, args, "withdraw").await,
+        ChangeRequestCommand::Comment(CommentArgs { request, text }) => {
+            let call = request.post(invocation, "comments")?.body(&NewCommentBody::new(text));
+            let (request, id): (ChangeRequestBody, _) = (call.json().await?, request.id.to_string());
+            out.value(&request, &id, || format!("Added the comment to change request {id}."))
+        }
+        ChangeRequestCommand::Wait(WaitArgs { request: IdArg { id }, no_apply }) => {
+            let project = invocation.project()?;
+            let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
+            let request: ChangeRequestBody = call.json().await?;
+            if request.state == "open" && !request.stale {
+                note(&format!("Change request {id} {}.", request_status(&request)));
+            }
+            RequestWait { project, request, applies: !no_apply }.run(out).await
+        }
+    }
+}
+
+fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> {
+    let table = ListTable::new(what, "ID", |request: &ChangeRequestBody| request.id.to_string());
+    let table = if has_project { table.column("PROJECT", |request| request.project.clone()) } else { table };
+    table
+        .column("STATE", state)
+        .column("CHANGES", targets)
+        .minor_column("BY", |request| actor_name(&request.names, &request.created_by))
+        .minor_column("WHEN", |request| ago(&request.created_at))
+        .column("MESSAGE", |request| inert(&request.message))
+}
+
+/// The state, and for an open request what it waits for.
+fn state(request: &ChangeRequestBody) -> String {
+    let (given, needed) = (request.approvals.len(), request.impact.approvals_needed);
+    match &request.not_before {
+        _ if request.state != "open" => request.state.clone(),
+        _ if request.stale => "stale".to_owned(),
+        _ if needed > 0 => format!("needs {needed}{}", if given > 0 { " more" } else { "" }),
+        _ if request.ready => "ready".to_owned(),
+        Some(time) => format!("due {}", ago(time)),
+        None => "frozen".to_owned(),
+    }
+}
+
+/// The first thing that a request changes, and the number of the others.
+fn targets(request: &ChangeRequestBody) -> String {
+    let Some(target) = request.targets.first() else { return String::new() };
+    let name = match (target.kind.as_str(), &target.environment) {
+        ("config", Some(environment)) => format!("{environment}/{}", target.name),
+        (kind, _) => format!("{kind} {}", target.name),
+    };
+    if request.target_count > 1 { format!("{name} and {} more", request.target_count - 1) } else { name }
+}
+
+fn page(invocation: &Invocation, request: &ChangeRequestBody) -> Result<String> {
+    Ok(request_page(request, &invocation.target.console_url(&request.console_path)?))
+}
+
+fn print_status(invocation: &Invocation, request: &ChangeRequestBody, prefix: &str) -> Result {
+    let id = request.id.to_string();
+    invocation.out.value(request, &id, || format!("{prefix}Change request {id} {}.", request_status(request)))
+}
+
+async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
+    let invalid = |error| Failure::usage(format!("the transaction is not valid: {error}"));
+    let mut body: NewChangeRequestBody =
+        serde_json::from_str(document::argument(&args.transaction)?.as_str()).map_err(invalid)?;
+    let timestamp = |time: Option<GivenTime>| time.map(|time| time.timestamp().to_owned());
+    body.message = args.message.or(body.message);
+    body.not_before = timestamp(args.at).or(body.not_before);
+    body.not_after = timestamp(args.not_after).or(body.not_after);
+    body.replaces = args.replaces.or(body.replaces);
+    invocation.target.refuse_environment("the operations")?;
+    let request = invocation.project()?.submit_change(&body).await?;
+    announce(&invocation.target, &invocation.out, request, args.wait).await
+}
+
+async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
+    let id = args.request.id;
+    let digest = if let Some(digest) = args.digest {
+        digest
+    } else {
+        let request = invocation.project()?.change_request(id).await?;
+        invocation.out.remark(&page(invocation, &request)?)?;
+        confirm(&format!("Approve change request {id}?"), args.yes).map_err(|failure| {
+            let command = format!("guardian change approve {id} --digest {}", request.digest);
+            if is_terminal() {
+                failure
+            } else {
+                failure.advise(format!("to approve what is shown: {command}"))
+            }
+        })?;
+        request.digest
+    };
+    let call = args.request.post(invocation, "approvals")?.body(&NewApprovalBody::new(digest));
+    print_status(invocation, &call.json().await?, "Approved. ")
+}
+
+async fn close(invocation: &Invocation, args: CloseArgs, verb: &str) -> Result {
+    let call = args.request.post(invocation, verb)?.query_if("message", args.message);
+    print_status(invocation, &call.json().await?, "")
+}
+
+/// Replaces the advice that is meant for a change which is not a request yet.
+fn unapplied(failure: Failure, id: u64) -> Failure {
+    let wait = format!("to apply it as soon as possible: guardian change wait {id}");
+    match failure.code {
+        Some(Code::ApprovalRequired) => {
+            failure.advise(format!("ask another user to run `guardian change approve {id}`; {wait}"))
+        }
+        Some(Code::Frozen) => failure.advise(wait),
+        Some(Code::ChangeStale) => failure.advise(format!("propose the change again, with --replaces {id}")),
+        _ => failure,
+    }
+}

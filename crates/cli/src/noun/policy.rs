@@ -1,0 +1,297 @@
+//! `guardian policy`: the protection of environments.
+//!
+//! The API replaces a policy as a whole. So each change reads the policy, and writes on the condition that it is still
+//! the same.
+
+use super::whole;
+use crate::change::ChangeArgs;
+use crate::complete;
+use crate::exit;
+use crate::failure::{Failure, Result};
+use crate::given_time::GivenTime;
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{ListTable, actor_name, ago, counted, inert, parse_time};
+use clap::{Args, Subcommand};
+use guardian_client::api::{Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody};
+use guardian_client::{Call, CallPrecondition, Method};
+use time::OffsetDateTime;
+
+/// `guardian policy`.
+#[derive(Debug, Subcommand)]
+pub enum PolicyCommand {
+    /// List the protected environments of the project
+    #[command(after_help = "Example: guardian policy list")]
+    List,
+    /// Show the policy of an environment
+    #[command(visible_alias = "get", after_help = "Example: guardian policy show prod")]
+    Show(ProtectedArg),
+    /// Protect an environment, or change its policy
+    ///
+    /// Omitted settings are unchanged. A change that loosens the policy must itself pass the policy.
+    #[command(after_help = "Example: guardian policy set prod --approvals 1 --approver ann@example.org")]
+    Set(SetArgs),
+    /// Add a time in which an environment accepts only emergency changes
+    #[command(
+        after_help = "Example: guardian policy freeze prod --from 2026-11-27 --until 2026-12-01 --reason 'the sale'"
+    )]
+    Freeze(FreezeArgs),
+    /// Lift a freeze. One that is in force needs --emergency
+    #[command(after_help = "Example: guardian policy unfreeze prod --covering 2026-11-27 --propose")]
+    Unfreeze(UnfreezeArgs),
+    /// Remove the protection of an environment
+    #[command(after_help = "Example: guardian policy delete prod --propose")]
+    Delete(DeleteArgs),
+}
+
+/// The environment of a policy.
+#[derive(Args, Debug)]
+pub struct ProtectedArg {
+    /// Environment. Default: that of --env
+    #[arg(value_name = "ENVIRONMENT", add = complete::environments())]
+    name: Option<String>,
+}
+
+/// `guardian policy set`.
+#[derive(Args, Debug)]
+pub struct SetArgs {
+    #[command(flatten)]
+    protected: ProtectedArg,
+    /// Number of users who must approve a change. With 0, only freezes apply. Default for a new policy: 1
+    #[arg(long, value_name = "N")]
+    approvals: Option<u32>,
+    /// Id or e-mail address of a user whose approval counts. May be repeated; replaces the list
+    #[arg(long = "approver", value_name = "USER")]
+    approvers: Vec<String>,
+    /// Count every user with the permission to approve
+    #[arg(long, conflicts_with = "approvers")]
+    any_approver: bool,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+/// `guardian policy freeze`.
+#[derive(Args, Debug)]
+pub struct FreezeArgs {
+    #[command(flatten)]
+    protected: ProtectedArg,
+    /// Start of the freeze
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future, default_value = "now")]
+    from: GivenTime,
+    /// End of the freeze, such as 2h or 2026-12-01T08:00:00Z
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
+    until: GivenTime,
+    /// Shown to those whose changes are refused
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+/// `guardian policy unfreeze`.
+#[derive(Args, Debug)]
+pub struct UnfreezeArgs {
+    #[command(flatten)]
+    protected: ProtectedArg,
+    /// Lift the freezes that include this time
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future, default_value = "now")]
+    covering: GivenTime,
+    /// Lift all freezes
+    #[arg(long, conflicts_with = "covering")]
+    all: bool,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+/// `guardian policy delete`.
+#[derive(Args, Debug)]
+pub struct DeleteArgs {
+    #[command(flatten)]
+    protected: ProtectedArg,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+impl ProtectedArg {
+    fn name<'a>(&'a self, invocation: &'a Invocation) -> Result<&'a str> {
+        match (self.name.as_deref(), invocation.target.explicit_environment()) {
+            (Some(name), Some(other)) if name != other => {
+                Err(Failure::usage(format!("the command names two environments: {name} and {other}"))
+                    .advise("omit --env"))
+            }
+            (Some(name), _) => Ok(name),
+            (None, _) => Ok(invocation.target.environment_name()),
+        }
+    }
+
+    fn call(&self, invocation: &Invocation, method: Method) -> Result<Call> {
+        Ok(invocation.project()?.environment(self.name(invocation)?).call(method, &["policy"]))
+    }
+
+    /// Replaces the policy with what `edit` makes of it. A new policy begins with `approvals`.
+    async fn rewrite(
+        &self,
+        invocation: &Invocation,
+        change: &ChangeArgs,
+        approvals: u32,
+        edit: impl FnOnce(&mut PolicyPut) -> Result,
+    ) -> Result {
+        let (mut body, mut version) = (PolicyPut::new(approvals), 0);
+        match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
+            Ok(policy) => {
+                (body.approvals, body.approvers, version) =
+                    (policy.approvals, policy.approvers, policy.version);
+                body.freezes = policy.freezes;
+            }
+            Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
+            Err(error) => return Err(error.into()),
+        }
+        edit(&mut body)?;
+        let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
+        let done = |policy: &PolicyBody| Confirmation::new(&policy.environment, describe(policy));
+        invocation.change(call.body(&body), change, done).await.map_err(|failure| match failure.code {
+            Some(Code::VersionConflict) => {
+                failure.advise("the policy was changed concurrently; repeat the command")
+            }
+            _ => failure,
+        })
+    }
+}
+
+pub async fn run(invocation: &Invocation, command: PolicyCommand) -> Result {
+    match command {
+        PolicyCommand::List => {
+            let policies = invocation.project()?.call(Method::GET, &["policies"]).pages().all().await?;
+            let table = ListTable::new("protected environments", "ENVIRONMENT", |policy: &PolicyBody| {
+                policy.environment.clone()
+            })
+            .column("APPROVALS", |policy| policy.approvals.to_string())
+            .column("FREEZE", next_freeze)
+            .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()));
+            invocation.out.list(&policies, &table)
+        }
+        PolicyCommand::Show(protected) => {
+            let policy: PolicyBody = protected.call(invocation, Method::GET)?.json().await?;
+            invocation.out.value(&policy, &policy.environment, || describe(&policy))
+        }
+        PolicyCommand::Set(args) => {
+            let ids = user_ids(invocation, &args.approvers).await?;
+            let edit = |policy: &mut PolicyPut| {
+                policy.approvals = args.approvals.unwrap_or(policy.approvals);
+                if args.any_approver || !ids.is_empty() {
+                    policy.approvers = (!ids.is_empty()).then_some(ids);
+                }
+                Ok(())
+            };
+            args.protected.rewrite(invocation, &args.change, 1, edit).await
+        }
+        PolicyCommand::Freeze(args) => freeze(invocation, &args).await,
+        PolicyCommand::Unfreeze(args) => unfreeze(invocation, &args).await,
+        PolicyCommand::Delete(DeleteArgs { protected, change }) => {
+            let name = protected.name(invocation)?;
+            let done = |_: &NoBody| Confirmation::new(name, format!("{name} is no longer protected."));
+            invocation.change(protected.call(invocation, Method::DELETE)?, &change, done).await
+        }
+    }
+}
+
+async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
+    let (now, until) = (OffsetDateTime::now_utc(), args.until.timestamp());
+    if args.until.instant() <= now {
+        return Err(Failure::usage(format!("--until: {until} has passed, so nothing would be frozen")));
+    }
+    let edit = |policy: &mut PolicyPut| {
+        // Freezes that have ended would fill the policy.
+        policy.freezes.retain(|freeze| !has_ended(freeze, now));
+        policy.freezes.push(FreezeBody::new(args.from.timestamp(), until, &args.reason));
+        Ok(())
+    };
+    args.protected.rewrite(invocation, &args.change, 0, edit).await
+}
+
+async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
+    let (name, time) = (args.protected.name(invocation)?, &args.covering);
+    let edit = |policy: &mut PolicyPut| {
+        let before = policy.freezes.len();
+        policy.freezes.retain(|freeze| !args.all && !covers(freeze, time.instant()));
+        if policy.freezes.len() < before {
+            return Ok(());
+        }
+        let when = if args.all { String::new() } else { format!(" at {}", time.timestamp()) };
+        let failure = Failure::new(exit::NOT_FOUND, format!("{name} has no freeze{when}"));
+        Err(failure
+            .advise(format!("see `guardian policy show {name}`, and select a freeze with --covering TIME")))
+    };
+    args.protected.rewrite(invocation, &args.change, 0, edit).await.map_err(|failure| match failure.code {
+        Some(Code::Frozen) => failure.advise("during a freeze, repeat the command with --emergency REASON"),
+        _ => failure,
+    })
+}
+
+/// Resolves e-mail addresses. The members of the project come first, because its administrators may not list all users.
+async fn user_ids(invocation: &Invocation, users: &[String]) -> Result<Vec<String>> {
+    let mut members: Vec<RoleMemberBody> = Vec::new();
+    if users.iter().any(|user| user.contains('@')) {
+        match whole(invocation.project()?.call(Method::GET, &["members"])).pages().all().await {
+            Err(error) if error.code() == Some(Code::Forbidden) => {}
+            found => members = found?,
+        }
+    }
+    let mut ids = Vec::new();
+    for user in users {
+        let is_user = |member: &&RoleMemberBody| {
+            member.email.as_ref().is_some_and(|own| own.eq_ignore_ascii_case(user))
+        };
+        let id = match members.iter().find(is_user) {
+            Some(member) => member.subject.clone(),
+            None => super::user::id(invocation, user).await.map_err(|failure| match failure.code {
+                Some(Code::Forbidden) => failure
+                    .during(format_args!("cannot look up {user}"))
+                    .advise("give the id of the user, which `guardian whoami` shows to that user"),
+                _ => failure,
+            })?,
+        };
+        ids.push(id.strip_prefix("user:").unwrap_or(&id).to_owned());
+    }
+    ids.sort_unstable();
+    ids.dedup();
+    Ok(ids)
+}
+
+fn has_ended(freeze: &FreezeBody, time: OffsetDateTime) -> bool {
+    parse_time(&freeze.until).is_some_and(|until| until <= time)
+}
+
+fn covers(freeze: &FreezeBody, time: OffsetDateTime) -> bool {
+    parse_time(&freeze.from).is_some_and(|from| from <= time) && !has_ended(freeze, time)
+}
+
+/// The end of the freeze in force, or the start of the next one.
+fn next_freeze(policy: &PolicyBody) -> String {
+    let now = OffsetDateTime::now_utc();
+    let next = policy
+        .freezes
+        .iter()
+        .filter(|freeze| !has_ended(freeze, now))
+        .min_by_key(|freeze| parse_time(&freeze.from));
+    match next {
+        Some(freeze) if covers(freeze, now) => format!("ends {}", ago(&freeze.until)),
+        Some(freeze) => format!("begins {}", ago(&freeze.from)),
+        None => String::new(),
+    }
+}
+
+fn approvers(policy: &PolicyBody) -> Option<String> {
+    let names = policy.approvers.as_ref()?.iter().map(|id| actor_name(&policy.names, &format!("user:{id}")));
+    Some(names.collect::<Vec<_>>().join(", "))
+}
+
+fn describe(policy: &PolicyBody) -> String {
+    let approvals =
+        if policy.approvals == 0 { "no approval".to_owned() } else { counted(&policy.approvals, "approval") };
+    let from = approvers(policy).map(|names| format!(" from {names}")).unwrap_or_default();
+    let freezes = policy.freezes.iter().map(|freeze| {
+        format!("Frozen from {} until {}: {}", freeze.from, freeze.until, inert(&freeze.reason))
+    });
+    let rule = format!("A change to {} needs {approvals}{from}.", policy.environment);
+    [rule].into_iter().chain(freezes).collect::<Vec<_>>().join("\n")
+}

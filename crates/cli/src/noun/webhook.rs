@@ -1,0 +1,286 @@
+//! `guardian webhook`.
+
+use super::first;
+use crate::change::DirectChangeArgs;
+use crate::complete;
+use crate::exit;
+use crate::failure::{Failure, Result};
+use crate::given_time::seconds;
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{Format, ListTable, ago, inert};
+use clap::{ArgGroup, Args, Subcommand, ValueEnum};
+use guardian_client::api::{
+    Code, NewWebhookBody, NoBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody,
+    WebhookFormatBody,
+};
+use guardian_client::{Call, Method};
+
+/// `guardian webhook`.
+#[derive(Debug, Subcommand)]
+pub enum WebhookCommand {
+    /// List the webhooks of the project
+    #[command(after_help = "Example: guardian webhook list")]
+    List,
+    /// Show a webhook, without its secret
+    #[command(visible_alias = "get", after_help = "Example: guardian webhook show 1")]
+    Show(IdArg),
+    /// Create a webhook. Its secret is printed once; `-o raw` prints only the secret
+    #[command(
+        after_help = "Example: guardian webhook create https://hooks.example.org/guardian --event 'change.*'"
+    )]
+    Create(CreateArgs),
+    /// Change, pause or resume a webhook. Omitted settings are unchanged
+    #[command(after_help = "Example: guardian webhook update 1 --enable")]
+    Update(UpdateArgs),
+    /// Delete a webhook
+    #[command(after_help = "Example: guardian webhook delete 1")]
+    Delete(DeleteArgs),
+    /// Replace the secret of a webhook. For a while, messages are signed with both secrets
+    #[command(after_help = "Example: guardian webhook rotate 1 --overlap 2h")]
+    Rotate(RotateArgs),
+    /// Send a test event. Exits with 1 if the endpoint does not accept it
+    #[command(after_help = "Example: guardian webhook test 1")]
+    Test(IdArg),
+    /// List the attempts to deliver events, newest first
+    #[command(after_help = "Example: guardian webhook attempts 1")]
+    Attempts(AttemptsArgs),
+    /// Send an event again. Exits with 1 if the endpoint does not accept it
+    #[command(after_help = "Example: guardian webhook redeliver 1 msg_1042_0_9c56cc51")]
+    Redeliver(RedeliverArgs),
+}
+
+/// The id of a webhook.
+#[derive(Args, Clone, Copy, Debug)]
+pub struct IdArg {
+    /// Id of the webhook, as `guardian webhook list` shows it
+    id: u64,
+}
+
+/// `guardian webhook create`.
+#[derive(Args, Debug)]
+pub struct CreateArgs {
+    /// URL to which events are posted
+    url: String,
+    #[command(flatten)]
+    messages: MessageArgs,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// Which messages a webhook gets, and in which form.
+#[derive(Args, Debug)]
+struct MessageArgs {
+    /// Only events of this type, such as config.put or 'change.*'. May be repeated
+    #[arg(long = "event", value_name = "TYPE")]
+    events: Vec<String>,
+    /// Only events that reach this environment, and those of the whole project. May be repeated
+    #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
+    environments: Vec<String>,
+    /// Form of the messages
+    #[arg(long, value_enum)]
+    format: Option<MessageForm>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum MessageForm {
+    /// The event as JSON
+    Standard,
+    /// A readable message for an incoming webhook of Slack
+    Slack,
+}
+
+impl From<MessageForm> for WebhookFormatBody {
+    fn from(form: MessageForm) -> Self {
+        match form {
+            MessageForm::Standard => Self::Standard,
+            MessageForm::Slack => Self::Slack,
+        }
+    }
+}
+
+/// `guardian webhook update`.
+#[derive(Args, Debug)]
+#[command(group = ArgGroup::new("changes").required(true).multiple(true)
+    .args(["url", "events", "environments", "format", "all_events", "all_envs", "enable", "disable"]))]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub struct UpdateArgs {
+    #[command(flatten)]
+    webhook: IdArg,
+    /// URL to which events are posted
+    #[arg(long)]
+    url: Option<String>,
+    #[command(flatten)]
+    messages: MessageArgs,
+    /// Send events of all types
+    #[arg(long, conflicts_with = "events")]
+    all_events: bool,
+    /// Send events of all environments
+    #[arg(long, conflicts_with = "environments")]
+    all_envs: bool,
+    /// Continue with the first event that was not delivered
+    #[arg(long)]
+    enable: bool,
+    /// Pause the deliveries
+    #[arg(long, conflicts_with = "enable")]
+    disable: bool,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// `guardian webhook delete`.
+#[derive(Args, Debug)]
+pub struct DeleteArgs {
+    #[command(flatten)]
+    webhook: IdArg,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// `guardian webhook rotate`.
+#[derive(Args, Debug)]
+pub struct RotateArgs {
+    #[command(flatten)]
+    webhook: IdArg,
+    /// How long messages are also signed with the old secret: seconds, or a duration such as 2h. Default: a day
+    #[arg(long, value_name = "SECONDS", value_parser = seconds::<u64>)]
+    overlap: Option<u64>,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// `guardian webhook attempts`.
+#[derive(Args, Debug)]
+pub struct AttemptsArgs {
+    #[command(flatten)]
+    webhook: IdArg,
+    /// Maximum number of attempts
+    #[arg(long, value_name = "N", default_value_t = 50)]
+    limit: usize,
+}
+
+/// `guardian webhook redeliver`.
+#[derive(Args, Debug)]
+pub struct RedeliverArgs {
+    #[command(flatten)]
+    webhook: IdArg,
+    /// Id of the event, as `guardian webhook attempts` shows it
+    event: String,
+}
+
+pub async fn run(invocation: &Invocation, command: WebhookCommand) -> Result {
+    let (project, out) = (invocation.project()?, &invocation.out);
+    let call = |method, webhook: IdArg, rest: &[&str]| {
+        project.call(method, &[&["webhooks", &webhook.id.to_string()], rest].concat())
+    };
+    match command {
+        WebhookCommand::List => {
+            let table = ListTable::new("webhooks", "ID", |webhook: &WebhookBody| webhook.id.to_string())
+                .column("STATE", |webhook| webhook.state.clone())
+                .column("EVENTS", |webhook| or_all(&webhook.events))
+                .column("ENVIRONMENTS", |webhook| or_all(&webhook.environments))
+                .column("URL", |webhook| inert(&webhook.url));
+            out.list(&project.call(Method::GET, &["webhooks"]).pages().all().await?, &table)
+        }
+        WebhookCommand::Show(webhook) => out
+            .details(&call(Method::GET, webhook, &[]).json::<WebhookBody>().await?, &webhook.id.to_string()),
+        WebhookCommand::Create(CreateArgs { url, messages, change }) => {
+            invocation.target.refuse_environment("--only-env")?;
+            let mut body = NewWebhookBody::new(url);
+            (body.events, body.environments) = (messages.events, messages.environments);
+            body.format = messages.format.map(Into::into);
+            issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change).await
+        }
+        WebhookCommand::Update(args) => {
+            invocation.target.refuse_environment("--only-env")?;
+            let (id, change) = (args.webhook.id.to_string(), args.change.clone().into());
+            let done = |webhook: &WebhookBody| {
+                Confirmation::new(&id, format!("Changed the webhook {id}. It is {}.", webhook.state))
+            };
+            invocation
+                .change(call(Method::PATCH, args.webhook, &[]).body(&changes(args)), &change, done)
+                .await
+        }
+        WebhookCommand::Delete(DeleteArgs { webhook, change }) => {
+            let id = webhook.id.to_string();
+            let done = |_: &NoBody| Confirmation::new(&id, format!("Deleted the webhook {id}."));
+            invocation.change(call(Method::DELETE, webhook, &[]), &change.into(), done).await
+        }
+        WebhookCommand::Rotate(RotateArgs { webhook, overlap, change }) => {
+            let call = call(Method::POST, webhook, &["rotate"]).query_if("overlap_seconds", overlap);
+            issue(invocation, call, change).await
+        }
+        WebhookCommand::Test(webhook) => deliver(invocation, call(Method::POST, webhook, &["test"])).await,
+        WebhookCommand::Attempts(AttemptsArgs { webhook, limit }) => {
+            let table =
+                ListTable::new("attempts", "EVENT", |attempt: &WebhookAttemptBody| attempt.event_id.clone())
+                    .column("TYPE", |attempt| attempt.event_type.clone())
+                    .minor_column("CAUSE", |attempt| attempt.cause.clone())
+                    .column("WHEN", |attempt| ago(&attempt.created_at))
+                    .minor_column("TOOK", |attempt| format!("{} ms", attempt.duration_ms))
+                    .column("RESULT", outcome);
+            out.list(&first(call(Method::GET, webhook, &["attempts"]), limit).await?, &table)
+        }
+        WebhookCommand::Redeliver(RedeliverArgs { webhook, event }) => {
+            deliver(invocation, call(Method::POST, webhook, &["redeliver"]).body(&RedeliveryBody::new(event)))
+                .await
+        }
+    }
+}
+
+fn changes(args: UpdateArgs) -> WebhookChangeBody {
+    let list = |items: Vec<String>, all: bool| (all || !items.is_empty()).then_some(items);
+    let mut body = WebhookChangeBody::new();
+    body.url = args.url;
+    body.events = list(args.messages.events, args.all_events);
+    body.environments = list(args.messages.environments, args.all_envs);
+    body.format = args.messages.format.map(Into::into);
+    body.enabled = (args.enable || args.disable).then_some(args.enable);
+    body
+}
+
+/// Makes a call whose response contains a secret, and prints the secret.
+async fn issue(invocation: &Invocation, call: Call, change: DirectChangeArgs) -> Result {
+    let call = call.query_if("message", change.message);
+    if change.dry_run {
+        return invocation.out.dry_run(&call.query("dry_run", true).json().await?, None);
+    }
+    let again = "get a new secret: guardian webhook rotate ID";
+    let webhook: WebhookBody =
+        call.json().await.map_err(Failure::from).map_err(|failure| match failure.code {
+            Some(Code::SecretShownOnce) => failure.advise(again),
+            _ => failure,
+        })?;
+    let missing = || Failure::new(exit::FAILED, "the server sent no secret").advise(again);
+    let (id, secret) = (webhook.id.to_string(), webhook.secret.as_ref().ok_or_else(missing)?.expose());
+    if invocation.out.format() == Some(Format::Raw) {
+        return invocation.out.text(secret);
+    }
+    invocation.out.value(&webhook, &id, || format!("Webhook {id}. Its secret is shown only now:\n{secret}"))
+}
+
+/// Makes a call that delivers an event. Fails unless the endpoint accepted the event.
+async fn deliver(invocation: &Invocation, call: Call) -> Result {
+    let attempt: WebhookAttemptBody = call.json().await?;
+    let (id, kind, outcome) = (&attempt.event_id, &attempt.event_type, outcome(&attempt));
+    if attempt.delivered || !invocation.out.is_text() {
+        invocation
+            .out
+            .value(&attempt, id, || format!("Delivered {kind} in {} ms: {outcome}.", attempt.duration_ms))?;
+    }
+    if attempt.delivered {
+        Ok(())
+    } else {
+        Err(Failure::new(exit::FAILED, format!("{kind} was not delivered: {outcome}")))
+    }
+}
+
+fn outcome(attempt: &WebhookAttemptBody) -> String {
+    match attempt.status {
+        Some(status) => format!("status {status}"),
+        None => inert(attempt.error.as_deref().unwrap_or("no response")),
+    }
+}
+
+fn or_all(names: &[String]) -> String {
+    if names.is_empty() { "all".to_owned() } else { names.join(" ") }
+}

@@ -1,0 +1,145 @@
+//! Change requests and the demands of policies as text for users.
+
+use super::diff::coloured;
+use super::when::ago;
+use guardian_client::api::{ChangeRequestBody, CommentBody, EffectBody, ImpactBody, PolicyDemandBody};
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+/// A user's text on one line. Characters that could move the cursor or reorder the text are escaped, so that an author
+/// cannot hide a part of a request from its reviewer.
+pub fn inert(text: &str) -> String {
+    let mut shown = String::with_capacity(text.len());
+    for character in text.chars() {
+        match character {
+            '\n' | '\t' => shown.push(' '),
+            '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => shown.extend(character.escape_unicode()),
+            _ if character.is_control() => shown.extend(character.escape_unicode()),
+            _ => shown.push(character),
+        }
+    }
+    shown
+}
+
+/// As [`inert`], but keeps the lines, and puts a prefix before each.
+fn inert_lines(text: &str, prefix: &str) -> String {
+    text.lines().map(|line| format!("{prefix}{}", inert(line))).collect::<Vec<_>>().join("\n")
+}
+
+/// The name of an actor, or its id if the caller may not see the name.
+pub fn actor_name(names: &BTreeMap<String, String>, actor: &str) -> String {
+    inert(names.get(actor).map_or(actor, String::as_str))
+}
+
+fn approvals(count: u32) -> String {
+    format!("{count} approval{}", if count == 1 { "" } else { "s" })
+}
+
+/// What a policy demands of a change, in sentences.
+fn demands(policy: &PolicyDemandBody) -> Vec<String> {
+    let name = &policy.environment;
+    let required = policy.approvals_required;
+    let approvals =
+        (required > 0).then(|| format!("{name} is protected: the change needs {}.", approvals(required)));
+    let freeze = policy.freeze.as_ref();
+    let freeze =
+        freeze.map(|freeze| format!("{name} is frozen until {}: {}", freeze.until, inert(&freeze.reason)));
+    approvals.into_iter().chain(freeze).collect()
+}
+
+/// What a change reaches and needs; empty if no policy demands anything.
+pub fn impact_lines(impact: &ImpactBody) -> Vec<String> {
+    let mut lines: Vec<String> = impact.policies.iter().flat_map(demands).collect();
+    if !lines.is_empty() && impact.environments.len() > 1 {
+        lines.insert(0, format!("The change reaches {}.", impact.environments.join(", ")));
+    }
+    lines
+}
+
+/// How a request has ended, or what it waits for. The text can follow "It".
+pub fn request_status(request: &ChangeRequestBody) -> String {
+    if request.state != "open" {
+        let by = request.closed_by.as_ref().filter(|_| request.state != "expired");
+        let by = by.map(|actor| format!(" by {}", actor_name(&request.names, actor))).unwrap_or_default();
+        let reason = request.reason.as_deref().filter(|reason| !reason.is_empty());
+        let reason = reason.map(|reason| format!(": {}", inert(reason))).unwrap_or_default();
+        return match request.applied_revision {
+            Some(revision) => format!("was applied{by} at revision {revision}"),
+            None if request.state == "expired" => format!("expired at {}", request.expires_at),
+            None => format!("was {}{by}{reason}", request.state),
+        };
+    }
+    if request.stale {
+        return "is stale: what it changes was changed after it was proposed".to_owned();
+    }
+    let needed = request.impact.approvals_needed;
+    let freezes = request.impact.policies.iter().filter_map(|policy| policy.freeze.as_ref());
+    let parts = [
+        (needed > 0).then(|| format!("needs {}", approvals(needed))),
+        request.not_before.as_ref().map(|time| format!("is scheduled for {time}")),
+        freezes.map(|freeze| &freeze.until).max().map(|until| format!("is held by a freeze until {until}")),
+    ];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
+    if parts.is_empty() { "is ready to be applied".to_owned() } else { parts.join(", and ") }
+}
+
+/// A comment with its author.
+pub fn comment_text(names: &BTreeMap<String, String>, comment: &CommentBody) -> String {
+    let (author, when) = (actor_name(names, &comment.created_by), ago(&comment.created_at));
+    format!("{author}, {when}:\n{}", inert_lines(&comment.text, "  > "))
+}
+
+/// All that a reviewer needs: the facts, the checks, the diffs and the discussion.
+pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
+    let name = |actor: &str| actor_name(&request.names, actor);
+    let approvers: Vec<String> =
+        request.approvals.iter().map(|approval| name(&approval.created_by)).collect();
+    let facts = [
+        ("Message", inert(&request.message)),
+        ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
+        ("Reaches", request.impact.environments.join(", ")),
+        ("Approved", approvers.join(", ")),
+        ("Expires", if request.state == "open" { request.expires_at.clone() } else { String::new() }),
+        ("Replaces", request.replaces.map(|id| id.to_string()).unwrap_or_default()),
+        ("Digest", request.digest.clone()),
+        ("Link", link.to_owned()),
+    ];
+    let mut page = format!("Change request {} {}.", request.id, request_status(request));
+    // Writing to a `String` cannot fail.
+    for (label, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
+        let _ = write!(page, "\n{label:<9} {value}");
+    }
+    for (at, check) in request.checks.iter().flatten().enumerate() {
+        let (gap, mark) = (if at == 0 { "\n" } else { "" }, if check.passed { "yes" } else { "NO" });
+        let _ = write!(page, "{gap}\n{mark:<3}  {:<9}  {}", check.name, inert(&check.detail));
+    }
+    for effect in request.effects.iter().flatten() {
+        let _ = write!(page, "\n\n{}", effect_text(effect));
+    }
+    for comment in request.comments.iter().flatten() {
+        let _ = write!(page, "\n\n{}", comment_text(&request.names, comment));
+    }
+    page
+}
+
+fn effect_text(effect: &EffectBody) -> String {
+    let EffectBody { action, kind, name, .. } = effect;
+    let unbound = if effect.unbound == Some(true) { " (loses its schema)" } else { "" };
+    let diff = match &effect.text {
+        Some(text) => coloured(&inert_lines(text, "")),
+        None if kind == "config" || kind == "schema" => "(no diff is available)".to_owned(),
+        None => String::new(),
+    };
+    format!("{action} {} {}{unbound}\n{diff}", kind.replace('_', " "), inert(name)).trim_end().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_text_of_users_cannot_control_the_terminal() {
+        assert_eq!(inert("größe\n\u{1b}[2J\r\u{9b}\u{202e}"), r"größe \u{1b}[2J\u{d}\u{9b}\u{202e}");
+        assert_eq!(inert_lines("fine\nDigest  00", "> "), "> fine\n> Digest  00");
+    }
+}

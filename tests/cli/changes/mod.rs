@@ -1,0 +1,7 @@
+//! Protected environments, change requests, alerts and webhooks.
+
+mod commands;
+mod library;
+mod pipeline;
+mod policies;
+mod team;
