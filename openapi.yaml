@@ -477,6 +477,18 @@ paths:
       responses:
         '204': {$ref: '#/components/responses/NoContent', description: The session is revoked}
         default: {$ref: '#/components/responses/Refusal', description: '404 `session_not_found`'}
+  /api/v1/changes:
+    get:
+      tags: [changes]
+      summary: List the change requests that wait for the caller
+      description: The open requests of all projects that lack an approval which the calling user can give; at most 200, on one page.
+      operationId: list_inbox
+      parameters:
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestListResponse'}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/cluster:
     get:
       tags: [cluster]
@@ -1089,10 +1101,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
-        default: {$ref: '#/components/responses/Refusal', description: '409 `project_not_empty`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`; 422 `invalid_body`
     patch:
       tags: [projects]
       summary: Update a project
@@ -1105,13 +1125,21 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ProjectChange'}}}, required: true}
       responses:
         '200':
           description: The project
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/ProjectResult'}}}
-        default: {$ref: '#/components/responses/Refusal'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`
   /api/v1/projects/{project}/activity:
     get:
       tags: [configs]
@@ -1135,6 +1163,54 @@ paths:
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/ActivityItemList'}}}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/alerts:
+    get:
+      tags: [changes]
+      summary: List alerts
+      description: Newest first.
+      operationId: list_alerts
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - name: state
+        in: query
+        description: Only alerts in this state.
+        schema: {type: string, pattern: '^(open|acknowledged|resolved)$'}
+        example: open
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of alerts
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/AlertList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/alerts/{alert}/acknowledge:
+    post:
+      tags: [changes]
+      summary: Acknowledge an alert
+      description: Only a user can, and for an emergency change only one who did not make it. An alert that is not open stays as it is.
+      operationId: acknowledge_alert
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - name: alert
+        in: path
+        description: The id, a number from 1.
+        required: true
+        schema: {type: integer, format: int64, minimum: 1}
+        example: 1
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200':
+          description: The alert
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/AlertResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `self_approval`, `not_approver`; 404 `alert_not_found`
   /api/v1/projects/{project}/api-keys:
     get:
       tags: [api-keys]
@@ -1226,11 +1302,7 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/ApiKeyPath'
-      - name: overlap_seconds
-        in: query
-        description: How long the previous secret stays valid, in seconds; 0 revokes it immediately.
-        schema: {type: integer, format: int64, default: 86400, maximum: 2592000, minimum: 0}
-        example: 86400
+      - $ref: '#/components/parameters/OverlapSecondsQuery'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1261,6 +1333,159 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/AuditRecordListResponse'}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/changes:
+    get:
+      tags: [changes]
+      summary: List change requests
+      description: 'Newest first: the caller''s own, and those whose targets the caller may read.'
+      operationId: list_changes
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - name: state
+        in: query
+        description: Only requests in this state; `closed` is every state but `open`.
+        schema: {type: string, pattern: '^(open|closed|applied|rejected|withdrawn|expired)$'}
+        example: open
+      - name: environment
+        in: query
+        description: Only requests that reach this environment.
+        schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestListResponse', description: A page of requests}
+        default: {$ref: '#/components/responses/Refusal'}
+    post:
+      tags: [changes]
+      summary: Submit a change request
+      description: |-
+        The operations are checked as a transaction, and stored. Any other change becomes a request with its parameter
+        `propose=true`. Needs format version 3.
+      operationId: submit_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
+        required: true
+      responses:
+        '201':
+          description: The request
+          headers:
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+            Location: {$ref: '#/components/headers/Location'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/changes/{change}:
+    get:
+      tags: [changes]
+      summary: Read a change request
+      description: With its diffs, its discussion, and the result of validating it against the present state.
+      operationId: get_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - name: brief
+        in: query
+        description: '`true`: without diffs, comments, checks and actions. Use it for polling.'
+        schema: {type: boolean}
+        example: false
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The request
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `change_not_found`; 409 `contended`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/changes/{change}/apply:
+    post:
+      tags: [changes]
+      summary: Apply a change request
+      description: Its documents are validated again, and its approvals are counted against the present policies.
+      operationId: apply_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/changes/{change}/approvals:
+    post:
+      tags: [changes]
+      summary: Approve a change request
+      description: Only a user can, and not the author. If the author is an API key, nor can a user who created or rotated it.
+      operationId: approve_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewApproval'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `self_approval`, `not_approver`, `quota_exceeded`; 404 `change_not_found`; 409 `digest_mismatch`, `change_closed`, `change_stale`
+  /api/v1/projects/{project}/changes/{change}/comments:
+    post:
+      tags: [changes]
+      summary: Comment on a change request
+      operationId: comment_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewComment'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`; 404 `change_not_found`'}
+  /api/v1/projects/{project}/changes/{change}/reject:
+    post:
+      tags: [changes]
+      summary: Reject a change request
+      description: For those who may approve it. `message` is the reason.
+      operationId: reject_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `change_not_found`; 409 `change_closed`'}
+  /api/v1/projects/{project}/changes/{change}/withdraw:
+    post:
+      tags: [changes]
+      summary: Withdraw a change request
+      description: For its author. `message` is the reason.
+      operationId: withdraw_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `change_not_found`; 409 `change_closed`'}
   /api/v1/projects/{project}/compare:
     get:
       tags: [configs]
@@ -1338,6 +1563,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewEnvironment'}}}
         required: true
@@ -1349,9 +1579,10 @@ paths:
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
             Location: {$ref: '#/components/headers/Location'}
           content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `contended`, `environment_exists`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}:
     get:
       tags: [projects]
@@ -1388,12 +1619,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 409 `environment_is_base`, `environment_not_empty`, `inherited`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`; 422 `invalid_body`
     patch:
       tags: [projects]
       summary: Change an environment
@@ -1414,6 +1651,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentChange'}}}
         required: true
@@ -1424,9 +1666,10 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
           content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `contended`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/bindings:
     post:
       tags: [configs]
@@ -1445,12 +1688,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Bindings'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `contended`, `inherited`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -1556,13 +1805,19 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ConfigPut'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/ConfigResultResponse'}
         '201': {$ref: '#/components/responses/ConfigResultCreated'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`; 409 `contended`, `inherited`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -1576,12 +1831,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -1598,6 +1859,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content:
           application/json-patch+json:
@@ -1607,9 +1873,10 @@ paths:
         required: true
       responses:
         '200': {$ref: '#/components/responses/ConfigResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`; 409 `contended`, `inherited`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `patch_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `patch_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -1780,13 +2047,19 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Rollback'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/ConfigResultResponse'}
         '201': {$ref: '#/components/responses/ConfigResultCreated', description: The restored config}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `contended`, `inherited`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/export:
     get:
       tags: [transfer]
@@ -1804,6 +2077,87 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/environments/{environment}/policy:
+    get:
+      tags: [changes]
+      summary: Read the policy of an environment
+      operationId: get_policy
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The policy
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Policy'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `policy_not_found`'}
+    put:
+      tags: [changes]
+      summary: Set the policy of an environment
+      description: |-
+        From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
+        present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+      operationId: put_policy
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - name: If-Match
+        in: header
+        description: The expected version in quotes; `"0"` if there must be no policy
+        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        example: '*'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/PolicyPut'}}}, required: true}
+      responses:
+        '200':
+          description: The policy
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/PolicyResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`; 412 `version_conflict`; 503 `identity_unavailable`
+    delete:
+      tags: [changes]
+      summary: Delete the policy of an environment
+      description: The policy protects itself, so the deletion must be proposed, or be an emergency change.
+      operationId: delete_policy
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - name: If-Match
+        in: header
+        description: The expected version in quotes
+        schema: {type: string, pattern: '^([*]|"[0-9]{1,19}")$'}
+        example: '*'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`; 412 `version_conflict`; 422 `invalid_body`
   /api/v1/projects/{project}/environments/{environment}/rollback:
     post:
       tags: [configs]
@@ -1822,14 +2176,20 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentRollback'}}}
         required: true
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 409 `contended`, `inherited`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -1938,6 +2298,11 @@ paths:
         example: change
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         description: 'An export: the `export` line first, then the other lines'
         content:
@@ -1955,9 +2320,10 @@ paths:
           description: What the import did
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/ImportReportResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 409 `contended`; 422 `import_refused`; 429 `schema_checks_busy`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `upgrade_incomplete`; 422 `import_refused`; 429 `schema_checks_busy`; 504 `outcome_unknown`
   /api/v1/projects/{project}/matrix:
     get:
       tags: [configs]
@@ -2047,6 +2413,8 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+        description: '`true`: check the steps with the rights of a proposer.'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Plan'}}}, required: true}
       responses:
         '200':
@@ -2056,6 +2424,22 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/policies:
+    get:
+      tags: [changes]
+      summary: List policies
+      description: Those of the environments that the caller may read, sorted by environment, on one page.
+      operationId: list_policies
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The policies
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/PolicyList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/projects/{project}/promotions:
     post:
       tags: [configs]
@@ -2074,12 +2458,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Promotion'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `promotion_conflicts`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `promotion_conflicts`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -2094,13 +2484,21 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Purge'}}}, required: true}
       responses:
         '200':
           description: The result
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/PurgeReportResult'}}}
-        default: {$ref: '#/components/responses/Refusal', description: '404 `environment_not_found`'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`
   /api/v1/projects/{project}/purge-policy:
     get:
       tags: [projects]
@@ -2126,6 +2524,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/PurgePolicyChange'}}}
         required: true
@@ -2134,7 +2537,10 @@ paths:
           description: The policy
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/PurgePolicyResult'}}}
-        default: {$ref: '#/components/responses/Refusal'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`
   /api/v1/projects/{project}/schemas:
     get:
       tags: [schemas]
@@ -2160,6 +2566,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewSchema'}}}, required: true}
       responses:
         '201':
@@ -2169,9 +2580,10 @@ paths:
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
             Location: {$ref: '#/components/headers/Location'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SchemaVersionResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `schema_exists`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `schema_exists`, `approval_required`, `frozen`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/schemas/{schema}:
     get:
       tags: [schemas]
@@ -2207,6 +2619,11 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/SchemaChange'}}}, required: true}
       responses:
         '200':
@@ -2215,9 +2632,10 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
           content: {application/json: {schema: {$ref: '#/components/schemas/UpdatedSchemaResult'}}}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`; 409 `contended`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `contended`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`; 429 `schema_checks_busy`
     delete:
       tags: [schemas]
       summary: Delete a schema
@@ -2234,12 +2652,18 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `schema_not_found`; 409 `schema_in_use`; 412 `schema_version_conflict`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`; 412 `schema_version_conflict`; 422 `invalid_body`
   /api/v1/projects/{project}/schemas/{schema}/configs:
     get:
       tags: [schemas]
@@ -2381,12 +2805,168 @@ paths:
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/webhooks:
+    get:
+      tags: [webhooks]
+      summary: List webhooks
+      description: The oldest first, on one page, without secrets.
+      operationId: list_webhooks
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The webhooks
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/WebhookList'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '409 `upgrade_incomplete`'}
+    post:
+      tags: [webhooks]
+      summary: Create a webhook
+      description: |-
+        It receives the events from now on: at least once, in order, signed as in Standard Webhooks. The caller must be
+        allowed to read all that it covers. Only this response contains the `secret`. Needs format version 3.
+      operationId: create_webhook
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewWebhook'}}}, required: true}
+      responses:
+        '201':
+          description: The webhook with its secret
+          headers:
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+            Location: {$ref: '#/components/headers/Location'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/WebhookResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`
+  /api/v1/projects/{project}/webhooks/{webhook}:
+    get:
+      tags: [webhooks]
+      summary: Read a webhook
+      description: Without its secret.
+      operationId: get_webhook
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The webhook
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Webhook'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`
+    delete:
+      tags: [webhooks]
+      summary: Delete a webhook
+      description: Events that were not delivered yet are never sent.
+      operationId: delete_webhook
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`'}
+    patch:
+      tags: [webhooks]
+      summary: Change a webhook
+      description: Any change ends the pause before the next retry.
+      operationId: update_webhook
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/WebhookChange'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/WebhookResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`
+  /api/v1/projects/{project}/webhooks/{webhook}/attempts:
+    get:
+      tags: [webhooks]
+      summary: List the attempts of a webhook
+      description: 'Newest first: at most the last 500, of the last 30 days. Attempts during an outage of the identity database are missing.'
+      operationId: list_webhook_attempts
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      responses:
+        '200':
+          description: A page of attempts
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/WebhookAttemptList'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`; 503 `identity_unavailable`
+  /api/v1/projects/{project}/webhooks/{webhook}/redeliver:
+    post:
+      tags: [webhooks]
+      summary: Deliver an event again
+      description: Posts it once, with its first id, and waits up to 3 seconds. A failure of the endpoint is in the response.
+      operationId: redeliver_webhook_event
+      parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/WebhookPath'}]
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Redelivery'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/WebhookAttemptResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `webhook_not_found`, `event_not_found`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
+  /api/v1/projects/{project}/webhooks/{webhook}/rotate:
+    post:
+      tags: [webhooks]
+      summary: Rotate the secret of a webhook
+      description: For `overlap_seconds`, messages are signed with both secrets. Only this response contains the new `secret`.
+      operationId: rotate_webhook
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/OverlapSecondsQuery'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/WebhookResultResponse', description: The webhook with its secret}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`'}
+  /api/v1/projects/{project}/webhooks/{webhook}/test:
+    post:
+      tags: [webhooks]
+      summary: Send a test message
+      description: Posts an event of the type `webhook.test` and waits up to 3 seconds. A failure of the endpoint is in the response.
+      operationId: test_webhook
+      parameters: [{$ref: '#/components/parameters/ProjectPath'}, {$ref: '#/components/parameters/WebhookPath'}]
+      responses:
+        '200': {$ref: '#/components/responses/WebhookAttemptResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `webhook_not_found`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
   /api/v1/roles:
     get:
       tags: [users]
@@ -2728,6 +3308,12 @@ components:
             - project:project:delete
             - project:project:read
             - project:project:write
+            - change:request:propose
+            - change:request:approve
+            - change:emergency:write
+            - project:policy:write
+            - project:alert:acknowledge
+            - project:webhook:write
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -2804,6 +3390,50 @@ components:
           id: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
           last_used_at: null
           name: laptop
+    Alert:
+      type: object
+      description: Something in a project that needs attention.
+      required: [id, kind, state, message, actor, count, revision, created_at, updated_at, names]
+      properties:
+        acknowledged_by: {type: string, description: The user who acknowledged it.}
+        actor: {type: string, description: The actor that caused it.}
+        count: {type: integer, format: int64, description: How often it was caused while it was open., minimum: 0}
+        created_at: {type: string, format: date-time, description: When it opened.}
+        environment: {type: string, description: The environment that it concerns.}
+        id: {type: integer, format: int64, description: The number within the project., minimum: 0}
+        kind: {type: string, description: '`emergency_change` or `webhook_disabled`. Later releases may add kinds.'}
+        message:
+          type: string
+          description: The reason of the last emergency change, or why the webhook was disabled.
+        names:
+          type: object
+          description: Names of actors such as `user:<id>`, as far as the caller may see them.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        revision: {type: integer, format: int64, description: The revision that last caused it., minimum: 0}
+        state: {type: string, description: '`open`, `acknowledged` or `resolved`.'}
+        updated_at: {type: string, format: date-time, description: When it last changed.}
+        webhook: {type: integer, format: int64, description: The id of the webhook that it concerns., minimum: 0}
+      example:
+        actor: api-key:0198c0de
+        count: 1
+        created_at: 2026-11-21T09:30:00.125Z
+        environment: prod
+        id: 3
+        kind: emergency_change
+        message: checkout is down
+        names: {}
+        revision: 1042
+        state: open
+        updated_at: 2026-11-21T09:30:00.125Z
+    AlertList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Alert'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    AlertResult: {allOf: [{$ref: '#/components/schemas/Alert'}, {$ref: '#/components/schemas/DryRun'}]}
     ApiKey:
       type: object
       description: An API key, without its secret.
@@ -2889,6 +3519,13 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ApiKey'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    Approval:
+      type: object
+      description: The approval of one user.
+      required: [created_by, created_at]
+      properties:
+        created_at: {type: string, format: date-time, description: When it was given.}
+        created_by: {type: string, description: 'The user, as `user:<id>`.'}
     AuditRecord:
       type: object
       description: An audit record.
@@ -3167,6 +3804,141 @@ components:
         created_at: {type: string, format: date-time, description: The time of that revision.}
         head: {type: string, description: 'The `audit_head` of the cluster at that revision, in hexadecimal.'}
         revision: {type: integer, format: int64, description: The revision of the entry., minimum: 0}
+    ChangeCheck:
+      type: object
+      description: One condition for applying a change request.
+      required: [name, passed, detail]
+      properties:
+        detail: {type: string, description: The result as a sentence.}
+        name:
+          type: string
+          description: '`current`, `valid`, `approvals`, `freeze` or `window`. Later releases may add checks.'
+        passed: {type: boolean, description: Whether the condition holds now.}
+        problem:
+          $ref: '#/components/schemas/Problem'
+          description: 'For `valid`: the refusal that applying would get.'
+    ChangeRequest:
+      type: object
+      description: |-
+        A change that waits for approvals or for its time, or has ended. The last four members are present only when one
+        request is read.
+      required:
+      - id
+      - project
+      - state
+      - stale
+      - ready
+      - digest
+      - message
+      - created_by
+      - created_at
+      - expires_at
+      - targets
+      - target_count
+      - approvals
+      - impact
+      - comment_count
+      - console_path
+      - names
+      properties:
+        actions:
+          type: array
+          items: {type: string}
+          description: 'What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`.'
+        applied_revision: {type: integer, format: int64, description: The revision that applied it., minimum: 0}
+        approvals:
+          type: array
+          items: {$ref: '#/components/schemas/Approval'}
+          description: The approvals, the oldest first.
+        checks:
+          type: array
+          items: {$ref: '#/components/schemas/ChangeCheck'}
+          description: What must hold for an open request to be applied.
+        closed_at: {type: string, format: date-time, description: When it ended.}
+        closed_by: {type: string, description: 'The actor that applied, rejected or withdrew it.'}
+        comment_count: {type: integer, format: int64, description: The number of comments., minimum: 0}
+        comments:
+          type: array
+          items: {$ref: '#/components/schemas/Comment'}
+          description: The discussion, the oldest first.
+        console_path: {type: string, description: The path of its page in the console.}
+        created_at: {type: string, format: date-time, description: When it was submitted.}
+        created_by: {type: string, description: The author.}
+        digest: {type: string, description: SHA-256 of the content and the window. An approval names it.}
+        effects:
+          type: array
+          items: {$ref: '#/components/schemas/Effect'}
+          description: |-
+            The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
+            otherwise those of the layers that it writes. A policy or a setting appears as a document.
+        expires_at: {type: string, format: date-time, description: When it expires if it is still open.}
+        id: {type: integer, format: int64, description: The number within the project., minimum: 0}
+        impact:
+          $ref: '#/components/schemas/Impact'
+          description: What it reaches. A request that has ended has only `environments`, as they were at its submission.
+        message: {type: string, description: The reason for the change.}
+        names:
+          type: object
+          description: Names of actors such as `user:<id>`, as far as the caller may see them.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        not_after: {type: string, format: date-time, description: 'The end of the window, if the author gave one.'}
+        not_before:
+          type: string
+          format: date-time
+          description: The start of the window. From then on, the cluster applies the request by itself once it is approved.
+        project: {type: string}
+        ready: {type: boolean, description: 'Whether approvals, freezes and the window allow it to be applied now.'}
+        reason: {type: string, description: 'Why it ended, if a reason was given.'}
+        replaces: {type: integer, format: int64, description: The request that it replaces., minimum: 0}
+        stale:
+          type: boolean
+          description: Whether the request is open and what it changes has changed since the submission. It can then never be applied.
+        state:
+          type: string
+          description: '`open`, `applied`, `rejected`, `withdrawn` or `expired`. Later releases may add states.'
+        target_count: {type: integer, format: int64, description: The number of things that it changes., minimum: 0}
+        targets:
+          type: array
+          items: {$ref: '#/components/schemas/ChangeTarget'}
+          description: The first 100 things that it changes.
+      example:
+        approvals: []
+        comment_count: 0
+        console_path: /ui/projects/demo/changes/7
+        created_at: 2026-11-21T09:30:00.125Z
+        created_by: api-key:0198c0de
+        digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
+        expires_at: 2026-11-28T09:30:00.125Z
+        id: 7
+        impact:
+          approvals_needed: 1
+          environments: [prod]
+          policies: [{approvals: 0, approvals_required: 1, environment: prod}]
+        message: raise the limit
+        names: {}
+        project: demo
+        ready: false
+        stale: false
+        state: open
+        target_count: 1
+        targets: [{environment: prod, kind: config, name: checkout.limits}]
+    ChangeRequestList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ChangeRequest'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    ChangeRequestResult: {allOf: [{$ref: '#/components/schemas/ChangeRequest'}, {$ref: '#/components/schemas/DryRun'}]}
+    ChangeTarget:
+      type: object
+      description: One thing that a change request changes.
+      required: [kind, name]
+      properties:
+        environment: {type: string, description: The environment of a config or a policy.}
+        kind: {type: string, description: '`config`, `schema`, `environment`, `policy` or `project`.'}
+        name: {type: string, description: 'The config key, or the name of the schema, the environment or the project.'}
     ChangedKeys:
       type: object
       description: The configs of an environment that may have changed.
@@ -3230,6 +4002,14 @@ components:
         device: {type: string, description: 'The name of the device; control characters are removed.', maxLength: 256}
       additionalProperties: false
       example: {code: AUhT8}
+    Comment:
+      type: object
+      description: One comment of a discussion.
+      required: [text, created_by, created_at]
+      properties:
+        created_at: {type: string, format: date-time, description: When it was written.}
+        created_by: {type: string, description: 'The actor; `system` reports why a scheduled request was not applied.'}
+        text: {type: string, description: 'The text, without markup.'}
     ComparedConfig:
       type: object
       description: A config in one of the environments.
@@ -3572,6 +4352,7 @@ components:
           description: |-
             The first 100 configs that lose their schema because the change removed the binding they inherit. Also present
             without a dry run.
+        impact: {$ref: '#/components/schemas/Impact'}
       example:
         dry_run: true
         effects:
@@ -3739,6 +4520,20 @@ components:
           format: int64
           description: The version of the schema that the documents fail.
           minimum: 0
+    Freeze:
+      type: object
+      description: A time in which an environment accepts only emergency changes.
+      required: [from, until, reason]
+      properties:
+        from: {type: string, format: date-time, description: 'The start, inclusive.'}
+        reason:
+          type: string
+          description: Shown to those whose changes are refused. At most 1000 bytes.
+          maxLength: 1000
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        until: {type: string, format: date-time, description: 'The end, exclusive.'}
+      additionalProperties: false
     Grant:
       type: object
       description: A granted role of the user, with its permissions and scope.
@@ -3899,6 +4694,7 @@ components:
         created_by_name:
           type: string
           description: The name of the actor, in lists of changes, if the actor and the caller are users.
+        review: {$ref: '#/components/schemas/Review'}
       example:
         content_sha256: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         created_at: 2026-11-21T09:30:00.125Z
@@ -3923,6 +4719,24 @@ components:
         properties:
           content: {description: 'The document; `null` for a deletion. Check `kind`: a document can also be `null`.'}
       description: One version of a config.
+    Impact:
+      type: object
+      description: What a change reaches, and what the policies there demand.
+      required: [environments, approvals_needed, policies]
+      properties:
+        approvals_needed:
+          type: integer
+          format: int32
+          description: The fewest approvals that are still missing.
+          minimum: 0
+        environments:
+          type: array
+          items: {type: string}
+          description: The environments whose effective documents or rules the change can affect.
+        policies:
+          type: array
+          items: {$ref: '#/components/schemas/PolicyDemand'}
+          description: The policies of these environments.
     ImportCounts:
       type: object
       description: The counts of one kind of item.
@@ -4370,6 +5184,12 @@ components:
             - project:project:delete
             - project:project:read
             - project:project:write
+            - change:request:propose
+            - change:request:approve
+            - change:emergency:write
+            - project:policy:write
+            - project:alert:acknowledge
+            - project:webhook:write
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -4379,6 +5199,62 @@ components:
         key_prefixes: [checkout.]
         name: checkout service
         permissions: ['config:document:read']
+    NewApproval:
+      type: object
+      description: An approval of a change request.
+      required: [digest]
+      properties:
+        digest: {type: string, description: 'The `digest` of the request that was reviewed.', pattern: '^[0-9a-f]{64}$'}
+      additionalProperties: false
+      example: {digest: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab}
+    NewChangeRequest:
+      type: object
+      description: A change request for documents.
+      required: [operations]
+      properties:
+        message:
+          type: [string, 'null']
+          description: The reason for the change, at most 1000 bytes.
+          maxLength: 1000
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        not_after:
+          type: [string, 'null']
+          format: date-time
+          description: 'The end of the window, when the request expires. Default: 7 days after its start or the submission.'
+        not_before:
+          type: [string, 'null']
+          format: date-time
+          description: The start of the window. From then on, the cluster applies the request by itself once it is approved.
+        operations:
+          type: array
+          items: {$ref: '#/components/schemas/TransactionOperation'}
+          description: 1 to 2,000 operations, as in a transaction.
+          maxItems: 2000
+          minItems: 1
+        replaces:
+          type: [integer, 'null']
+          format: int64
+          description: An earlier request of the same author. It is withdrawn; its comments carry over and its approvals do not.
+          maximum: 9223372036854775807
+          minimum: 1
+      additionalProperties: false
+      example:
+        message: raise the limit
+        operations:
+        - {content: {max_items: 20}, environment: default, expected_version: any, key: checkout.limits, op: put}
+    NewComment:
+      type: object
+      description: A comment on a change request.
+      required: [text]
+      properties:
+        text:
+          type: string
+          description: 1 to 4000 bytes.
+          maxLength: 4000
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+      additionalProperties: false
+      example: {text: 'Is 20 enough for the sale?'}
     NewEnvironment:
       type: object
       description: A new environment.
@@ -4529,6 +5405,30 @@ components:
         second_factor_required: {type: boolean, description: Whether the user needs a second factor.}
       additionalProperties: false
       example: {email: 'ada@example.com', name: Ada}
+    NewWebhook:
+      type: object
+      description: A webhook to create.
+      required: [url]
+      properties:
+        environments:
+          type: array
+          items: {type: string}
+          description: 'Only events that reach these environments, and those of the whole project. Absent or empty: all.'
+          maxItems: 64
+        events:
+          type: array
+          items: {type: string}
+          description: 'The event types, such as `config.put` or `change.*`. Absent or empty: all.'
+          maxItems: 64
+        format:
+          oneOf: [{$ref: '#/components/schemas/WebhookFormat', description: 'Default: `standard`.'}, {type: 'null'}]
+        url:
+          type: string
+          description: Where events are posted. An address that is not public must be in the setting `egress.allow`.
+          maxLength: 2000
+          pattern: ^https?://[!-~]+$
+      additionalProperties: false
+      example: {events: ['change.*', 'alert.*'], url: 'https://hooks.example.com/guardian'}
     Organisation:
       type: object
       description: An organisation.
@@ -4737,6 +5637,89 @@ components:
       additionalProperties: false
       maxProperties: 1
       minProperties: 1
+    Policy:
+      type: object
+      description: The policy of a protected environment.
+      required: [environment, approvals, freezes, version, updated_at, updated_by, names]
+      properties:
+        approvals: {type: integer, format: int32, description: How many users must approve a change., minimum: 0}
+        approvers:
+          type: array
+          items: {type: string}
+          description: The ids of the only users whose approvals count; absent if every user with the permission counts.
+        environment: {type: string, description: The protected environment.}
+        freezes:
+          type: array
+          items: {$ref: '#/components/schemas/Freeze'}
+          description: The times in which nothing may change.
+        names:
+          type: object
+          description: Names of actors such as `user:<id>`, as far as the caller may see them.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        updated_at: {type: string, format: date-time, description: When the policy last changed.}
+        updated_by: {type: string, description: The actor of the last change.}
+        version:
+          type: integer
+          format: int64
+          description: The revision of the last change to the policy. It is the `ETag`.
+          minimum: 0
+      example:
+        approvals: 1
+        environment: prod
+        freezes: []
+        names: {}
+        updated_at: 2026-11-21T09:30:00.125Z
+        updated_by: api-key:0198c0de
+        version: 1042
+    PolicyDemand:
+      type: object
+      description: What one policy demands of a change.
+      required: [environment, approvals_required, approvals]
+      properties:
+        approvals: {type: integer, format: int32, description: The approvals that count for it., minimum: 0}
+        approvals_required:
+          type: integer
+          format: int32
+          description: The approvals that the policy demands.
+          minimum: 0
+        approvers:
+          type: array
+          items: {type: string}
+          description: The ids of the only users whose approvals count; absent if every user with the permission counts.
+        environment: {type: string, description: The protected environment.}
+        freeze: {$ref: '#/components/schemas/Freeze', description: The freeze that is in force.}
+    PolicyList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Policy'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    PolicyPut:
+      type: object
+      description: The rules of a new or changed policy.
+      required: [approvals]
+      properties:
+        approvals:
+          type: integer
+          format: int32
+          description: How many users must approve a change. With 0, changes need no request, and only freezes apply.
+          maximum: 10
+          minimum: 0
+        approvers:
+          type: [array, 'null']
+          items: {type: string}
+          description: 'The ids of the only users whose approvals count. Default: every user with the permission to approve.'
+          maxItems: 100
+        freezes:
+          type: array
+          items: {$ref: '#/components/schemas/Freeze'}
+          description: The times in which nothing may change.
+          maxItems: 50
+      additionalProperties: false
+      example: {approvals: 1}
+    PolicyResult: {allOf: [{$ref: '#/components/schemas/Policy'}, {$ref: '#/components/schemas/DryRun'}]}
     Problem:
       type: object
       description: An error (RFC 9457). Some codes have further members.
@@ -4898,6 +5881,10 @@ components:
           type: array
           items: {type: string}
           description: The first 10 schemas that refer to the schema (`schema_in_use`).
+        approvals_needed: {type: integer, description: 'The number of missing approvals (`approval_required`).'}
+        until: {type: string, description: 'The end of the freeze (`frozen`).'}
+        not_before: {type: string, description: 'The start of the window (`change_not_due`).'}
+        state: {type: string, description: 'How the change request has ended (`change_closed`).'}
       example:
         code: version_conflict
         current_version: 4
@@ -5243,6 +6230,13 @@ components:
           items: {type: string}
           description: The codes. Each works once. Only this response contains them.
       example: {recovery_codes: [7hq2-m9xd-4tkw]}
+    Redelivery:
+      type: object
+      description: An event to deliver again.
+      required: [event_id]
+      properties: {event_id: {type: string, description: 'The `event_id` of an attempt.', maxLength: 100}}
+      additionalProperties: false
+      example: {event_id: msg_1042_0_9c56cc51}
     Refresh:
       type: object
       description: A refresh of a session.
@@ -5315,6 +6309,14 @@ components:
           maximum: 1000000
           minimum: 1
       additionalProperties: false
+    Review:
+      type: object
+      description: 'How a version passed the policies: by a change request, or as an emergency change.'
+      required: [approved_by]
+      properties:
+        approved_by: {type: array, items: {type: string}, description: 'The users who approved it, as `user:<id>`.'}
+        change_request: {type: integer, format: int64, description: The id of the change request., minimum: 0}
+        emergency: {type: string, description: The reason of the emergency change.}
     RevokedSessions:
       type: object
       description: The number of revoked sessions.
@@ -6052,6 +7054,106 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/WatchPut'}, description: 'The configs, sorted by key.'}
         revision: {type: integer, format: int64, minimum: 0}
+    Webhook:
+      type: object
+      description: An endpoint that receives the events of a project.
+      required: [id, url, events, environments, format, state, delivered_revision, created_at, created_by]
+      properties:
+        created_at: {type: string, format: date-time, description: When it was created.}
+        created_by: {type: string, description: The actor that created it.}
+        delivered_revision:
+          type: integer
+          format: int64
+          description: All events up to this revision were delivered. It is recorded with a delay.
+          minimum: 0
+        environments: {type: array, items: {type: string}, description: 'The environments; empty for all.'}
+        events: {type: array, items: {type: string}, description: 'The event types; empty for all.'}
+        failing_since: {type: string, format: date-time, description: Since when deliveries fail.}
+        format: {$ref: '#/components/schemas/WebhookFormat', description: The form of the messages.}
+        id: {type: integer, format: int64, description: The number within the project., minimum: 0}
+        previous_secret_expires_at:
+          type: string
+          format: date-time
+          description: 'After a rotation: until when messages are also signed with the previous secret.'
+        reason: {type: string, description: Why it is disabled.}
+        secret:
+          type: string
+          description: The signing secret, `whsec_…`. Only in the response to the creation or a rotation.
+        state: {type: string, description: '`enabled`, `failing` or `disabled`.'}
+        url: {type: string, description: Where events are posted.}
+      example:
+        created_at: 2026-11-21T09:30:00.125Z
+        created_by: api-key:0198c0de
+        delivered_revision: 1042
+        environments: []
+        events: []
+        format: standard
+        id: 1
+        state: enabled
+        url: https://hooks.example.com/guardian
+    WebhookAttempt:
+      type: object
+      description: One attempt to deliver an event.
+      required: [event_id, event_type, cause, created_at, duration_ms, delivered]
+      properties:
+        cause: {type: string, description: '`event`, `test` or `redelivery`.'}
+        created_at: {type: string, format: date-time, description: When the attempt began.}
+        delivered: {type: boolean, description: Whether the endpoint responded with a 2xx status.}
+        duration_ms: {type: integer, format: int64, description: How long it took., minimum: 0}
+        error: {type: string, description: Why there was no response.}
+        event_id: {type: string, description: 'The header `webhook-id`. It is the same for all attempts at one event.'}
+        event_type: {type: string, description: The type of the event.}
+        status: {type: integer, format: int32, description: The status of the response., minimum: 0}
+      example:
+        cause: event
+        created_at: 2026-11-21T09:30:00.125Z
+        delivered: true
+        duration_ms: 35
+        event_id: msg_1042_0_9c56cc51
+        event_type: config.put
+        status: 204
+    WebhookAttemptList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/WebhookAttempt'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    WebhookChange:
+      type: object
+      description: A change to a webhook. Absent members stay as they are.
+      properties:
+        enabled:
+          type: [boolean, 'null']
+          description: '`false` pauses deliveries. `true` continues with the first event that was not delivered.'
+        environments:
+          type: [array, 'null']
+          items: {type: string}
+          description: 'The environments. Empty: all.'
+          maxItems: 64
+        events:
+          type: [array, 'null']
+          items: {type: string}
+          description: 'The event types. Empty: all.'
+          maxItems: 64
+        format:
+          oneOf: [{$ref: '#/components/schemas/WebhookFormat', description: The form of the messages.}, {type: 'null'}]
+        url:
+          type: [string, 'null']
+          description: Where events are posted.
+          maxLength: 2000
+          pattern: ^https?://[!-~]+$
+      additionalProperties: false
+      example: {enabled: true}
+    WebhookFormat: {type: string, description: The form of the messages of a webhook., enum: [standard, slack]}
+    WebhookList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Webhook'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    WebhookResult: {allOf: [{$ref: '#/components/schemas/Webhook'}, {$ref: '#/components/schemas/DryRun'}]}
   responses:
     AccessRoleResponse:
       description: The role
@@ -6062,6 +7164,20 @@ components:
         application/json: {schema: {$ref: '#/components/schemas/AuditRecordList'}}
         application/x-ndjson: {schema: {$ref: '#/components/schemas/AuditRecord'}}
         text/csv: {schema: {type: string}}
+    ChangeRequestListResponse:
+      description: The requests
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestList'}}}
+    ChangeRequestResponse:
+      description: 'With `propose=true`: the change request. Nothing was changed yet'
+      headers:
+        Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+        Location: {schema: {type: string}, description: The URL of the change request}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+    ChangeRequestResultResponse:
+      description: The request
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
     ConfigResultCreated:
       description: The new config
       headers:
@@ -6152,6 +7268,14 @@ components:
     UserListResponse:
       description: A page of users
       content: {application/json: {schema: {$ref: '#/components/schemas/UserList'}}}
+    WebhookAttemptResponse:
+      description: The attempt
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/WebhookAttempt'}}}
+    WebhookResultResponse:
+      description: The webhook
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/WebhookResult'}}}
   parameters:
     ActionQuery:
       name: action
@@ -6201,6 +7325,13 @@ components:
         request with `after_key` until it has no `results`.
       schema: {type: boolean}
       example: false
+    ChangePath:
+      name: change
+      in: path
+      description: The id, a number from 1.
+      required: true
+      schema: {type: integer, format: int64, minimum: 1}
+      example: 1
     ConsistencyQuery:
       name: consistency
       in: query
@@ -6216,6 +7347,11 @@ components:
       description: '`true`: run all checks and change nothing. The body has `dry_run` and `effects`.'
       schema: {type: boolean}
       example: false
+    EmergencyQuery:
+      name: emergency
+      in: query
+      description: The reason for making the change in spite of approvals and freezes. Opens an alert.
+      schema: {type: string, maxLength: 1000, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
     EnvironmentListQuery:
       name: environment
       in: query
@@ -6325,6 +7461,16 @@ components:
         The default is tokens in the body.
       schema: {type: string, pattern: '^cookie$'}
       example: cookie
+    NotAfterQuery:
+      name: not_after
+      in: query
+      description: 'With `propose=true`: when the request expires. Default: after 7 days.'
+      schema: {type: string, format: date-time}
+    NotBeforeQuery:
+      name: not_before
+      in: query
+      description: 'With `propose=true`: from this time on, the cluster applies the request by itself once it is approved.'
+      schema: {type: string, format: date-time}
     OrganisationPath:
       name: organisation
       in: path
@@ -6338,6 +7484,12 @@ components:
       description: Only records with this outcome.
       schema: {type: string, pattern: '^(success|denied|failure)$'}
       example: denied
+    OverlapSecondsQuery:
+      name: overlap_seconds
+      in: query
+      description: How long the previous secret stays valid, in seconds; 0 revokes it immediately.
+      schema: {type: integer, format: int64, default: 86400, maximum: 2592000, minimum: 0}
+      example: 86400
     PageSizeQuery:
       name: page_size
       in: query
@@ -6362,6 +7514,14 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: demo
+    ProposeQuery:
+      name: propose
+      in: query
+      description: |-
+        `true`: submit the change as a change request, and respond with 202. A change that would change nothing gets its
+        usual response.
+      schema: {type: boolean}
+      example: false
     ProviderPath:
       name: provider
       in: path
@@ -6369,6 +7529,11 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: corporate
+    ReplacesQuery:
+      name: replaces
+      in: query
+      description: 'With `propose=true`: an earlier request of the same author, which is withdrawn.'
+      schema: {type: integer, format: int64, minimum: 1}
     RequiredIfMatchHeader:
       name: If-Match
       in: header
@@ -6445,6 +7610,13 @@ components:
         stands for a config that does not exist.
       schema: {type: string, pattern: '^((60|[0-5]?[0-9])s|(60000|[0-5]?[0-9]{1,4})ms)$'}
       example: 1s
+    WebhookPath:
+      name: webhook
+      in: path
+      description: The id, a number from 1.
+      required: true
+      schema: {type: integer, format: int64, minimum: 1}
+      example: 1
   headers:
     ETag: {schema: {type: string}, description: 'The entity tag: the version in quotes'}
     Guardian-Cluster-Id: {schema: {type: string}, description: The id of the cluster that made the revision}
@@ -6480,6 +7652,8 @@ tags:
 - {name: projects, description: Projects and their environments}
 - {name: schemas, description: JSON Schemas and their versions}
 - {name: configs, description: Config documents and their history}
+- {name: changes, description: 'Policies, change requests and alerts'}
+- {name: webhooks, description: Endpoints that receive events}
 - {name: transfer, description: Export and import of projects and environments}
 - {name: api-keys, description: Credentials of programs}
 - {name: auth, description: 'Sign-in, sessions and second factors'}

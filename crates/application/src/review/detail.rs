@@ -21,7 +21,7 @@ pub struct ChangeDetail {
     pub effects: Vec<Effect>,
     /// The stored command.
     pub command: Command,
-    /// The state that the command would change; `None` if it never will, or if the caller may not read all targets.
+    /// The present state; `None` if the request has ended, or if the caller may not read all targets.
     pub before: Option<Arc<State>>,
     /// Whether the command passes its checks now; `None` if they did not run.
     pub validation: Option<Result<(), Error>>,
@@ -72,7 +72,8 @@ impl ChangeRequests {
             matches!(one.kind, ResourceKind::Config | ResourceKind::Schema) || one.unreadable > 0
         });
         let reads = |one: &ChangeTarget| may_read(ctx, &view, one, now);
-        let before = (is_live && request.targets.iter().all(reads)).then(|| view.state.clone());
+        let before =
+            (summary.ending.is_none() && request.targets.iter().all(reads)).then(|| view.state.clone());
         let offers = offers(ctx, &view.state, &summary, now);
         Ok(AtRevision::new(
             ChangeDetail { summary, effects, command, before, validation, offers, now },

@@ -201,13 +201,15 @@ impl ChangeRequests {
         let Actor::User(user) = &ctx.actor else { return Ok(AtRevision::new(Vec::new(), &view)) };
         let (state, who) = (&view.state, ctx.principal());
         let waits = |request: &&ChangeRequest| {
-            let is_candidate = request.ending_at(now).is_none()
-                && state.may_comment(who, request, now).is_ok()
-                && request.approvals.iter().all(|approval| approval.user != *user);
+            let given = request.approvals.iter().find(|approval| approval.user == *user);
+            let is_candidate =
+                request.ending_at(now).is_none() && state.may_comment(who, request, now).is_ok();
             is_candidate
                 && state.approval_by(who, request, now).is_ok_and(|approval| {
                     let helps = |demand: &domain::PolicyDemand| {
                         demand.missing() > 0
+                            && given
+                                .is_none_or(|given| !given.environments.contains(&demand.environment.name))
                             && approval.environments.contains(&demand.environment.name)
                             && demand.approvers.as_ref().is_none_or(|listed| listed.contains(user))
                     };

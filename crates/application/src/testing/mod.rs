@@ -4,6 +4,7 @@
 mod archive;
 mod clock;
 pub mod contract;
+mod endpoints;
 pub mod identity;
 #[cfg(feature = "testing")]
 pub mod identity_contract;
@@ -15,6 +16,7 @@ mod signal;
 
 pub use archive::MemoryArchive;
 pub use clock::FixedClock;
+pub use endpoints::FakeEndpoints;
 pub use ids::SeededIds;
 pub use keys::PlainKeys;
 pub use node::{InjectedFault, SingleNode};

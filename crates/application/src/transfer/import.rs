@@ -169,7 +169,7 @@ impl Import {
                 let message = format!("a proposed import may have at most {IMPORT_WINDOW_BYTES_MAX} bytes");
                 self.report.stopped.get_or_insert(Error::Invalid { field: "propose", message });
             }
-            self.finish_window().await;
+            self.finish_window(false).await;
         }
         self.totals.count(&record);
         if let Some((earlier, schema)) = self.pending.take() {
@@ -226,7 +226,7 @@ impl Import {
             let message = "is missing: the file may be incomplete, so nothing is deleted".to_owned();
             self.report.fail(0, Error::Invalid { field: "end", message });
         }
-        self.finish_window().await;
+        self.finish_window(true).await;
         Box::pin(self.finish_environments()).await;
         if let Some((line, _)) = end.filter(|_| {
             self.mode == ImportMode::Replace && !self.report.has_failures() && !self.is_proposal()
@@ -267,7 +267,7 @@ impl Import {
     }
 
     /// Checks the window. Executes it only if no record has failed so far.
-    async fn finish_window(&mut self) {
+    async fn finish_window(&mut self, is_last: bool) {
         let window = std::mem::take(&mut self.window);
         self.window_bytes = 0;
         if self.is_stopped() {
@@ -282,7 +282,7 @@ impl Import {
         };
         self.report.revision = self.report.revision.max(view.state.revision());
         let planned = self.plan(&view, window).await;
-        self.meet_policies(&view, &planned).await;
+        self.meet_policies(&view, &planned, is_last).await;
         if self.ctx.dry_run || self.report.has_failures() {
             if self.ctx.dry_run {
                 for planned in &planned {

@@ -132,9 +132,6 @@ impl Import {
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
             if self.ctx.dry_run {
-                let reached = done.item.results.iter().map(|result| result.id.environment_id());
-                self.subjects.extend(reached.map(domain::ChangeSubject::Environment));
-                self.note_impact(&view);
                 let ids = done.item.results.iter().map(|result| result.id.to_string());
                 ids.for_each(|name| self.report.effect(EffectAction::Delete, ResourceKind::Config, name));
             }

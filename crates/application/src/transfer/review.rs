@@ -3,7 +3,7 @@
 use super::import::{Import, PlannedRecord};
 use super::plan::ImportAction;
 use crate::ports::View;
-use crate::{Error, ImportMode, Transact};
+use crate::{BaseChange, Error, ImportMode, Transact, UpdateEnvironment};
 use domain::{ChangeSubject, EnvironmentId};
 
 fn not_one_transaction(why: &str) -> Error {
@@ -13,6 +13,14 @@ fn not_one_transaction(why: &str) -> Error {
     Error::Invalid { field: "propose", message }
 }
 
+/// Whether the update changes more than the description.
+fn relinks(view: &View, new: &UpdateEnvironment) -> bool {
+    view.state.environment(&new.id).is_some_and(|old| {
+        matches!(&new.base, BaseChange::Set(base) if base.as_ref() != old.base())
+            || new.is_abstract.is_some_and(|is_abstract| is_abstract != old.is_abstract())
+    })
+}
+
 impl Import {
     /// Whether the import ends in a change request.
     pub(super) fn is_proposal(&self) -> bool {
@@ -20,31 +28,40 @@ impl Import {
     }
 
     /// Adds the planned changes to the impact. Stops a plain import that a policy would refuse halfway.
-    pub(super) async fn meet_policies(&mut self, view: &View, planned: &[PlannedRecord]) {
+    pub(super) async fn meet_policies(&mut self, view: &View, planned: &[PlannedRecord], is_last: bool) {
         for PlannedRecord { action, .. } in planned {
             self.subjects.extend(match action {
                 ImportAction::Config { record, .. } => {
                     Some(ChangeSubject::Environment(self.config_id(record).environment_id()))
                 }
                 ImportAction::Schema { id, .. } => Some(ChangeSubject::Schema(id.clone())),
-                ImportAction::Environment(_) | ImportAction::Rebase(_) => None,
+                ImportAction::Rebase(new) => {
+                    relinks(view, new).then(|| ChangeSubject::Environment(new.id.clone()))
+                }
+                ImportAction::Environment(_) => None,
             });
+        }
+        if is_last && self.mode == ImportMode::Replace {
+            let is_deleted =
+                |id: &EnvironmentId| self.scope.is_none() && !self.known.has_environment(&id.name);
+            let mut losing = self.environments_in_scope(view);
+            losing.retain(|id| is_deleted(id) || self.deletions(view, id).next().is_some());
+            self.subjects.extend(losing.into_iter().map(ChangeSubject::Environment));
         }
         let is_plain =
             self.ctx.route == crate::ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
-        if let Some(refusal) = self.note_impact(view).filter(|_| is_plain) {
-            self.report.stopped = Some(self.tools.core.refusal(&self.ctx, refusal.into()).await);
-        }
-    }
-
-    /// Sets the impact of the report, and returns why the policies would refuse the changes so far.
-    pub(super) fn note_impact(&mut self, view: &View) -> Option<domain::ReviewRefusal> {
         let now = self.tools.core.env.clock.now();
         let impact = view.state.impact_of(&self.subjects, now);
-        let refusal = impact.refusal(false);
+        if let Some(refusal) = impact.refusal(false).filter(|_| is_plain) {
+            self.report.stopped = Some(self.tools.core.refusal(&self.ctx, refusal.into()).await);
+        }
         self.report.impact =
             crate::review::visible_impact(&self.ctx, &view.state, &self.project, impact, now);
-        refusal
+    }
+
+    fn environments_in_scope(&self, view: &View) -> Vec<EnvironmentId> {
+        let all = view.state.environments(&self.project).map(|one| one.id.clone());
+        all.filter(|id| self.scope.as_ref().is_none_or(|only| id.name == *only)).collect()
     }
 
     /// Submits the planned changes. The report then has [`Error::Proposed`] as the reason why it stopped.
@@ -61,9 +78,7 @@ impl Import {
             }
         }
         if self.mode == ImportMode::Replace {
-            let mut scope: Vec<EnvironmentId> =
-                view.state.environments(&self.project).map(|one| one.id.clone()).collect();
-            scope.retain(|id| self.scope.as_ref().is_none_or(|only| id.name == *only));
+            let scope = self.environments_in_scope(view);
             let lacks_some = scope.iter().any(|id| !self.known.has_environment(&id.name))
                 || view.state.schemas(&self.project).any(|schema| !self.mentions(&schema.id.name));
             if self.scope.is_none() && lacks_some {

@@ -6,7 +6,7 @@ use crate::jobs::Leadership;
 use crate::ports::{AttemptCause, DeliveryAttempt, Freshness, View};
 use crate::{Error, yield_now};
 use domain::{Revision, Timestamp, Webhook};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ const UNLOGGED_MAX: usize = 256;
 pub(super) struct CourierState {
     /// All events up to this revision are delivered.
     pub(super) position: Revision,
-    /// The delivered messages of the next entry that has any.
+    /// The changes of the next entry before this index are delivered.
     pub(super) sent: usize,
     /// The revision of the webhook that the fields below belong to.
     pub(super) seen: Revision,
@@ -41,10 +41,15 @@ pub(super) struct CourierState {
 #[derive(Debug, Default)]
 pub(super) struct Courier {
     state: Mutex<CourierState>,
-    unlogged: AtomicUsize,
+    /// The attempts that wait to be logged. The first is being written.
+    unlogged: Mutex<VecDeque<DeliveryAttempt>>,
 }
 
 impl Courier {
+    fn unlogged(&self) -> MutexGuard<'_, VecDeque<DeliveryAttempt>> {
+        self.unlogged.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     pub(super) fn state(&self) -> MutexGuard<'_, CourierState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -97,11 +102,11 @@ impl DeliveryRound {
             }
             for entry in &entries {
                 let (due, sent) = (messages(entry, &self.webhook, &state)?, self.courier.state().sent);
-                for message in due.iter().skip(sent) {
+                for (index, message) in due.iter().filter(|(index, _)| *index >= sent) {
                     if !self.deliver(message).await? {
                         return Ok(());
                     }
-                    self.courier.state().sent += 1;
+                    self.courier.state().sent = index + 1;
                 }
                 self.reach(entry.revision);
             }
@@ -142,16 +147,27 @@ impl DeliveryRound {
         Ok(is_delivered)
     }
 
+    /// One task writes the attempts, so that they keep their order.
     fn log(&self, attempt: DeliveryAttempt) {
-        if self.courier.unlogged.load(Ordering::Relaxed) >= UNLOGGED_MAX {
+        let mut waiting = self.courier.unlogged();
+        if waiting.len() >= UNLOGGED_MAX {
             tracing::warn!(event = attempt.event_id, "webhook attempt not logged: the database is too slow");
             return;
         }
-        self.courier.unlogged.fetch_add(1, Ordering::Relaxed);
+        let mut next = waiting.is_empty().then(|| attempt.clone());
+        waiting.push_back(attempt);
+        drop(waiting);
+        if next.is_none() {
+            return;
+        }
         let (own, courier, webhook) = (self.own.clone(), self.courier.clone(), self.webhook.created_revision);
         self.own.ports.egress.detach(Box::pin(async move {
-            own.record(webhook, &attempt).await;
-            courier.unlogged.fetch_sub(1, Ordering::Relaxed);
+            while let Some(attempt) = next {
+                own.record(webhook, &attempt).await;
+                let mut waiting = courier.unlogged();
+                waiting.pop_front();
+                next = waiting.front().cloned();
+            }
         }));
     }
 }

@@ -128,13 +128,13 @@ pub(super) fn projects(entry: &AuditEntry) -> Result<Vec<ProjectName>, Error> {
     Ok(names.into_iter().filter_map(|name| ProjectName::parse(name).ok()).collect())
 }
 
-/// The messages of an entry for a webhook, in order. A change to a base reaches the environments that inherit from it
-/// in `state`.
+/// The messages of an entry for a webhook, each with the index of its change. A change to a base reaches the
+/// environments that inherit from it in `state`.
 pub(super) fn messages(
     entry: &AuditEntry,
     webhook: &Webhook,
     state: &State,
-) -> Result<Vec<WebhookMessage>, Error> {
+) -> Result<Vec<(usize, WebhookMessage)>, Error> {
     let (project, settings) = (&webhook.id.project, &webhook.settings);
     if !entry.record.contains(project.as_str()) {
         return Ok(Vec::new());
@@ -166,7 +166,7 @@ pub(super) fn messages(
         });
         data.narrow(webhook)?;
         let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
-        Some(WebhookMessage { id, kind: change.action.clone(), at: record.at, page, data })
+        Some((index, WebhookMessage { id, kind: change.action.clone(), at: record.at, page, data }))
     };
     Ok(record.changes.iter().enumerate().filter_map(message).collect())
 }

@@ -181,7 +181,10 @@ impl Webhooks {
         let revision =
             events::revision_of(event).filter(|at| *at > webhook.created_revision).ok_or_else(missing)?;
         let entry = view.archive.audit_entries(Revision(revision.0 - 1), 1)?.pop().ok_or_else(missing)?;
-        let found = events::messages(&entry, &webhook, &view.state)?.into_iter().find(|one| one.id == event);
+        let found = events::messages(&entry, &webhook, &view.state)?
+            .into_iter()
+            .map(|(_, one)| one)
+            .find(|one| one.id == event);
         Ok(AtRevision::new(
             self.send_now(&webhook, &found.ok_or_else(missing)?, AttemptCause::Redelivery).await,
             &view,

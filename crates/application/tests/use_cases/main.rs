@@ -30,6 +30,7 @@ mod transfer;
 mod unchanged;
 mod upgrades;
 mod watch;
+mod webhooks;
 mod world;
 
 use application::testing::{SingleNode, application, contract};

@@ -10,6 +10,7 @@ mod members;
 mod memory;
 mod new_permissions;
 mod properties;
+mod protection;
 mod recreated;
 mod references;
 mod restored;

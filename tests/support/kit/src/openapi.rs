@@ -263,7 +263,10 @@ impl Contract {
 /// and would reject them as undocumented.
 fn take_common(body: &mut Value, is_dry_run: bool) -> Result<Value, String> {
     let mut common = serde_json::Map::new();
-    for (name, is_required) in [("dry_run", is_dry_run), ("effects", is_dry_run), ("unbound", false)] {
+    // A change request has an `impact` of its own.
+    let impact = (is_dry_run && body.get("digest").is_none()).then_some(("impact", false));
+    let always = [("dry_run", is_dry_run), ("effects", is_dry_run), ("unbound", false)];
+    for (name, is_required) in always.into_iter().chain(impact) {
         match body.as_object_mut().and_then(|body| body.remove_entry(name)) {
             Some((name, value)) => drop(common.insert(name, value)),
             None if is_required => return Err(format!("the dry run has no {name}")),

@@ -26,7 +26,10 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
     let (before, after) =
         (content(before).map_err(Problem::internal)?, content(after).map_err(Problem::internal)?);
     let side = |title: &str, content| ComparedDocument { title: title.to_owned(), content };
-    let difference = difference_between(side("present", before.as_ref()), side("proposed", after.as_ref()))?;
+    let difference = difference_between(
+        side(if state.is_some() { "present" } else { "not recorded" }, before.as_ref()),
+        side("proposed", after.as_ref()),
+    )?;
     let action = match (&before, &after) {
         (_, None) => EffectAction::Delete,
         (None, _) if state.is_some() => EffectAction::Create,

@@ -8,8 +8,6 @@ mod review;
 
 pub(crate) use guardian_api::Code;
 
-use crate::convert::change_request::{change_body, change_location};
-use crate::reply::Reply;
 use application::{ChangeResult, ChangeSummary};
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
@@ -185,11 +183,10 @@ impl From<share::ShareRefusal> for Problem {
 }
 
 impl IntoResponse for Problem {
-    /// A response with the problem in its extensions; the edge renders it.
+    /// A response with the problem in its extensions; the edge renders it, and a proposed change too.
     fn into_response(self) -> Response {
-        if let Some(proposed) = &self.proposed {
-            let reply = Reply::changed(StatusCode::ACCEPTED, &change_body(&proposed.item), proposed);
-            return reply.map(|reply| reply.location(change_location(&proposed.item)).done()).into_response();
+        if let Some(proposed) = self.proposed {
+            return (StatusCode::ACCEPTED, axum::Extension(proposed)).into_response();
         }
         let mut response = self.status().into_response();
         response.extensions_mut().insert(self);

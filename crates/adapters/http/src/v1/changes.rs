@@ -135,7 +135,9 @@ async fn submit_change(
     let (steps, message, window, replaces) = converted.await?;
     let transaction = Transact { steps, message: change.message(message.as_deref())? };
     let ctx = change.with(&bytes);
-    let changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
+    let mut changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
+    // The body has the impact already, also in a dry run.
+    changed.impact = None;
     let location = change_location(&changed.item);
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }

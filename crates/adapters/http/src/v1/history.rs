@@ -78,6 +78,8 @@ async fn get_config_version(
     let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
     let mut body = history_version(&document.item);
     add_emails(&api, &ctx, Some(&id.project), freshness, slice::from_mut(&mut body.item)).await;
-    let reply = Reply::json(StatusCode::OK, &body)?;
+    let review = document.item.passage.as_deref().map(crate::convert::change_request::review_body);
+    let reply =
+        Reply::json(StatusCode::OK, &guardian_api::Authored { item: body, created_by_name: None, review })?;
     Ok(reply.seen(document.revision, freshness, document.stale_for_ms).done())
 }

@@ -153,6 +153,36 @@ fn document_case(operation: &str) -> Option<Case> {
         "update_schema" => guarded(r#"{"schema":{"type":"number"}}"#),
         "check_plan" => body(r#"{"steps":[{"put_schema":{"name":"fresh","schema":{"type":"number"}}}]}"#),
         "transact" => body(TRANSACTION),
+        _ => return review_case(operation),
+    })
+}
+
+/// The case of an operation on policies, change requests, alerts or webhooks.
+fn review_case(operation: &str) -> Option<Case> {
+    Some(match operation {
+        "list_policies"
+        | "get_policy"
+        | "delete_policy"
+        | "list_alerts"
+        | "acknowledge_alert"
+        | "list_inbox"
+        | "list_changes"
+        | "get_change"
+        | "apply_change"
+        | "reject_change"
+        | "withdraw_change"
+        | "list_webhooks"
+        | "get_webhook"
+        | "delete_webhook"
+        | "rotate_webhook"
+        | "list_webhook_attempts"
+        | "test_webhook" => PLAIN,
+        "put_policy" => body(r#"{"approvals":1}"#),
+        "submit_change" => body(TRANSACTION),
+        "approve_change" => body(r#"{"digest":"DIGEST"}"#),
+        "comment_change" => body(r#"{"text":"t"}"#),
+        "create_webhook" | "update_webhook" => body(r#"{"url":"https://hooks.example.com/new"}"#),
+        "redeliver_webhook_event" => body(r#"{"event_id":"msg_1_0_00000000"}"#),
         _ => return None,
     })
 }

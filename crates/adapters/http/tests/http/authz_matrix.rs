@@ -99,6 +99,7 @@ impl World {
             keys.insert(permission.as_str(), server.platform_key(number, &[*permission]));
         }
         server.post("/api/v1/projects/demo/environments", r#"{"name":"empty"}"#).await.is(201);
+        names.extend(crate::authz_reviews::populate(&server, &signed).await);
         let export = server.get("/api/v1/projects/demo/export").await.is(200).body;
         let export = String::from_utf8(export).expect("UTF-8");
         Self { server, names, keys, export, users: 0, signed: BTreeMap::new(), changed: true }
@@ -158,7 +159,7 @@ impl World {
 
     fn body(&self, case: &Case) -> String {
         let body = case.body.replace("PASSWORD", PASSWORD).replace("NUMBER", &self.users.to_string());
-        body.replace("EXPORT", &self.export)
+        body.replace("EXPORT", &self.export).replace("DIGEST", &self.names["digest"])
     }
 
     /// A request of the operation without credential and body.
@@ -229,7 +230,10 @@ impl World {
 const ENDLESS: Duration = Duration::from_millis(50);
 
 /// Stored values, each with the permissions that suffice to read it.
-const CANARIES: [(&str, &[Permission]); 9] = [
+const CANARIES: [(&str, &[Permission]); 12] = [
+    ("canary-comment", &[Permission::DocumentRead]),
+    ("canary-reason", &[Permission::EnvironmentRead, Permission::AuditRead]),
+    ("canary-hook", &[Permission::WebhookWrite]),
     ("canary-document", &[Permission::DocumentRead]),
     ("canary-message", &[Permission::DocumentRead, Permission::AuditRead]),
     ("canary-schema", &[Permission::SchemaRead]),

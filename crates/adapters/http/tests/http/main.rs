@@ -6,6 +6,7 @@ mod anonymous_limits;
 mod api_keys;
 mod authz_cases;
 mod authz_matrix;
+mod authz_reviews;
 mod backups;
 mod bodies;
 mod browser_sessions;

@@ -295,7 +295,8 @@ impl Server {
     ) -> Self {
         let mut test = application();
         change(&mut test.ports);
-        test.application = Application::new(&test.ports);
+        let endpoints = Arc::new(application::testing::FakeEndpoints::default());
+        test.application = Application::new(&test.ports).with_webhooks(endpoints.ports());
         let world = Arc::new(FakeMonitoring::default());
         let ports = http_ports(&world, request_timeout, watch, edge);
         Self {

@@ -5,9 +5,9 @@ use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{CHANGE_RETENTION_MS, REVIEW_FORMAT_VERSION};
 use crate::planted::planted;
 use crate::{
-    Actor, AlertCause, AlertKind, Authority, Command, CommandProperties, CommandWeight, CommentText, Digest,
-    Event, Message, NumberedId, Permission, ProjectName, Reason, Rejection, ReviewRefusal, State, Timestamp,
-    UserId, UserRights,
+    Actor, AlertCause, AlertKind, Authority, ChangeSubject, Command, CommandProperties, CommandWeight,
+    CommentText, Digest, Event, Message, NumberedId, Permission, ProjectName, Reason, Rejection, Resource,
+    ReviewRefusal, State, Timestamp, UserId, UserRights,
 };
 use serde::{Deserialize, Serialize};
 
@@ -149,6 +149,8 @@ impl Decision<'_> {
 
     fn emergency(&self, reason: &Reason, command: &Command) -> Result<Vec<Event>, Rejection> {
         let (project, subjects) = reviewable(command)?;
+        let subjects: Vec<_> =
+            subjects.into_iter().filter(|(_, needed)| *needed != Permission::DocumentRead).collect();
         for (subject, _) in &subjects {
             self.require(Permission::EmergencyWrite, subject.resource())?;
         }
@@ -157,6 +159,17 @@ impl Decision<'_> {
             return Ok(events);
         }
         let impact = self.state.impact(self.proposal, &events);
+        // The right in a base is no right to override the policies above it.
+        for environment in impact.demands.iter().map(|demand| &demand.environment) {
+            let there = |(subject, _): &(ChangeSubject, Permission)| match subject {
+                ChangeSubject::Config(id) => {
+                    self.require(Permission::EmergencyWrite, Resource::Config(&environment.config(&id.key)))
+                }
+                _ => self.require(Permission::EmergencyWrite, Resource::Environment(environment)),
+            };
+            self.require(Permission::EmergencyWrite, Resource::Environment(environment))
+                .or_else(|_| subjects.iter().try_for_each(there))?;
+        }
         let mut places: Vec<_> =
             impact.demands.iter().map(|one| Some(one.environment.name.clone())).collect();
         if places.is_empty() {
@@ -180,7 +193,7 @@ impl Decision<'_> {
 }
 
 /// The subjects of a command with the permissions that it needs for them.
-pub(super) type Subjects = Vec<(crate::ChangeSubject, Permission)>;
+pub(super) type Subjects = Vec<(ChangeSubject, Permission)>;
 
 /// The one project of a reviewable command, and its subjects.
 pub(super) fn reviewable(command: &Command) -> Result<(ProjectName, Subjects), Rejection> {

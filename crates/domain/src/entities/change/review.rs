@@ -168,7 +168,7 @@ impl State {
         authorize_somewhere(self, who, &any, &request.id.project, at).map_err(Rejection::Denied)
     }
 
-    /// Whoever could have proposed the request, or can approve it, may apply it.
+    /// Whoever could have proposed the request, or has approved it, may apply it.
     pub fn may_apply(
         &self,
         who: Principal<'_>,
@@ -176,7 +176,12 @@ impl State {
         at: Timestamp,
     ) -> Result<(), Rejection> {
         let rights = RightsProbe { state: self, who, at };
-        if rights.has_on_all(Permission::ChangePropose, request) || rights.approval_scope(request).is_ok() {
+        let has_right =
+            |one: &ChangeTarget| rights.has(one.permission.for_proposer(), one.subject.resource());
+        let could_propose =
+            rights.has_on_all(Permission::ChangePropose, request) && request.targets.iter().all(has_right);
+        let has_approved = || request.approvals.iter().any(|one| Actor::User(one.user.clone()) == *who.actor);
+        if could_propose || (has_approved() && rights.approval_scope(request).is_ok()) {
             Ok(())
         } else {
             Err(Rejection::Denied(Denial::MissingPermission(Permission::ChangePropose)))

@@ -1,0 +1,98 @@
+//! Fake endpoints of webhooks, and a log of attempts in memory.
+
+use crate::WebhookPorts;
+use crate::ports::identity::IdentityError;
+use crate::ports::{AttemptLog, DeliveryAttempt, DetachedTask, Egress, EgressError, OutgoingMessage};
+use async_trait::async_trait;
+use domain::{Revision, WebhookSecret};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Endpoints that respond with 204, unless a test sets another status. URLs with `private` are not allowed.
+#[derive(Default)]
+pub struct FakeEndpoints(Mutex<EndpointTables>);
+crate::debug::debug_by_name!(FakeEndpoints);
+
+#[derive(Default)]
+struct EndpointTables {
+    statuses: BTreeMap<String, u16>,
+    posts: Vec<(String, OutgoingMessage)>,
+    tasks: Vec<DetachedTask>,
+    attempts: Vec<(Revision, DeliveryAttempt)>,
+    secrets: u32,
+}
+
+impl FakeEndpoints {
+    pub fn ports(self: &Arc<Self>) -> WebhookPorts {
+        let origin = "https://guardian.example".to_owned();
+        WebhookPorts { egress: self.clone(), attempts: Some(self.clone()), origin, observe: Arc::new(|_| ()) }
+    }
+
+    pub fn respond(&self, url: &str, status: u16) {
+        self.tables().statuses.insert(url.to_owned(), status);
+    }
+
+    /// The messages that were posted to a URL, in order.
+    pub fn posts(&self, url: &str) -> Vec<OutgoingMessage> {
+        self.tables().posts.iter().filter(|(to, _)| to == url).map(|(_, message)| message.clone()).collect()
+    }
+
+    /// Runs the detached tasks to their ends.
+    pub async fn settle(&self) {
+        loop {
+            let Some(task) = self.tables().tasks.pop() else { return };
+            task.await;
+        }
+    }
+
+    fn tables(&self) -> MutexGuard<'_, EndpointTables> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[async_trait]
+impl Egress for FakeEndpoints {
+    fn secret(&self) -> WebhookSecret {
+        let mut tables = self.tables();
+        tables.secrets += 1;
+        WebhookSecret::new(format!("whsec_fake{}", tables.secrets))
+    }
+
+    async fn check(&self, url: &str) -> Result<(), EgressError> {
+        if url.contains("private") {
+            Err(EgressError::NotAllowed("the address is not public".to_owned()))
+        } else {
+            Ok(())
+        }
+    }
+
+    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError> {
+        let mut tables = self.tables();
+        tables.posts.push((url.to_owned(), message.clone()));
+        Ok(tables.statuses.get(url).copied().unwrap_or(204))
+    }
+
+    fn detach(&self, task: DetachedTask) {
+        self.tables().tasks.push(task);
+    }
+}
+
+#[async_trait]
+impl AttemptLog for FakeEndpoints {
+    async fn record(&self, webhook: Revision, attempt: &DeliveryAttempt) -> Result<(), IdentityError> {
+        self.tables().attempts.push((webhook, attempt.clone()));
+        Ok(())
+    }
+
+    async fn list(
+        &self,
+        webhook: Revision,
+        before: Option<u64>,
+        limit: u32,
+    ) -> Result<Vec<(u64, DeliveryAttempt)>, IdentityError> {
+        let tables = self.tables();
+        let placed = tables.attempts.iter().enumerate().rev().map(|(at, found)| (at as u64, found));
+        let own = placed.filter(|(at, (of, _))| *of == webhook && before.is_none_or(|before| *at < before));
+        Ok(own.take(limit as usize).map(|(at, (_, attempt))| (at, attempt.clone())).collect())
+    }
+}
