@@ -4,6 +4,7 @@
 mod first_release;
 mod growth;
 mod layers;
+mod reviews;
 
 use super::command::{decode_command, encode_command, taken};
 use domain::{

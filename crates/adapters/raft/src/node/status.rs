@@ -9,7 +9,7 @@ use crate::store::LiveArchive;
 use crate::type_config::{LogId, NodeId, TypeConfig};
 use application::ports::{Archive as _, ArchiveError, ClusterMember, ClusterStatus, ClusterView, MemberRole};
 use async_trait::async_trait;
-use domain::{AuditEntry, FORMAT_VERSION_MAX, Header, MemberId, Revision, Timestamp};
+use domain::{AuditEntry, FORMAT_VERSION_MAX, Header, MemberId, ReviewCounts, Revision, Timestamp};
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::{RaftMetrics, ServerState};
@@ -196,6 +196,11 @@ impl RaftNode {
     /// The number of API keys with `from < expiry <= until`. Iterates over all keys.
     pub fn api_keys_expiring(&self, from: Timestamp, until: Timestamp) -> u64 {
         self.shared.store.published().state.api_keys_expiring(from, until)
+    }
+
+    /// The numbers of policies, open change requests, open alerts and webhooks.
+    pub fn review_counts(&self) -> ReviewCounts {
+        self.shared.store.published().state.review_counts()
     }
 
     /// The number of deleted configs that are not purged.

@@ -1,16 +1,17 @@
-//! Reads the archive (versions, changes and audit entries) from the disk and from the backlogs, which hold the rows
-//! that wait for a checkpoint.
+//! Reads the archive (versions, changes, bodies of change requests and audit entries) from the disk and from the
+//! backlogs, which hold the rows that wait for a checkpoint.
 
 use super::Table;
 use super::backlog::Backlog;
 use super::published::PublishedState;
 use super::tables::{
-    self, ChangeRow, audit_key, change_key, change_place, changes_from, config_key, schema_key,
+    self, ChangeRow, audit_key, change_key, change_place, changes_from, config_key, request_key, schema_key,
 };
 use crate::codec::row;
 use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
+    AuditEntry, ChangeBody, ConfigId, ConfigRevision, NumberedId, Revision, SchemaId, SchemaRevision,
+    SchemaVersion, Version,
 };
 use std::collections::BTreeMap;
 use std::io;
@@ -112,9 +113,17 @@ impl LiveArchive {
         let bytes = self.0.engine.view()?.get(Table::Schemas, &schema_key(id, version))?;
         bytes.map(|bytes| row::decode(&bytes)).transpose()
     }
-}
 
-impl LiveArchive {
+    fn read_request(&self, id: &NumberedId) -> io::Result<Option<ChangeBody>> {
+        for backlog in self.backlogs() {
+            if let Some(found) = backlog.read().requests.get(id) {
+                return Ok(found.clone());
+            }
+        }
+        let bytes = self.0.engine.view()?.get(Table::Requests, &request_key(id))?;
+        bytes.map(|bytes| row::decode(&bytes)).transpose()
+    }
+
     /// Reads audit entries: first from the disk, then from the backlogs. An entry may be in both.
     fn read_audit(&self, after: Revision, limit: usize) -> io::Result<Vec<AuditEntry>> {
         // Pruned entries stay on disk and in the backlogs until the next checkpoint.
@@ -173,6 +182,10 @@ impl Archive for LiveArchive {
         version: SchemaVersion,
     ) -> Result<Option<SchemaRevision>, ArchiveError> {
         self.read_schema(id, version).map_err(fault)
+    }
+
+    fn change_body(&self, id: &NumberedId) -> Result<Option<ChangeBody>, ArchiveError> {
+        self.read_request(id).map_err(fault)
     }
 
     fn audit_entries(&self, after: Revision, limit: usize) -> Result<Vec<AuditEntry>, ArchiveError> {

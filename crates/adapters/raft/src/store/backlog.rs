@@ -1,12 +1,14 @@
-//! Archive rows (versions, changes and audit entries) that were applied but are not on disk yet.
+//! Archive rows (versions, changes, bodies of change requests and audit entries) that were applied but are not on disk
+//! yet.
 //!
-//! Rows are only added, except that pruned versions are removed. One backlog serves all readers, although they read the
-//! state at different revisions. This is safe: a reader looks up only the versions that exist at its own revision, so
-//! it never sees a newer row.
+//! Rows are only added, except that pruned versions and bodies are removed. One backlog serves all readers, although they
+//! read the state at different revisions. This is safe: a reader looks up only the versions that exist at its own
+//! revision, so it never sees a newer row.
 
 use application::ports::ChangePosition;
 use domain::{
-    AuditEntry, Commit, ConfigId, ConfigRevision, SchemaId, SchemaRevision, SchemaVersion, Version,
+    AuditEntry, ChangeBody, Commit, ConfigId, ConfigRevision, NumberedId, SchemaId, SchemaRevision,
+    SchemaVersion, Version,
 };
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -23,6 +25,8 @@ pub(super) struct Rows {
     /// The changes to configs, in order.
     pub(super) changes: Vec<(ChangePosition, Arc<ConfigRevision>)>,
     pub(super) schemas: BTreeMap<(SchemaId, SchemaVersion), Arc<SchemaRevision>>,
+    /// The bodies of change requests; `None` for one that must be deleted from disk.
+    pub(super) requests: BTreeMap<NumberedId, Option<ChangeBody>>,
     pub(super) audit: Vec<AuditEntry>,
     /// Config versions to delete from disk, as half-open ranges.
     pub(super) pruned: Vec<(ConfigId, Version, Version)>,
@@ -60,6 +64,8 @@ impl Rows {
 pub(super) struct NewRows {
     configs: Vec<(ChangePosition, Arc<ConfigRevision>)>,
     schemas: Vec<SchemaRevision>,
+    /// In order: a project that is created again uses the same numbers.
+    requests: Vec<(NumberedId, Option<ChangeBody>)>,
     audit: Vec<AuditEntry>,
     pruned: Vec<(ConfigId, Version, Version)>,
     schemas_gone: Vec<(SchemaId, SchemaVersion)>,
@@ -77,6 +83,8 @@ impl NewRows {
             self.schemas_gone.push((id.clone(), version));
         }
         self.schemas.extend(committed.schema_revisions());
+        self.requests.extend(committed.change_bodies_gone().map(|id| (id.clone(), None)));
+        self.requests.extend(committed.change_bodies().map(|body| (body.id.clone(), Some(body.clone()))));
         self.pruned.extend(committed.pruned().map(|(id, from, oldest)| (id.clone(), from, oldest)));
     }
 
@@ -108,6 +116,7 @@ impl Backlog {
         for row in added.schemas {
             rows.schemas.insert((row.id.clone(), row.version), Arc::new(row));
         }
+        rows.requests.extend(added.requests);
         rows.audit.extend(added.audit);
         for (id, from, oldest) in added.pruned {
             if let Some(versions) = rows.configs.get_mut(&id) {

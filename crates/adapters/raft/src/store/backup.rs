@@ -13,10 +13,11 @@ use application::BackupSchemas;
 use application::ports::ChangePosition;
 use domain::LogPosition;
 use domain::{
-    ClusterId, ConfigRevision, Content, Digest, Restore, Revision, RowKey, SchemaRevision, State, Timestamp,
+    ChangeBody, ClusterId, ConfigRevision, Content, Digest, Restore, Revision, RowKey, SchemaRevision, State,
+    Timestamp,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -25,7 +26,8 @@ use std::sync::Arc;
 static FORMAT: FrameFormat = FrameFormat { magic: b"GDNBACK1", name: "backup" };
 
 /// The tables in the order of a backup.
-const TABLES: [Table; 5] = [Table::State, Table::Schemas, Table::Configs, Table::Audit, Table::Changes];
+const TABLES: [Table; 6] =
+    [Table::State, Table::Schemas, Table::Configs, Table::Audit, Table::Changes, Table::Requests];
 
 /// Where and when a backup was made.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -73,8 +75,8 @@ pub fn write(view: &dyn EngineView, origin: &BackupOrigin, out: impl Write) -> i
     out.finish()?.flush()
 }
 
-/// Reads and verifies a backup: checksums, digest, audit chain, and the presence of every document that the state
-/// refers to. The caller must check whether documents satisfy their schemas.
+/// Reads and verifies a backup: checksums, digest, audit chain, and the presence of every document and change
+/// request that the state refers to. The caller must check whether documents satisfy their schemas.
 pub struct BackupReader {
     frames: FrameReader,
     path: PathBuf,
@@ -86,6 +88,8 @@ pub struct BackupReader {
     audit: AuditChain,
     /// Number of current documents read so far.
     documents: u64,
+    /// Number of change requests of the state whose bodies were read so far.
+    requests: usize,
     done: bool,
 }
 
@@ -108,6 +112,7 @@ impl BackupReader {
             schemas: Arc::default(),
             audit: AuditChain::default(),
             documents: 0,
+            requests: 0,
             done: false,
         })
     }
@@ -169,6 +174,10 @@ impl BackupReader {
             }
             Table::Configs => return self.document(row::decode(value)?),
             Table::Audit => self.audit.add(&row::decode(value)?, self.state.header())?,
+            Table::Requests => {
+                let body: ChangeBody = row::decode(value)?;
+                self.requests += usize::from(self.state.change(&body.id).is_some());
+            }
             Table::Changes | Table::Marker => {}
         }
         Ok(None)
@@ -199,6 +208,10 @@ impl BackupReader {
         }
         if header.incarnation != origin.position.as_ref().and_then(|position| position.incarnation) {
             return Err(self.frames.damaged("its state and its head differ in the incarnation"));
+        }
+        let requests = self.state.projects_with_changes().flat_map(|project| self.state.changes(project));
+        if self.requests != requests.count() {
+            return Err(self.frames.damaged("it lacks the body of a change request"));
         }
         let (found, expected) = (self.documents, self.state.config_count());
         if found == expected {
@@ -237,6 +250,7 @@ impl VerifiedBackup {
         let (commit, audit) = state.restore(restore).map_err(io::Error::other)?;
         let changed: BTreeMap<Vec<u8>, RowKey> =
             commit.touched.iter().map(|key| (key.to_bytes(), key.clone())).collect();
+        let gone: BTreeSet<Vec<u8>> = commit.change_bodies_gone().map(tables::request_key).collect();
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;
@@ -249,7 +263,9 @@ impl VerifiedBackup {
         }
         while let Some(records) = frames.next_records()? {
             for (table, key, value) in records {
-                if table != Table::State || !changed.contains_key(&key) {
+                let is_outdated = table == Table::State && changed.contains_key(&key)
+                    || table == Table::Requests && gone.contains(&key);
+                if !is_outdated {
                     out.record(table, &key, &value)?;
                 }
             }

@@ -1,7 +1,7 @@
 //! Delta snapshots: for a member that already has the history up to a revision, the *start* of the delta.
 //!
-//! A delta contains the whole state and all schemas, but only the versions, changes and audit entries after its start.
-//! The receiver works out from the state which versions were pruned or purged.
+//! A delta contains the whole state, all schemas and all bodies of change requests, but only the versions, changes and
+//! audit entries after its start. The receiver works out from the state which versions were pruned or purged.
 
 use super::engine::{Batch, EngineView, Table};
 use super::frames::{VisitRecord, each_record};
@@ -14,7 +14,7 @@ use std::io;
 use std::ops::Bound;
 
 /// The tables that a delta contains completely.
-pub(super) const WHOLE_TABLES: [Table; 2] = [Table::State, Table::Schemas];
+pub(super) const WHOLE_TABLES: [Table; 3] = [Table::State, Table::Schemas, Table::Requests];
 
 impl DeltaStart {
     /// Whether the history in `view` contains this change.

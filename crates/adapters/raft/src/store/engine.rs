@@ -20,11 +20,14 @@ pub enum Table {
     Marker = 5,
     /// The config and version of each change, by revision and index.
     Changes = 6,
+    /// The bodies of change requests. Empty before format 3, so no older release meets its number.
+    Requests = 7,
 }
 
 impl Table {
     /// The tables that are equal on all nodes, in the order in which they are streamed and hashed.
-    pub const REPLICATED: [Self; 5] = [Self::State, Self::Configs, Self::Schemas, Self::Audit, Self::Changes];
+    pub const REPLICATED: [Self; 6] =
+        [Self::State, Self::Configs, Self::Schemas, Self::Audit, Self::Changes, Self::Requests];
 
     /// The table with this number; `None` if there is none.
     pub fn from_number(number: u8) -> Option<Self> {

@@ -79,7 +79,38 @@ impl AffectedEnvironments {
                     None => self.all = true,
                 },
                 Event::EpochRaised { .. } => self.all = true,
-                _ => {}
+                // An applied request or an emergency change has the events of its command too.
+                Event::Alert(_)
+                | Event::ApiKeyCreated { .. }
+                | Event::AuditAnchored { .. }
+                | Event::AuditPruned { .. }
+                | Event::AuditRetentionSet { .. }
+                | Event::Change(_)
+                | Event::ClusterNamed { .. }
+                | Event::ClusterRestored { .. }
+                | Event::ConfigPurged(_)
+                | Event::ConfigUnchanged { .. }
+                | Event::EnvironmentCreated { .. }
+                | Event::HistoryPruned(_)
+                | Event::KeyHeld { .. }
+                | Event::LayersHeld { .. }
+                | Event::MemberAdmitted(_)
+                | Event::MemberRetired { .. }
+                | Event::MemberUpdated { .. }
+                | Event::Policy(_)
+                | Event::ProjectBounded(_)
+                | Event::ProjectCreated { .. }
+                | Event::ProjectUpdated { .. }
+                | Event::PurgePolicySet { .. }
+                | Event::ReadOnlySet { .. }
+                | Event::ReceiptExpired { .. }
+                | Event::ReceiptStored(_)
+                | Event::RightsChanged { .. }
+                | Event::SchemaDeleted { .. }
+                | Event::SchemaHeld { .. }
+                | Event::SchemaRegistered(_)
+                | Event::VersionActivated { .. }
+                | Event::Webhook(_) => {}
             }
         }
     }

@@ -10,8 +10,8 @@ use crate::codec::row;
 use application::ports::ChangePosition;
 use domain::limits::RESTORED_REVISIONS_SKIPPED;
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, Header, Revision, Row, RowKey, SchemaId, SchemaVersion, State,
-    Version,
+    AuditEntry, ConfigId, ConfigRevision, Header, NumberedId, Revision, Row, RowKey, SchemaId, SchemaVersion,
+    State, Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
@@ -35,6 +35,11 @@ pub(super) fn config_key(id: &ConfigId, version: Version) -> Vec<u8> {
 /// The table key: project, schema name and version, separated by zero bytes.
 pub(super) fn schema_key(id: &SchemaId, version: SchemaVersion) -> Vec<u8> {
     versioned(&[id.project.as_str(), id.name.as_str()], version.0)
+}
+
+/// The table key: project and number, separated by a zero byte.
+pub(super) fn request_key(id: &NumberedId) -> Vec<u8> {
+    versioned(&[id.project.as_str()], id.number)
 }
 
 fn versioned(parts: &[&str], version: u64) -> Vec<u8> {
@@ -154,6 +159,9 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
     }
     for ((id, version), row) in &sealed.schemas {
         batch.changes.push((Table::Schemas, schema_key(id, *version), Some(row::encode(&**row)?)));
+    }
+    for (id, body) in &sealed.requests {
+        batch.changes.push((Table::Requests, request_key(id), body.as_ref().map(row::encode).transpose()?));
     }
     for row in sealed.audit.iter().filter(|row| row.revision > header.audit_pruned()) {
         batch.changes.push((Table::Audit, audit_key(row.revision), Some(row::encode(row)?)));

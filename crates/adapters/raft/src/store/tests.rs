@@ -7,6 +7,7 @@ mod delta;
 mod first_release;
 mod formats;
 mod increment;
+mod requests;
 
 use super::*;
 use crate::codec::command::encode_command;

@@ -23,7 +23,7 @@ impl Table {
     pub(super) fn layout(self) -> RowLayout {
         match self {
             Self::State | Self::Marker => RowLayout::Inline,
-            Self::Configs | Self::Schemas => RowLayout::Single,
+            Self::Configs | Self::Schemas | Self::Requests => RowLayout::Single,
             Self::Audit | Self::Changes => RowLayout::Packed,
         }
     }
@@ -36,6 +36,7 @@ impl Table {
             Self::Audit => "audit",
             Self::Marker => "marker",
             Self::Changes => "changes",
+            Self::Requests => "requests",
         })
     }
 }
