@@ -41,3 +41,20 @@ CREATE TABLE pending_steps (
     content TEXT NOT NULL,
     PRIMARY KEY (user_id, kind)
 );
+
+-- The log of deliveries to webhooks. `webhook` is the revision that created the webhook.
+CREATE TABLE webhook_attempts (
+    id          INTEGER PRIMARY KEY AUTOINCREMENT,
+    webhook     BIGINT NOT NULL,
+    event_id    TEXT NOT NULL,
+    event_type  TEXT NOT NULL,
+    cause       TEXT NOT NULL,
+    created_at  BIGINT NOT NULL,
+    duration_ms BIGINT NOT NULL,
+    -- The status of the response, or why there was none.
+    status      BIGINT,
+    error       TEXT,
+    CHECK ((status IS NULL) <> (error IS NULL))
+);
+CREATE INDEX webhook_attempts_webhook ON webhook_attempts (webhook, id);
+CREATE INDEX webhook_attempts_created ON webhook_attempts (created_at);

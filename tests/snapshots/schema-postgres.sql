@@ -239,3 +239,18 @@ CREATE TABLE users (
     CONSTRAINT users_email UNIQUE (email),
     CONSTRAINT users_pkey PRIMARY KEY (id)
 );
+CREATE TABLE webhook_attempts (
+    id bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
+    webhook bigint NOT NULL,
+    event_id text NOT NULL,
+    event_type text NOT NULL,
+    cause text NOT NULL,
+    created_at bigint NOT NULL,
+    duration_ms bigint NOT NULL,
+    status bigint,
+    error text,
+    CONSTRAINT webhook_attempts_check CHECK (((status IS NULL) <> (error IS NULL))),
+    CONSTRAINT webhook_attempts_pkey PRIMARY KEY (id)
+);
+CREATE INDEX webhook_attempts_created ON webhook_attempts USING btree (created_at);
+CREATE INDEX webhook_attempts_webhook ON webhook_attempts USING btree (webhook, id);

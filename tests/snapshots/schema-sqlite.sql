@@ -202,3 +202,18 @@ CREATE TABLE users (
     created_at             BIGINT NOT NULL,
     updated_at             BIGINT NOT NULL
 );
+CREATE TABLE webhook_attempts (
+    id          INTEGER PRIMARY KEY AUTOINCREMENT,
+    webhook     BIGINT NOT NULL,
+    event_id    TEXT NOT NULL,
+    event_type  TEXT NOT NULL,
+    cause       TEXT NOT NULL,
+    created_at  BIGINT NOT NULL,
+    duration_ms BIGINT NOT NULL,
+    -- The status of the response, or why there was none.
+    status      BIGINT,
+    error       TEXT,
+    CHECK ((status IS NULL) <> (error IS NULL))
+);
+CREATE INDEX webhook_attempts_created ON webhook_attempts (created_at);
+CREATE INDEX webhook_attempts_webhook ON webhook_attempts (webhook, id);

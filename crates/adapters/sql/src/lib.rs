@@ -1,9 +1,9 @@
 //! Users, roles, sessions and the audit log in SQL: PostgreSQL for clusters, embedded SQLite for a single
 //! node.
 //!
-//! One type, [`Database`], implements all stores of `application::ports::identity`. Statements are written once, in SQL
-//! that both databases accept. Where the dialects differ, the two versions are side by side.
-//! This crate contains no authentication logic and does not access the replicated state.
+//! One type, [`Database`], implements all stores of `application::ports::identity`, and the log of webhook attempts.
+//! Statements are written once, in SQL that both databases accept. Where the dialects differ, the two versions are
+//! side by side. This crate contains no authentication logic and does not access the replicated state.
 
 mod admissions;
 mod audit;
@@ -37,6 +37,7 @@ mod settings;
 mod statement;
 mod throttle;
 mod users;
+mod webhook_attempts;
 
 pub use database::{Connections, Database};
 pub use error::OpenError;

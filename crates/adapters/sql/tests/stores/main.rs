@@ -9,3 +9,4 @@ mod outage;
 mod repair;
 mod sharing;
 mod tampering;
+mod webhook_attempts;
