@@ -7,7 +7,7 @@
 # built against a newer libc than the base image has.
 
 ARG BUILD_IMAGE=rust:1.95-bookworm
-# Debian's libc and libgcc, and the certificates of public authorities, for identity providers and object storage.
+# Debian's libc and libgcc, and the certificates of public authorities, for identity providers, webhooks and buckets.
 ARG BASE_IMAGE=gcr.io/distroless/cc-debian12
 # The binary for the target `prebuilt`.
 ARG PREBUILT=target/release/guardian

@@ -39,16 +39,27 @@ const QUIET: &[&str] = &[
     "guardian_read_only",
 ];
 
+/// Metrics that the tests of webhooks in `tests/cluster` move, because they need nodes that may reach loopback.
+const OF_REVIEWS: &[&str] = &[
+    "guardian_alerts_open",
+    "guardian_change_requests_open",
+    "guardian_protected_environments",
+    "guardian_webhook_attempt_duration_seconds",
+    "guardian_webhook_attempts_total",
+    "guardian_webhooks",
+];
+
 /// The samples that must become greater than zero on at least one node.
 fn live_samples() -> Vec<String> {
     let declared = adapter_telemetry::Metrics::new("", "").expect("consistent metrics").declared();
-    let live = declared.iter().filter(|metric| !QUIET.contains(&metric.name.as_str()));
+    let live =
+        declared.iter().filter(|metric| !QUIET.iter().chain(OF_REVIEWS).any(|name| *name == metric.name));
     let sample = |metric: &MetricInfo| match metric.kind {
         "histogram" => format!("{}_count", metric.name),
         _ => metric.name.clone(),
     };
     let samples: Vec<String> = live.map(sample).collect();
-    assert_eq!(samples.len() + QUIET.len(), declared.len(), "each quiet metric exists");
+    assert_eq!(samples.len() + QUIET.len() + OF_REVIEWS.len(), declared.len(), "each quiet metric exists");
     samples
 }
 

@@ -17,7 +17,8 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("backup-files", &["backup-names"]),
     ("backup-names", &[]),
     ("share", &[]),
-    ("domain", &[]),
+    // `planted` only with the feature `simulation`.
+    ("domain", &["planted"]),
     // This crate is independent of Guardian.
     ("exact-json", &[]),
     // This crate is independent of Guardian too.
@@ -27,6 +28,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("application", &["backup-names", "domain", "exact-json"]),
     ("adapter-http", &["application", "domain", "exact-json", "guardian-api", "share"]),
     ("adapter-backup", &["application", "backup-files", "domain"]),
+    ("adapter-egress", &["application", "domain"]),
     ("adapter-kubernetes", &[]),
     ("adapter-pki", &["domain", "user-files"]),
     ("adapter-oidc", &["application", "domain"]),
@@ -41,6 +43,7 @@ const INSIDE: &[(&str, &[&str])] = &[
         "guardian",
         &[
             "adapter-backup",
+            "adapter-egress",
             "adapter-http",
             "adapter-kubernetes",
             "adapter-oidc",
@@ -113,7 +116,17 @@ const OUTSIDE: &[(&str, &[&str])] = &[
     ),
     (
         "domain",
-        &["arcstr", "hex", "imbl", "serde", "serde_json", "sha2", "thiserror", "unicode-normalization"],
+        &[
+            "arcstr",
+            "hex",
+            "imbl",
+            "serde",
+            "serde_json",
+            "sha2",
+            "thiserror",
+            "time",
+            "unicode-normalization",
+        ],
     ),
     ("exact-json", &["memchr", "serde", "serde_json", "similar", "thiserror"]),
     (

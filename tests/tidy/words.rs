@@ -46,6 +46,8 @@ const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/src/testing/node.rs", "http"),
     ("crates/application/src/testing/identity/provider.rs", "https"),
     ("crates/application/tests/identity/external.rs", "https"),
+    ("crates/application/src/testing/endpoints.rs", "https"),
+    ("crates/application/tests/use_cases/webhooks.rs", "https"),
 ];
 
 /// The line without its comment. A `//` inside a string, as in `"https://…"`, is mistaken for the start of a

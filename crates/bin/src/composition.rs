@@ -6,9 +6,10 @@ use crate::forwarded_for::ForwardedForWarning;
 use crate::http_server::tls_source;
 use crate::identity::IdentityRuntime;
 use crate::metrics_page::{MetricSources, MetricsPage};
-use crate::observers::{HttpMetrics, ProcessLog, RaftMetrics};
+use crate::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
 use crate::probes::NodeProbes;
 use crate::settings::{ServerSettings, Settings};
+use adapter_egress::GuardedEgress;
 use adapter_http::server::{self, AccessLog, HttpServer};
 use adapter_http::{HttpPorts, NodeLog, WatchRules};
 use adapter_raft::log_store::OnFatal;
@@ -21,7 +22,7 @@ use adapter_telemetry::Metrics;
 use anyhow::Context as _;
 use application::backups::ScheduledBackups;
 use application::jobs::Job;
-use application::{Application, Env, Housekeeping, Ports};
+use application::{Application, Env, Housekeeping, Ports, WebhookPorts};
 use domain::{ApiKeyId, Digest, KeyLabel, NewApiKey, Permission};
 use share::ShareList;
 use std::io::{IsTerminal as _, stderr};
@@ -54,7 +55,7 @@ pub struct RunningServer {
 /// Builds and starts a node. `on_fatal` is called on a fatal error.
 pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Result<RunningServer> {
     log_warnings(&settings);
-    let values = settings.values;
+    let (origin, values) = (settings.link_origin(), settings.values);
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
@@ -83,14 +84,11 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     node.refuse_first_release().await?;
     let schemas = JsonSchemaEngine::default();
     let ports = ports(&node, &schemas);
-    let mut app = Application::new(&ports);
     let identity = match settings.identity {
         Some(identity) => Some(Arc::new(IdentityRuntime::open(identity, &ports, metrics.clone()).await?)),
         None => None,
     };
-    if let Some(identity) = &identity {
-        app = app.with_identity(identity.services.clone());
-    }
+    let app = application(&ports, identity.as_deref(), &values, origin, metrics.clone());
     let backups = settings
         .backups
         .map(|schedule| ScheduledBackups::new(schedule, node.clone(), node.clone(), node.clone()));
@@ -167,6 +165,26 @@ fn ports(node: &Arc<RaftNode>, schemas: &JsonSchemaEngine) -> Ports {
     }
 }
 
+/// The use cases. `origin` is the start of links to the console.
+fn application(
+    ports: &Ports,
+    identity: Option<&IdentityRuntime>,
+    values: &Settings,
+    origin: String,
+    metrics: Arc<Metrics>,
+) -> Application {
+    let mut app = Application::new(ports);
+    if let Some(identity) = identity {
+        app = app.with_identity(identity.services.clone());
+    }
+    app.with_webhooks(WebhookPorts {
+        egress: Arc::new(GuardedEgress::new(values.egress.allowed())),
+        attempts: identity.map(IdentityRuntime::webhook_attempts),
+        origin,
+        observe: Arc::new(move |attempt| count_attempt(&metrics, attempt)),
+    })
+}
+
 fn watch_rules(values: &Settings, stopping: &watch::Sender<bool>) -> WatchRules {
     WatchRules {
         watchers_max: values.http.watchers_max,
@@ -182,8 +200,10 @@ fn log_warnings(settings: &ServerSettings) {
 }
 
 /// The background jobs that the settings turn on, except those of backups and of the identity services.
-fn jobs(node: &RaftNode, app: &Application, values: &Settings) -> Vec<Box<dyn Job>> {
+fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<dyn Job>> {
     let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
+    jobs.push(app.changes.job());
+    jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
     let minutes = values.cluster.auto_replace_after_minutes;
     jobs.extend((minutes > 0).then(|| node.replacement_job(Duration::from_mins(minutes))));

@@ -14,6 +14,7 @@ use anyhow::Context as _;
 use application::Ports;
 use application::identity::{Identity, IdentityHost, IdentityPorts};
 use application::jobs::{Job, JobError};
+use application::ports::AttemptLog;
 use application::ports::identity::{IdentityObserver, Observation};
 use domain::AuditAnchor;
 use std::path::PathBuf;
@@ -142,6 +143,10 @@ impl IdentityRuntime {
     /// Whether the last ping of the database succeeded; updated in the background.
     pub(crate) fn reachable(&self) -> Arc<AtomicBool> {
         self.watch.reachable.clone()
+    }
+
+    pub(crate) fn webhook_attempts(&self) -> Arc<dyn AttemptLog> {
+        Arc::new(self.database.clone())
     }
 
     pub(crate) fn job(&self, data_dir: PathBuf) -> Box<dyn Job> {

@@ -7,12 +7,14 @@ use adapter_raft::space::Level;
 use adapter_raft::{NodeStats, RaftNode, StoredBytes};
 use adapter_schema::JsonSchemaEngine;
 use adapter_system::SystemClock;
-use adapter_telemetry::{BackupGauges, DiskGauges, FileSizes, JobGauges, Metrics, RaftGauges, RaftState};
+use adapter_telemetry::{
+    BackupGauges, DiskGauges, FileSizes, JobGauges, Metrics, RaftGauges, RaftState, ReviewGauges,
+};
 use application::Configs;
 use application::backups::ScheduledBackups;
 use application::jobs::JobPhase;
 use application::ports::Clock as _;
-use domain::{AuditEntry, Revision, Timestamp};
+use domain::{AuditEntry, ReviewCounts, Revision, Timestamp};
 use share::ShareList;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -67,6 +69,7 @@ impl MetricsPage {
         metrics.read_only(stats.read_only);
         let header = self.of.node.header();
         metrics.audit_chain(header.audit_entries(), header.audit_retention_ms.map_or(0, seconds));
+        metrics.reviews(review_gauges(&self.of.node.review_counts()));
         metrics.checkpoint_backlog(stats.checkpoint_backlog_bytes);
         metrics.disk(DiskGauges {
             free_bytes: stats.space.free,
@@ -163,6 +166,18 @@ impl MetricsPage {
 /// Whole seconds; 0 for a negative time.
 fn seconds(ms: i64) -> u64 {
     u64::try_from(ms / 1000).unwrap_or(0)
+}
+
+fn review_gauges(counts: &ReviewCounts) -> ReviewGauges {
+    ReviewGauges {
+        protected_environments: counts.protected_environments,
+        open_changes: counts.open_changes,
+        emergency_alerts: counts.emergency_alerts,
+        webhook_alerts: counts.webhook_alerts,
+        webhooks_enabled: counts.webhooks_enabled,
+        webhooks_failing: counts.webhooks_failing,
+        webhooks_disabled: counts.webhooks_disabled,
+    }
 }
 
 fn gauges(stats: &NodeStats, has_leader: bool) -> RaftGauges {

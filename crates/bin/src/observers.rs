@@ -6,7 +6,9 @@ use adapter_raft::observe::{AppendSize, Observer, TracedStep};
 use adapter_telemetry::{
     Metrics, forwarded_span, log_filter, proposal_step, recent_log_lines, set_regular_log_filter, traceparent,
 };
+use application::ports::DeliveryAttempt;
 use std::sync::Arc;
+use std::time::Duration;
 use tracing::Span;
 
 /// The operations on configs, by operation id, with their names in metrics.
@@ -179,6 +181,17 @@ fn outcome(status: u16) -> &'static str {
         400..500 => "refused",
         _ => "error",
     }
+}
+
+/// Counts an attempt to deliver a message to a webhook.
+pub(crate) fn count_attempt(metrics: &Metrics, attempt: &DeliveryAttempt) {
+    let result = match attempt.result {
+        Ok(_) if attempt.is_delivered() => "delivered",
+        Ok(_) => "refused",
+        Err(_) => "unreachable",
+    };
+    let seconds = Duration::from_millis(attempt.duration_ms).as_secs_f64();
+    metrics.webhook_attempt(attempt.cause.as_str(), result, seconds);
 }
 
 #[cfg(test)]

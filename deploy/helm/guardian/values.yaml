@@ -18,7 +18,8 @@ image:
 imagePullSecrets: []
 
 # Settings of every node, by section, such as {limits: {write_per_second: 1000}}. See docs/configuration.md. The
-# chart refuses a setting that it sets itself, and names the value to use.
+# chart refuses a setting that it sets itself, and names the value to use. Webhooks reach a service of the Kubernetes
+# cluster only if its range is listed, as in {egress: {allow: [10.96.0.0/12]}}. Their links need http.public_url.
 settings: {}
 # More settings as TOML, for lists of tables such as [[identity.providers]].
 extraSettings: ""

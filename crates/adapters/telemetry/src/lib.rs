@@ -17,6 +17,7 @@ mod raft;
 mod recent;
 mod reference;
 mod register;
+mod reviews;
 mod storage;
 mod traces;
 mod tracing_lines;
@@ -33,6 +34,7 @@ pub use raft::{RaftGauges, RaftState};
 pub use recent::recent_log_lines;
 pub use reference::metrics_reference;
 pub use register::{MetricInfo, MetricLabel, MetricsError};
+pub use reviews::ReviewGauges;
 pub use storage::FileSizes;
 pub use traces::{
     SPANS, Traces, exports_traces, forwarded_span, proposal_step, request_answered, request_span, traceparent,

@@ -12,6 +12,7 @@ use crate::openmetrics::openmetrics;
 use crate::peers::PeerMetrics;
 use crate::raft::{Raft, RaftGauges};
 use crate::register::{MetricInfo, MetricsError, Registry, gauges};
+use crate::reviews::{ReviewGauges, ReviewMetrics};
 use crate::storage::{FileSizes, Storage};
 use crate::watch::WatchMetrics;
 use prometheus::IntGaugeVec;
@@ -33,6 +34,7 @@ pub struct Metrics {
     certificates: IntGaugeVec,
     backups: Backups,
     jobs: JobMetrics,
+    reviews: ReviewMetrics,
 }
 
 impl Metrics {
@@ -66,6 +68,7 @@ impl Metrics {
             )?,
             backups: Backups::new(&registry)?,
             jobs: JobMetrics::new(&registry)?,
+            reviews: ReviewMetrics::new(&registry)?,
             registry,
         })
     }
@@ -309,6 +312,16 @@ impl Metrics {
     /// Sets how much of a limit is used, and how many requests wait for it.
     pub fn limit(&self, name: &'static str, used: usize, max: Option<usize>, waiting: usize) {
         self.jobs.limit(name, used, max, waiting);
+    }
+
+    /// Sets the gauges of policies, change requests, alerts and webhooks.
+    pub fn reviews(&self, gauges: ReviewGauges) {
+        self.reviews.report(gauges);
+    }
+
+    /// Records an attempt to deliver a message to a webhook. Both labels are fixed words, such as `test` and `refused`.
+    pub fn webhook_attempt(&self, cause: &'static str, result: &'static str, seconds: f64) {
+        self.reviews.attempt(cause, result, seconds);
     }
 
     /// Every metric in the Prometheus text format 0.0.4 (`text/plain; version=0.0.4`).

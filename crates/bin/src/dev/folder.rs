@@ -23,6 +23,8 @@ const ADMIN_FILE: &str = "admin.json";
 const DATABASE_FILE: &str = "identity.db";
 const LOCK_FILE: &str = "dev.lock";
 pub(super) const LOG_FILE: &str = "log.txt";
+/// The default of `egress.allow` in a development cluster.
+const LOOPBACK: &str = "127.0.0.0/8,::1";
 /// Number of log lines shown when a node fails to start.
 const LINES_SHOWN: usize = 5;
 
@@ -35,14 +37,18 @@ pub(super) struct DevNode {
     /// The URL for browsers. Security keys need a host name.
     pub(super) public_url: String,
     pub(super) has_console: bool,
+    /// Whether the settings of the node have their own `egress.allow`.
+    has_egress_list: bool,
     pub(super) http: SocketAddr,
     pub(super) peer: SocketAddr,
 }
 
 impl DevNode {
-    /// The value of `--set` that gives the node its public URL.
-    pub(super) fn public_url_setting(&self) -> String {
-        format!("http.public_url={}", self.public_url)
+    /// The flags that give the node its public URL, and let webhooks reach this machine. They need no quotes in a shell.
+    pub(super) fn flags(&self) -> Vec<String> {
+        let egress = (!self.has_egress_list).then(|| format!("egress.allow={LOOPBACK}"));
+        let settings = [format!("http.public_url={}", self.public_url)].into_iter().chain(egress);
+        settings.flat_map(|setting| ["--set".to_owned(), setting]).collect()
     }
 }
 
@@ -121,8 +127,8 @@ impl DevFolder {
     /// The shell command that starts a node.
     pub(super) fn command(&self, name: &str) -> String {
         let node = self.nodes.iter().find(|node| node.name == name);
-        let public_url = node.map(|node| format!(" --set {}", node.public_url_setting())).unwrap_or_default();
-        format!("{} server --config {}{public_url}", self.program(), quoted(&self.settings_file(name)))
+        let flags = node.map(|node| format!(" {}", node.flags().join(" "))).unwrap_or_default();
+        format!("{} server --config {}{flags}", self.program(), quoted(&self.settings_file(name)))
     }
 
     /// The last lines of a node's log.
@@ -184,6 +190,7 @@ fn read_nodes(dir: &Path) -> anyhow::Result<Vec<DevNode>> {
         nodes.push(DevNode {
             public_url: own_url.unwrap_or_else(|| format!("{scheme}://localhost:{}", http.listen.port())),
             has_console: http.console,
+            has_egress_list: !settings.values.egress.allow.is_empty(),
             id: own.id,
             name: own.name,
             url: own.api_url,

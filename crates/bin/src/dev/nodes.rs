@@ -100,7 +100,7 @@ fn spawn(folder: &DevFolder, node: &DevNode, threads: &str) -> anyhow::Result<Ch
         .args(["--die-with-parent", &std::process::id().to_string()])
         // Stop without delay: there is no load balancer that needs time to notice the stop.
         .args(["--set", "shutdown.lame_duck_ms=0"])
-        .args(["--set", &node.public_url_setting()])
+        .args(node.flags())
         .env("TOKIO_WORKER_THREADS", threads)
         .stdin(Stdio::null())
         .stdout(log.try_clone()?)

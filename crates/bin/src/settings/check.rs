@@ -82,6 +82,10 @@ fn convert(value: &mut Value, schema: &Json) {
         (ValueKind::I64(_) | ValueKind::Boolean(_), Some("string")) => {
             value.clone().into_string().ok().map(ValueKind::String)
         }
+        // The items of other lists may contain commas.
+        (ValueKind::String(text), Some("array")) if schema["items"]["format"] == formats::IP_RANGE => {
+            Some(ValueKind::Array(text.split_terminator(',').map(|range| range.trim().into()).collect()))
+        }
         _ => None,
     };
     if let Some(kind) = converted {

@@ -1,6 +1,7 @@
 //! The formats of settings that are strings. An empty string is "not set" and is not checked.
 
 use adapter_backup::CronTimes;
+use adapter_egress::IpRange;
 use domain::{ApiKeyId, ClusterId, Digest, GroupName, KeyRef, MemberId, ProjectName};
 use reqwest::Url;
 use std::net::SocketAddr;
@@ -13,6 +14,7 @@ pub(super) const HOST_AND_PORT: &str = "host-and-port";
 pub(super) const HTTP_URL: &str = "http-url";
 /// Not checked here. The OpenID Connect adapter checks these URLs, and may allow plain HTTP for loopback addresses.
 pub(super) const HTTPS_URL: &str = "https-url";
+pub(super) const IP_RANGE: &str = "ip-range";
 pub(super) const MEMBER_ID: &str = "member-id";
 pub(super) const NAME: &str = "name";
 pub(super) const ORIGIN: &str = "origin";
@@ -54,6 +56,11 @@ pub(super) const FORMATS: &[SettingFormat] = &[
     format(HOST_AND_PORT, is_host_and_port, "host:port, with a port from 1 to 65535"),
     format(HTTP_URL, is_http_url, "an http or https URL without a user, query or fragment"),
     format(HTTPS_URL, |_| true, "an https URL"),
+    format(
+        IP_RANGE,
+        |text| IpRange::parse(text).is_some(),
+        "an IP address, or the first address of a range and its prefix length, such as 10.1.0.0/16 or fd00::/8",
+    ),
     format(
         MEMBER_ID,
         |text| MemberId::parse(text).is_ok(),

@@ -7,6 +7,7 @@
 mod backup;
 mod check;
 mod convert;
+mod egress;
 mod fault;
 mod formats;
 mod identity;
@@ -23,6 +24,7 @@ mod validate;
 mod warnings;
 
 pub use backup::BackupSection;
+pub use egress::EgressSection;
 pub use fault::{Fault, SettingsError};
 pub use identity::IdentitySettings;
 pub use load::{ENV_PREFIX, load, load_with};

@@ -8,6 +8,7 @@
 //! - The documentation comment is the description.
 
 use super::backup::BackupSection;
+use super::egress::EgressSection;
 use super::formats::{
     ADDRESS, CLIENT_KEY, HOST_AND_PORT, HTTP_URL, MEMBER_ID, NAME, ORIGIN, PATH, PUBLIC_URL, SHA256,
 };
@@ -35,6 +36,7 @@ pub struct Settings {
     pub limits: LimitsSection,
     pub identity: IdentitySection,
     pub backup: BackupSection,
+    pub egress: EgressSection,
     pub upgrade: UpgradeSection,
 }
 
@@ -115,7 +117,7 @@ pub struct HttpSection {
     #[schemars(extend("format" = ADDRESS))]
     pub redirect_listen: String,
     /// The URL at which browsers reach the cluster. Its path is a prefix of every path. Security keys are bound to its
-    /// host name, and stop working if that changes.
+    /// host name, and stop working if that changes. Links in the messages of webhooks begin with it.
     #[schemars(extend("format" = PUBLIC_URL))]
     pub public_url: String,
     /// Whether the node serves the web console at `/ui/`.

@@ -312,3 +312,28 @@ fn a_public_port_without_tls_causes_a_warning() {
     assert_eq!(warnings(&[open]).first().map(String::as_str), Some("http.listen"));
     assert!(warnings(&[open, ("GUARDIAN__HTTP__TRUSTED_PROXIES", "1")]).is_empty());
 }
+
+#[test]
+fn allowed_ranges_come_from_the_file_or_from_a_list_with_commas() {
+    let case = case("allow = []", "allow = [\"10.1.0.0/16\"]");
+    let load = |pairs: &[(&str, &str)]| load_with(&case.file, Some(environment(pairs)), &[]);
+    let allowed = |pairs| load(pairs).expect("valid settings").values.egress.allow;
+    assert_eq!(allowed(&[]), ["10.1.0.0/16"]);
+    assert_eq!(allowed(&[("GUARDIAN__EGRESS__ALLOW", "127.0.0.0/8, ::1")]), ["127.0.0.0/8", "::1"]);
+    assert!(allowed(&[("GUARDIAN__EGRESS__ALLOW", "")]).is_empty());
+    for wrong in ["10.1.2.3/8", "hooks.example.com", "::1,,::2"] {
+        assert_eq!(fault_keys(load(&[("GUARDIAN__EGRESS__ALLOW", wrong)])), ["egress.allow"], "{wrong}");
+    }
+}
+
+#[test]
+fn links_begin_with_the_public_url_or_the_url_of_the_node() {
+    let case = case("allow = []", "");
+    let origin =
+        |pairs| load_with(&case.file, Some(environment(pairs)), &[]).expect("valid settings").link_origin();
+    assert_eq!(origin(&[]), "http://127.0.0.1:8080");
+    assert_eq!(
+        origin(&[("GUARDIAN__HTTP__PUBLIC_URL", "https://a.example/guardian/")]),
+        "https://a.example/guardian"
+    );
+}

@@ -58,6 +58,15 @@ pub struct ServerSettings {
     pub backup_keys: Option<Arc<Keys>>,
 }
 
+impl ServerSettings {
+    /// The start of links to the console, without a final slash: `http.public_url`, or else the URL of this node.
+    pub(crate) fn link_origin(&self) -> String {
+        let own = self.members.iter().find(|member| member.id == self.node_id);
+        let public = Some(&self.values.http.public_url).filter(|url| !url.is_empty());
+        public.or(own.map(|own| &own.api_url)).map_or("", |url| url.trim_end_matches('/')).to_owned()
+    }
+}
+
 impl Settings {
     /// Validates all settings. Relative paths are relative to `folder`; `environment` may contain secrets.
     pub(super) fn validate(

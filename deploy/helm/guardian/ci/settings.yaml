@@ -2,6 +2,7 @@ clusterId: prod
 settings:
   limits: {write_per_second: 1000}
   http: {cors_origins: ["https://console.example.com"]}
+  egress: {allow: [10.96.0.0/12, "fd00::/8"]}
 extraSettings: |
   [[identity.providers]]
   name = "corp"

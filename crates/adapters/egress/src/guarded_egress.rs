@@ -1,0 +1,128 @@
+//! The port `Egress`: looks up a host once, and connects only to addresses of that answer that the guard admits.
+
+use crate::dialer::{Dialer, SystemDialer, connect_any};
+use crate::endpoint::ParsedEndpoint;
+use crate::guard::AddressGuard;
+use crate::{IpRange, exchange, signature};
+use application::ports::{DetachedTask, Egress, EgressError, OutgoingMessage};
+use async_trait::async_trait;
+use domain::WebhookSecret;
+use std::fmt;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::OnceCell;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+use url::Host;
+
+/// Time limit of the name lookup when a URL is only checked.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
+/// Maximum number of addresses of one host that an attempt tries.
+const ADDRESSES_MAX: usize = 16;
+
+/// Posts signed messages to public and allowed addresses. Uses no proxy, and one connection for each message.
+pub struct GuardedEgress {
+    guard: AddressGuard,
+    dialer: Arc<dyn Dialer>,
+    /// Set at the first use, so that a node starts on a machine without CA certificates.
+    tls: OnceCell<TlsConnector>,
+}
+
+impl fmt::Debug for GuardedEgress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("GuardedEgress").field("guard", &self.guard).finish_non_exhaustive()
+    }
+}
+
+impl GuardedEgress {
+    /// `allowed` has the addresses that may be reached although they are not public.
+    pub fn new(allowed: Vec<IpRange>) -> Self {
+        Self::on(Arc::new(SystemDialer::default()), allowed, None)
+    }
+
+    /// As [`Self::new`], on another network, and with other CAs than those of the system if there is `tls`.
+    pub(crate) fn on(dialer: Arc<dyn Dialer>, allowed: Vec<IpRange>, tls: Option<TlsConnector>) -> Self {
+        Self { guard: AddressGuard { allowed }, dialer, tls: OnceCell::new_with(tls) }
+    }
+
+    /// The admitted addresses of an endpoint, at least one.
+    async fn addresses(&self, endpoint: &ParsedEndpoint) -> Result<Vec<SocketAddr>, EgressError> {
+        let host = &endpoint.host;
+        let found = match host {
+            Host::Ipv4(address) => vec![(*address).into()],
+            Host::Ipv6(address) => vec![(*address).into()],
+            Host::Domain(name) => self.dialer.resolve(name).await.unwrap_or_default(),
+        };
+        if found.is_empty() {
+            return Err(EgressError::Unreachable(format!("the name {host} cannot be resolved")));
+        }
+        let admitted = found.into_iter().filter_map(|address| self.guard.admit(address)).take(ADDRESSES_MAX);
+        let admitted: Vec<_> = admitted.map(|address| SocketAddr::new(address, endpoint.port)).collect();
+        if admitted.is_empty() {
+            // The addresses of a name are left out: they would reveal the operator's network.
+            let verb = if matches!(host, Host::Domain(_)) { "has no" } else { "is not a" };
+            return Err(EgressError::NotAllowed(format!(
+                "{host} {verb} public address: an operator can allow it with the setting egress.allow"
+            )));
+        }
+        Ok(admitted)
+    }
+
+    async fn tls(&self) -> Result<&TlsConnector, EgressError> {
+        let load = async || {
+            tokio::task::spawn_blocking(exchange::system_tls).await.ok().and_then(Result::ok).ok_or(())
+        };
+        self.tls.get_or_try_init(load).await.map_err(|()| {
+            EgressError::Unreachable("TLS cannot be set up: the node has no CA certificates".to_owned())
+        })
+    }
+
+    /// One attempt without a deadline. `awaited` names what the attempt waits for.
+    async fn attempt(
+        &self,
+        url: &str,
+        message: &OutgoingMessage,
+        awaited: &mut &str,
+    ) -> Result<u16, EgressError> {
+        let endpoint = ParsedEndpoint::parse(url)?;
+        let request = exchange::request(&endpoint, message)?;
+        let addresses = self.addresses(&endpoint).await?;
+        *awaited = "connection";
+        let mut stream = connect_any(&*self.dialer, &addresses).await.map_err(|error| {
+            EgressError::Unreachable(format!("cannot connect to {}: {}", endpoint.authority, error.kind()))
+        })?;
+        if endpoint.has_tls {
+            *awaited = "TLS handshake";
+            stream = exchange::secure(self.tls().await?, &endpoint.host, stream).await?;
+        }
+        *awaited = "response";
+        exchange::send(stream, request).await
+    }
+}
+
+#[async_trait]
+impl Egress for GuardedEgress {
+    fn secret(&self) -> WebhookSecret {
+        signature::new_secret()
+    }
+
+    async fn check(&self, url: &str) -> Result<(), EgressError> {
+        match timeout(CHECK_TIMEOUT, self.addresses(&ParsedEndpoint::parse(url)?)).await {
+            Ok(Ok(_) | Err(EgressError::Unreachable(_))) | Err(_) => Ok(()),
+            Ok(Err(refusal)) => Err(refusal),
+        }
+    }
+
+    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError> {
+        let mut awaited = "answer from the name server";
+        let result = timeout(message.timeout, self.attempt(url, message, &mut awaited)).await;
+        result.unwrap_or_else(|_| {
+            Err(EgressError::Unreachable(format!("no {awaited} within {} s", message.timeout.as_secs_f64())))
+        })
+    }
+
+    fn detach(&self, task: DetachedTask) {
+        tokio::spawn(task);
+    }
+}

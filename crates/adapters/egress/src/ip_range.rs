@@ -1,0 +1,87 @@
+//! Ranges of IP addresses in CIDR notation (RFC 4632).
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+/// The addresses of one family that share a prefix.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct IpRange {
+    first: IpAddr,
+    prefix_bits: u32,
+}
+
+impl IpRange {
+    pub(crate) const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u32) -> Self {
+        Self { first: IpAddr::V4(Ipv4Addr::new(a, b, c, d)), prefix_bits }
+    }
+
+    /// A range whose first address begins with these two groups.
+    pub(crate) const fn v6([a, b]: [u16; 2], prefix_bits: u32) -> Self {
+        Self { first: IpAddr::V6(Ipv6Addr::new(a, b, 0, 0, 0, 0, 0, 0)), prefix_bits }
+    }
+
+    /// Reads `10.1.0.0/16`, `fd00::/8`, or one address. Refuses an address with bits beyond the prefix, which is probably
+    /// a mistake, and an IPv4 address in IPv6 notation, which would never match.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (first, prefix) = text.split_once('/').map_or((text, None), |(first, bits)| (first, Some(bits)));
+        let first: IpAddr = first.parse().ok()?;
+        let all_bits = if first.is_ipv4() { Ipv4Addr::BITS } else { Ipv6Addr::BITS };
+        let prefix_bits = match prefix {
+            Some(bits) if bits.bytes().all(|byte| byte.is_ascii_digit()) => bits.parse().ok()?,
+            Some(_) => return None,
+            None => all_bits,
+        };
+        let is_first = left_aligned(first).checked_shl(prefix_bits).unwrap_or(0) == 0;
+        (prefix_bits <= all_bits && is_first && first == first.to_canonical())
+            .then_some(Self { first, prefix_bits })
+    }
+
+    pub(crate) fn contains(self, address: IpAddr) -> bool {
+        let shared_bits = (left_aligned(self.first) ^ left_aligned(address)).leading_zeros();
+        self.first.is_ipv4() == address.is_ipv4() && shared_bits >= self.prefix_bits
+    }
+}
+
+fn left_aligned(address: IpAddr) -> u128 {
+    match address {
+        IpAddr::V4(address) => u128::from(address.to_bits()) << (Ipv6Addr::BITS - Ipv4Addr::BITS),
+        IpAddr::V6(address) => address.to_bits(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(range: &str, inside: &[&str], outside: &[&str]) {
+        let parsed = IpRange::parse(range).expect(range);
+        for (addresses, expected) in [(inside, true), (outside, false)] {
+            for address in addresses {
+                assert_eq!(
+                    parsed.contains(address.parse().expect(address)),
+                    expected,
+                    "{address} in {range}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_range_has_the_addresses_of_its_family_and_prefix() {
+        check("10.2.0.0/15", &["10.2.0.0", "10.3.255.255"], &["10.1.255.255", "10.4.0.0", "a02::"]);
+        check("10.0.0.7", &["10.0.0.7"], &["10.0.0.6"]);
+        check("0.0.0.0/0", &["0.0.0.0", "255.255.255.255"], &["::"]);
+        check("fd00::/8", &["fd00::", "fdff::1"], &["fcff::", "fe00::", "253.0.0.0"]);
+        check("::1/128", &["::1"], &["::", "::3"]);
+        check("::/0", &["ffff::"], &["10.0.0.1"]);
+    }
+
+    #[test]
+    fn malformed_and_ambiguous_ranges_are_refused() {
+        let malformed =
+            ["", "*", "localhost", "10/8", "10.0.0.0/", "10.0.0.0/+8", "10.0.0.0/33", "::/129", " ::1"];
+        for text in malformed.into_iter().chain(["010.0.0.0/8", "10.0.0.1/8", "::1/0", "::ffff:10.0.0.0/104"])
+        {
+            assert_eq!(IpRange::parse(text), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,17 @@
+//! Requests to endpoints that users name, such as webhooks.
+//!
+//! A URL is hostile input. The guard judges the IP address to which a connection is opened, so neither the spelling of
+//! a URL nor a name server can lead a request into the operator's network. This crate knows no events and never retries.
+
+mod dialer;
+mod endpoint;
+mod exchange;
+mod guard;
+mod guarded_egress;
+mod ip_range;
+mod signature;
+#[cfg(test)]
+mod tests;
+
+pub use guarded_egress::GuardedEgress;
+pub use ip_range::IpRange;

@@ -1,0 +1,23 @@
+//! The settings in `[egress]`, declared as in [`super::sections`].
+
+use super::formats::IP_RANGE;
+use adapter_egress::IpRange;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Requests from the nodes to URLs that users name: [webhooks](webhooks.md).
+#[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct EgressSection {
+    /// The addresses that webhooks may reach although they are not public, such as those of a private network. The
+    /// administrators of every project can then send requests to them. Use the same list on every member. In an
+    /// environment variable or a flag, separate the ranges with commas.
+    #[schemars(length(max = 256), extend("items" = { "type": "string", "format": IP_RANGE }))]
+    pub allow: Vec<String>,
+}
+
+impl EgressSection {
+    pub(crate) fn allowed(&self) -> Vec<IpRange> {
+        self.allow.iter().filter_map(|text| IpRange::parse(text)).collect()
+    }
+}
