@@ -479,3 +479,40 @@ tests:
               summary: "guardian has refused all changes for an hour: it is read-only"
               runbook: docs/alerts.md#guardianreadonly
       - {eval_time: 2h30m, alertname: GuardianReadOnly, exp_alerts: []}
+
+  - name: an emergency change is acknowledged, and a webhook fails until it is disabled
+    interval: 4m
+    input_series:
+      - {series: 'guardian_alerts_open{job="guardian", instance="a", kind="emergency"}', values: 0x2 1x2 0x40}
+      - {series: 'guardian_alerts_open{job="guardian", instance="b", kind="emergency"}', values: 0x2 1x2 0x40}
+      - {series: 'guardian_alerts_open{job="guardian", instance="a", kind="webhook"}', values: 0x24 1x5 0x15}
+      - {series: 'guardian_webhooks{job="guardian", instance="a", state="failing"}', values: 0x2 1x21 0x20}
+      - {series: 'guardian_webhooks{job="guardian", instance="a", state="enabled"}', values: 3x45}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: GuardianEmergencyChange, exp_alerts: []}
+      - eval_time: 16m
+        alertname: GuardianEmergencyChange
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has emergency changes that nobody has acknowledged
+              runbook: docs/alerts.md#guardianemergencychange
+      - {eval_time: 16m, alertname: GuardianWebhookDisabled, exp_alerts: []}
+      - {eval_time: 1h, alertname: GuardianWebhookFailing, exp_alerts: []}
+      - eval_time: 1h30m
+        alertname: GuardianWebhookFailing
+        exp_alerts:
+          - exp_labels: {severity: info, job: guardian}
+            exp_annotations:
+              summary: guardian has had failing webhooks for an hour
+              runbook: docs/alerts.md#guardianwebhookfailing
+      - eval_time: 1h50m
+        alertname: GuardianWebhookDisabled
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has disabled webhooks, which receive no events
+              runbook: docs/alerts.md#guardianwebhookdisabled
+      - {eval_time: 1h50m, alertname: GuardianEmergencyChange, exp_alerts: []}
+      - {eval_time: 1h50m, alertname: GuardianWebhookFailing, exp_alerts: []}
+      - {eval_time: 2h30m, alertname: GuardianWebhookDisabled, exp_alerts: []}

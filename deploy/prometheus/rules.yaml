@@ -277,3 +277,25 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lost audit records of refused requests"
           runbook: docs/alerts.md#guardianauditlost
+
+  - name: guardian-changes
+    rules:
+      - alert: GuardianEmergencyChange
+        expr: max by (job) (guardian_alerts_open{kind="emergency"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has emergency changes that nobody has acknowledged"
+          runbook: docs/alerts.md#guardianemergencychange
+      - alert: GuardianWebhookFailing
+        expr: max by (job) (guardian_webhooks{state="failing"}) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.job }} has had failing webhooks for an hour"
+          runbook: docs/alerts.md#guardianwebhookfailing
+      - alert: GuardianWebhookDisabled
+        expr: max by (job) (guardian_alerts_open{kind="webhook"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has disabled webhooks, which receive no events"
+          runbook: docs/alerts.md#guardianwebhookdisabled
