@@ -4,6 +4,7 @@
 mod audit_retention;
 mod backup;
 mod certificates;
+mod changes;
 mod chaos;
 mod contention;
 mod crash;
@@ -30,3 +31,4 @@ mod starvation;
 mod stopping;
 mod traces;
 mod watch;
+mod webhooks;
