@@ -18,6 +18,7 @@ mod operation;
 mod plan;
 mod prepare;
 mod recorder;
+mod reviews;
 mod truth;
 mod watcher;
 mod wire;
@@ -35,6 +36,10 @@ pub use operation::{Bind, Document, Freshness, Operation, Part, Precondition, Sc
 pub use plan::{Key, OTHER, Plan, Scene, SchemaStart};
 pub use prepare::prepare;
 pub use recorder::{Counts, Recorder};
+pub use reviews::{
+    FreezeSpan, REVIEW_ADMINS, REVIEW_KEY_CREATOR, REVIEW_PROJECT, REVIEW_TREE, ReviewCase, ReviewEdit,
+    ReviewIntent, ReviewModel, ReviewRoute, ReviewRules,
+};
 pub use truth::{Audit, Content, Pruning, SchemaVersion, Truth, Version, is_pruned, truth};
 pub use watcher::{WatchRecord, WatchedVersion, Watcher};
 pub use wire::{CallError, Caller, Request, Response};

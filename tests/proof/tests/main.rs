@@ -7,6 +7,7 @@ mod consistency;
 mod correct;
 mod corrupt;
 mod model;
+mod reviews;
 mod run;
 mod text;
 mod watches;

@@ -146,6 +146,10 @@ impl ChainCopy {
         self.anchor.revision.0
     }
 
+    pub fn entries(&self) -> &[AuditEntry] {
+        &self.entries
+    }
+
     pub fn records(&self) -> Vec<String> {
         self.entries.iter().map(|entry| entry.record.clone()).collect()
     }

@@ -6,6 +6,7 @@ use http_body_util::{BodyExt as _, Full};
 use hyper::body::Bytes;
 use hyper_util::rt::TokioIo;
 use proof::{CallError, Caller, Request, Response};
+use serde_json::Value;
 use std::time::Duration;
 use tokio::time::timeout;
 use turmoil::net::TcpStream;
@@ -72,6 +73,10 @@ impl SimCaller {
             http = http.header(*name, value);
         }
         let body = match &request.body {
+            // A request with its own content type has its body as a string.
+            Some(Value::String(text)) if request.headers.iter().any(|(name, _)| *name == "content-type") => {
+                Bytes::from(text.clone())
+            }
             Some(body) => {
                 http = http.header("content-type", "application/json");
                 Bytes::from(body.to_string())

@@ -18,6 +18,7 @@ mod observer;
 mod operator;
 mod platform;
 mod purges;
+mod reviews;
 mod run;
 mod stage;
 mod trace;

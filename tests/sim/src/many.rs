@@ -11,6 +11,8 @@ use std::process::{Child, Command, ExitCode, Stdio};
 
 /// The default duration of faults in a run, in virtual seconds.
 pub const SECONDS: u64 = 30;
+/// In runs with so many virtual seconds of faults in total, every case of protected environments must occur.
+const COVERAGE_SECONDS: u64 = 20 * SECONDS;
 
 #[derive(Args, Debug)]
 pub struct ManyArgs {
@@ -120,6 +122,7 @@ struct Sums {
     runs: u64,
     numbers: BTreeMap<String, u64>,
     faults: BTreeMap<String, u64>,
+    reviews: BTreeMap<String, u64>,
     bad: Vec<u64>,
 }
 
@@ -134,9 +137,17 @@ impl Sums {
                 *self.numbers.entry(name.clone()).or_default() += number;
             }
         }
-        for (name, value) in ended.report["faults"].as_object().into_iter().flatten() {
-            *self.faults.entry(name.clone()).or_default() += value.as_u64().unwrap_or_default();
+        for (group, sums) in [("faults", &mut self.faults), ("reviews", &mut self.reviews)] {
+            for (name, value) in ended.report[group].as_object().into_iter().flatten() {
+                *sums.entry(name.clone()).or_default() += value.as_u64().unwrap_or_default();
+            }
         }
+    }
+
+    /// The cases of protected environments that never occurred, although the runs were long enough for all.
+    fn missed(&self, seconds: u64) -> Vec<&str> {
+        let never = self.reviews.iter().filter(|(_, count)| **count == 0).map(|(name, _)| name.as_str());
+        if self.runs * seconds >= COVERAGE_SECONDS { never.collect() } else { Vec::new() }
     }
 }
 
@@ -163,7 +174,8 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
         },
     )?;
     let report = json!({
-        "runs": sums.runs, "sums": sums.numbers, "faults": sums.faults, "bad_seeds": sums.bad,
+        "runs": sums.runs, "sums": sums.numbers, "faults": sums.faults, "reviews": sums.reviews,
+        "bad_seeds": sums.bad,
     });
     if let Some(path) = &args.report {
         std::fs::write(path, report.to_string())?;
@@ -172,15 +184,21 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     for (name, number) in &sums.numbers {
         out(format_args!("{name:<28} {number:>9}"))?;
     }
-    out(format_args!("faults injected"))?;
-    for (name, number) in &sums.faults {
-        out(format_args!("  {name:<26} {number:>9}"))?;
+    for (title, group) in [("protected environments", &sums.reviews), ("faults injected", &sums.faults)] {
+        out(format_args!("{title}"))?;
+        for (name, number) in group {
+            out(format_args!("  {name:<26} {number:>9}"))?;
+        }
+    }
+    let missed = sums.missed(args.seconds);
+    if !missed.is_empty() {
+        out(format_args!("the clients of protected environments never reached: {}", missed.join(", ")))?;
     }
     out(format_args!("{:<28} {:>9}", "histories with violations", sums.bad.len()))?;
     let (faults, operations) = (sums.faults.values().sum::<u64>(), sums.numbers.get("operations"));
     let operations = operations.copied().unwrap_or_default();
     out(format_args!("sums: {faults} {} {operations} {}", sums.runs, sums.bad.len()))?;
-    Ok(if sums.bad.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if sums.bad.is_empty() && missed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {

@@ -26,7 +26,7 @@ const FLUSH: Duration = Duration::from_millis(2);
 /// Maximum latency of a message on a healthy network.
 const LATENCY: Duration = Duration::from_millis(4);
 /// Maximum clock skew in either direction, in milliseconds.
-const SKEW_MS: i64 = 3_600_000;
+pub const SKEW_MS: i64 = 3_600_000;
 
 /// Injects faults and heals them.
 pub struct Nemesis {

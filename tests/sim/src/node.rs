@@ -4,6 +4,7 @@ use crate::audit::AuditPlan;
 use crate::backups::SimBackups;
 use crate::observer::NodeCounters;
 use crate::platform::{Disks, SkewedClock};
+use crate::reviews::with_users;
 use crate::watch::HEARTBEAT;
 use adapter_http::{
     EdgeRules, FinishedRequest, HttpObserver, HttpPorts, Probes, Readiness, Traffic, WatchRules,
@@ -221,6 +222,7 @@ impl Machine {
         let pruning = app.housekeeping.clone().with_audit_copy(self.plan.audit.clone());
         let mut jobs = pruning.jobs(self.plan.housekeeping);
         jobs.push(app.cluster.activation_job(Duration::ZERO));
+        jobs.push(app.changes.job());
         jobs.extend(self.plan.backups.of(self.plan.cluster_id.clone(), &node).jobs());
         let jobs =
             JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &(Arc::new(self.clock.clone()) as _));
@@ -294,7 +296,7 @@ impl Machine {
             watch: WatchRules { heartbeat: HEARTBEAT, ..WatchRules::default() },
             edge: EdgeRules::default(),
         };
-        adapter_http::router(app, ports)
+        with_users(adapter_http::router(app.clone(), ports), app)
     }
 }
 

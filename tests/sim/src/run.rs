@@ -9,6 +9,7 @@ use crate::layers::{CLIENTS, play_layers};
 use crate::nemesis::Nemesis;
 use crate::node::{Machine, Plan, host};
 use crate::operator::{OperatorLog, operate};
+use crate::reviews::{ReviewStage, play_reviews};
 use crate::stage::{READ_RACERS, Stage, WATCHED, play, stage_hand, watch_all};
 use crate::trace::Trace;
 use anyhow::Context as _;
@@ -32,6 +33,9 @@ const TICK: Duration = Duration::from_millis(1);
 const READY_MS: u64 = 30_000;
 /// Maximum time after the healing until everything works and all nodes agree, in virtual milliseconds.
 const HEAL_MS: u64 = 30_000;
+/// Maximum time until the leader applies a request that is due, in virtual milliseconds. After a refusal, for example
+/// by a freeze that has just begun, it waits 30 seconds.
+const SCHEDULE_MS: u64 = 40_000;
 /// Maximum time to read every version that the clients made, in virtual milliseconds.
 const READ_MS: u64 = 90_000;
 /// Interval between two comparisons of the nodes, in virtual milliseconds.
@@ -117,7 +121,8 @@ pub fn run(options: &Options) -> anyhow::Result<Report> {
     let operator = operate(operator_log.clone(), callers.clone(), plan.requests(), own);
     let purging =
         crate::purges::play_purges(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
-    let operator = futures::future::join(operator, purging).map(Ok);
+    let reviewing = play_reviews(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
+    let operator = futures::future::join3(operator, purging, Box::pin(reviewing)).map(Ok);
     let racing = READ_RACERS.map(|number| {
         let own = StdRng::seed_from_u64(random.random());
         play(number, stage.clone(), recorder.clone(), callers.clone(), own)
@@ -134,6 +139,7 @@ pub fn run(options: &Options) -> anyhow::Result<Report> {
         invariants: Invariants::default(),
         audit: ChainCopy::new(audit),
         backups: plan.backups.clone(),
+        reviews: stage.reviews.clone(),
     };
     driver.trace.line(format_args!("seed {}, {nodes} nodes", options.seed));
     driver.play(&stage, options.seconds * 1000);
@@ -157,12 +163,13 @@ struct Driver<'a> {
     invariants: Invariants,
     audit: ChainCopy,
     backups: Arc<SimBackups>,
+    reviews: Rc<ReviewStage>,
 }
 
 impl Driver<'_> {
     /// Runs all phases; stops early on a fatal error of the run.
     fn play(&mut self, stage: &Stage, harm_ms: u64) {
-        if !self.until(READY_MS, false, |_| stage.scene.borrow().is_some()) {
+        if !self.until(READY_MS, false, |_| stage.scene.borrow().is_some() && stage.reviews.is_prepared()) {
             let why = stage.why_not.borrow().clone();
             return self.trace.violation(format_args!("the cluster did not form in time: {why}"));
         }
@@ -173,6 +180,7 @@ impl Driver<'_> {
         self.until(harm_ms, true, |driver| driver.trace.now_ms >= end);
         self.backups.is_faulty.store(false, Ordering::Relaxed);
         self.nemesis.heal(&mut self.sim, &mut self.trace);
+        self.reviews.is_healed.set(true);
         let healed = self.trace.now_ms;
         // Clients continue for a while on a healthy cluster.
         let healthy = self.until(HEAL_MS, false, |driver| {
@@ -192,6 +200,7 @@ impl Driver<'_> {
                 .trace
                 .violation(format_args!("a client had no response {HEAL_MS} ms after the healing"));
         }
+        self.await_schedule();
         stage.judging.set(true);
         if !self.until(READ_MS, false, |_| stage.truth.borrow().is_some()) {
             let why = stage.why_not.borrow().clone();
@@ -220,6 +229,21 @@ impl Driver<'_> {
         }
     }
 
+    /// Checks that the leader applies every scheduled request that is approved and due.
+    fn await_schedule(&mut self) {
+        self.audit.copy(&self.nemesis.machines, &mut self.trace);
+        self.reviews.judge(&self.audit, &mut self.trace);
+        let machines = self.nemesis.member_machines();
+        let overdue = |driver: &Self| driver.reviews.overdue(&machines, driver.trace.now_ms);
+        let is_done = |driver: &Self| overdue(driver).is_some_and(|overdue| overdue.is_empty());
+        if !self.until(SCHEDULE_MS, false, is_done) && self.trace.violations.is_empty() {
+            let overdue = overdue(self);
+            self.trace.violation(format_args!(
+                "approved requests were not applied on schedule within {SCHEDULE_MS} ms: {overdue:?}"
+            ));
+        }
+    }
+
     /// Advances time until the condition holds, at most `longest_ms`; returns whether it holds.
     fn until(&mut self, longest_ms: u64, inject: bool, done: impl Fn(&Self) -> bool) -> bool {
         let late = self.trace.now_ms + longest_ms;
@@ -237,6 +261,7 @@ impl Driver<'_> {
                 self.invariants.check(&self.nemesis.machines, &mut self.trace);
             }
             self.audit.step(&self.nemesis.machines, &mut self.trace, inject);
+            self.reviews.judge(&self.audit, &mut self.trace);
             if !self.trace.violations.is_empty() {
                 return false;
             }
@@ -278,6 +303,7 @@ impl Driver<'_> {
             {
                 self.trace.violation(format_args!("{violation}"));
             }
+            self.reviews.finish(&self.audit, &mut self.trace);
             let members = self.nemesis.member_machines();
             self.compare_hashes(&members);
         }
@@ -302,6 +328,7 @@ impl Driver<'_> {
             "pruned_audit_entries": self.audit.pruned(),
             "purged_configs": stage.purges.purged.get(),
             "backup_files": self.backups.written.load(Ordering::Relaxed),
+            "reviews": self.reviews.model.borrow().cases(),
             "refused": counts.refused,
             "unknown": counts.unknown,
             "reads": counts.reads,
