@@ -123,16 +123,16 @@ enum CommandTree {
     Pull(folder::PullArgs),
     /// Approvals and freezes that protect environments
     #[command(subcommand)]
-    Policy(policy::PolicyCommand),
+    Policy(policy::PolicyVerb),
     /// Change requests: review, approve and apply them
     #[command(subcommand)]
-    Change(change_request::ChangeRequestCommand),
+    Change(change_request::ChangeRequestVerb),
     /// Alerts about emergency changes and disabled webhooks
     #[command(subcommand)]
-    Alert(alert::AlertCommand),
+    Alert(alert::AlertVerb),
     /// Endpoints that receive the events of the project
     #[command(subcommand)]
-    Webhook(webhook::WebhookCommand),
+    Webhook(webhook::WebhookVerb),
     /// Projects and their quotas
     #[command(subcommand)]
     Project(project::ProjectCommand),

@@ -34,10 +34,13 @@ async fn an_approved_request_is_applied_and_a_second_run_changes_nothing() {
     assert!(printed.starts_with("Proposed change request 1. It needs 1 approval.\nhttp://"), "{printed}");
     assert!(printed.ends_with("Applied: 1 updated."), "{printed}");
     assert_eq!(team.web(), "2");
-    for command in ["history web", "log", "blame web"] {
+    for command in ["history web", "history web 2", "log", "blame web"] {
         let text = team.approver.run_line(command).ok();
         assert!(text.contains("d6cd1e2") && text.contains("request 1, approved by Ann"), "{command}: {text}");
     }
+    let version: serde_json::Value =
+        serde_json::from_str(&team.author.run_line("history web 2 -o json").ok()).expect("JSON");
+    assert_eq!((&version["content"], &version["review"]["change_request"]), (&2.into(), &1.into()));
     assert_eq!(team.author.run_line(APPLY).ok(), "No changes.");
     assert_eq!(team.author.run_line("change list --state all -o name").ok(), "1");
 }

@@ -10,8 +10,9 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note, pretty};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion};
+use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody};
 use guardian_client::{Call, EnvironmentClient, Method};
+use serde::{Deserialize, Serialize};
 
 /// `guardian history`.
 #[derive(Args, Debug)]
@@ -77,6 +78,21 @@ fn table(effective: bool, reviewed: bool) -> ListTable<Authored<HistoryItem>> {
     if reviewed { table.column("REVIEW", |one| review(one.review.as_ref())) } else { table }
 }
 
+/// One version with its review. [`Authored`] cannot read an item that has a document.
+#[derive(Serialize)]
+struct ReviewedVersion<'a> {
+    #[serde(flatten)]
+    version: &'a HistoryVersion,
+    #[serde(flatten)]
+    member: &'a ReviewMember,
+}
+
+#[derive(Deserialize, Serialize)]
+struct ReviewMember {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    review: Option<ReviewBody>,
+}
+
 async fn one_version(
     invocation: &Invocation,
     environment: &EnvironmentClient,
@@ -84,14 +100,25 @@ async fn one_version(
     version: u64,
 ) -> Result {
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
-    let found = call.json::<HistoryVersion>().await;
+    let found = call.send().await;
     if found.as_ref().is_err_and(|error| error.code() == Some(Code::VersionNotFound)) {
         mention(invocation, environment, key, version).await;
     }
-    let found = found?;
+    let answer = found?;
+    let (found, mut member) = (answer.json::<HistoryVersion>()?, answer.json::<ReviewMember>()?);
+    name_approvers(invocation, member.review.iter_mut()).await;
     let (item, document) = (&found.item, found.content.as_ref().map_or("null", |content| content.as_str()));
-    invocation.out.value(&found, &item.version.to_string(), || {
-        let document = pretty(document, console::colors_enabled());
-        format!("Version {}, {} {}\n\n{document}", item.version, kind(item), circumstances(item))
-    })
+    invocation.out.value(
+        &ReviewedVersion { version: &found, member: &member },
+        &item.version.to_string(),
+        || {
+            let document = pretty(document, console::colors_enabled());
+            let review = member
+                .review
+                .as_ref()
+                .map(|one| format!("\nReview: {}", review(Some(one))))
+                .unwrap_or_default();
+            format!("Version {}, {} {}{review}\n\n{document}", item.version, kind(item), circumstances(item))
+        },
+    )
 }

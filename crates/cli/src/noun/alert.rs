@@ -10,7 +10,7 @@ use guardian_client::api::AlertBody;
 
 /// `guardian alert`.
 #[derive(Debug, Subcommand)]
-pub enum AlertCommand {
+pub enum AlertVerb {
     /// List the alerts of the project, newest first
     #[command(after_help = "Example: guardian alert list --state all")]
     List(ListArgs),
@@ -33,10 +33,10 @@ pub struct ListArgs {
     limit: usize,
 }
 
-pub async fn run(invocation: &Invocation, command: AlertCommand) -> Result {
+pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
     let project = invocation.project()?;
     match command {
-        AlertCommand::List(ListArgs { state, limit }) => {
+        AlertVerb::List(ListArgs { state, limit }) => {
             let what = if state == "open" { "open alerts" } else { "alerts" };
             let call =
                 project.call(Method::GET, &["alerts"]).query_if("state", (state != "all").then_some(state));
@@ -49,7 +49,7 @@ pub async fn run(invocation: &Invocation, command: AlertCommand) -> Result {
                 .column("MESSAGE", |alert| inert(&alert.message));
             invocation.out.list(&first(call, limit).await?, &table)
         }
-        AlertCommand::Acknowledge { id } => {
+        AlertVerb::Acknowledge { id } => {
             let id = id.to_string();
             let alert: AlertBody = project.call(Method::POST, &["alerts", &id, "acknowledge"]).json().await?;
             invocation

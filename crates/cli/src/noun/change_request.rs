@@ -14,7 +14,7 @@ use guardian_client::{Call, Method};
 
 /// `guardian change`.
 #[derive(Debug, Subcommand)]
-pub enum ChangeRequestCommand {
+pub enum ChangeRequestVerb {
     /// List the change requests of the project, newest first. With --env, those that reach that environment
     #[command(after_help = "Example: guardian change list --state all --env prod")]
     List(ListArgs),
@@ -141,10 +141,10 @@ impl IdArg {
     }
 }
 
-pub async fn run(invocation: &Invocation, command: ChangeRequestCommand) -> Result {
+pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result {
     let out = &invocation.out;
     match command {
-        ChangeRequestCommand::List(ListArgs { state, limit }) => {
+        ChangeRequestVerb::List(ListArgs { state, limit }) => {
             let what = if state == "open" { "open change requests" } else { "change requests" };
             let call = invocation.project()?.call(Method::GET, &["changes"]);
             let call = call.query_if("state", (state != "all").then_some(state));
@@ -152,31 +152,31 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestCommand) -> Resu
                 first(call.query_if("environment", invocation.target.explicit_environment()), limit).await?;
             out.list(&requests, &table(what, false))
         }
-        ChangeRequestCommand::Inbox => {
+        ChangeRequestVerb::Inbox => {
             let requests = invocation.call(Method::GET, &["changes"])?.pages().all().await?;
             out.list(&requests, &table("change requests wait for your approval", true))
         }
-        ChangeRequestCommand::Show(IdArg { id }) => {
+        ChangeRequestVerb::Show(IdArg { id }) => {
             let request = invocation.project()?.change_request(id).await?;
             if out.is_text() {
                 return out.long_text(&page(invocation, &request)?);
             }
             out.value(&request, &id.to_string(), String::new)
         }
-        ChangeRequestCommand::Submit(args) => submit(invocation, args).await,
-        ChangeRequestCommand::Approve(args) => approve(invocation, args).await,
-        ChangeRequestCommand::Apply(IdArg { id }) => {
+        ChangeRequestVerb::Submit(args) => submit(invocation, args).await,
+        ChangeRequestVerb::Approve(args) => approve(invocation, args).await,
+        ChangeRequestVerb::Apply(IdArg { id }) => {
             let applied = invocation.project()?.apply_change(id).await;
             print_status(invocation, &applied.map_err(|error| unapplied(error.into(), id))?, "")
         }
-        ChangeRequestCommand::Reject(args) => close(invocation, args, "reject").await,
-        ChangeRequestCommand::Withdraw(args) => close(invocation, args, "withdraw").await,
-        ChangeRequestCommand::Comment(CommentArgs { request, text }) => {
+        ChangeRequestVerb::Reject(args) => close(invocation, args, "reject").await,
+        ChangeRequestVerb::Withdraw(args) => close(invocation, args, "withdraw").await,
+        ChangeRequestVerb::Comment(CommentArgs { request, text }) => {
             let call = request.post(invocation, "comments")?.body(&NewCommentBody::new(text));
             let (request, id): (ChangeRequestBody, _) = (call.json().await?, request.id.to_string());
             out.value(&request, &id, || format!("Added the comment to change request {id}."))
         }
-        ChangeRequestCommand::Wait(WaitArgs { request: IdArg { id }, no_apply }) => {
+        ChangeRequestVerb::Wait(WaitArgs { request: IdArg { id }, no_apply }) => {
             let project = invocation.project()?;
             let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
             let request: ChangeRequestBody = call.json().await?;

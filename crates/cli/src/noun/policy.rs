@@ -18,7 +18,7 @@ use time::OffsetDateTime;
 
 /// `guardian policy`.
 #[derive(Debug, Subcommand)]
-pub enum PolicyCommand {
+pub enum PolicyVerb {
     /// List the protected environments of the project
     #[command(after_help = "Example: guardian policy list")]
     List,
@@ -157,9 +157,9 @@ impl ProtectedArg {
     }
 }
 
-pub async fn run(invocation: &Invocation, command: PolicyCommand) -> Result {
+pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
     match command {
-        PolicyCommand::List => {
+        PolicyVerb::List => {
             let policies = invocation.project()?.call(Method::GET, &["policies"]).pages().all().await?;
             let table = ListTable::new("protected environments", "ENVIRONMENT", |policy: &PolicyBody| {
                 policy.environment.clone()
@@ -169,11 +169,11 @@ pub async fn run(invocation: &Invocation, command: PolicyCommand) -> Result {
             .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()));
             invocation.out.list(&policies, &table)
         }
-        PolicyCommand::Show(protected) => {
+        PolicyVerb::Show(protected) => {
             let policy: PolicyBody = protected.call(invocation, Method::GET)?.json().await?;
             invocation.out.value(&policy, &policy.environment, || describe(&policy))
         }
-        PolicyCommand::Set(args) => {
+        PolicyVerb::Set(args) => {
             let ids = user_ids(invocation, &args.approvers).await?;
             let edit = |policy: &mut PolicyPut| {
                 policy.approvals = args.approvals.unwrap_or(policy.approvals);
@@ -184,9 +184,9 @@ pub async fn run(invocation: &Invocation, command: PolicyCommand) -> Result {
             };
             args.protected.rewrite(invocation, &args.change, 1, edit).await
         }
-        PolicyCommand::Freeze(args) => freeze(invocation, &args).await,
-        PolicyCommand::Unfreeze(args) => unfreeze(invocation, &args).await,
-        PolicyCommand::Delete(DeleteArgs { protected, change }) => {
+        PolicyVerb::Freeze(args) => freeze(invocation, &args).await,
+        PolicyVerb::Unfreeze(args) => unfreeze(invocation, &args).await,
+        PolicyVerb::Delete(DeleteArgs { protected, change }) => {
             let name = protected.name(invocation)?;
             let done = |_: &NoBody| Confirmation::new(name, format!("{name} is no longer protected."));
             invocation.change(protected.call(invocation, Method::DELETE)?, &change, done).await

@@ -17,7 +17,7 @@ use guardian_client::{Call, Method};
 
 /// `guardian webhook`.
 #[derive(Debug, Subcommand)]
-pub enum WebhookCommand {
+pub enum WebhookVerb {
     /// List the webhooks of the project
     #[command(after_help = "Example: guardian webhook list")]
     List,
@@ -167,13 +167,13 @@ pub struct RedeliverArgs {
     event: String,
 }
 
-pub async fn run(invocation: &Invocation, command: WebhookCommand) -> Result {
+pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
     let (project, out) = (invocation.project()?, &invocation.out);
     let call = |method, webhook: IdArg, rest: &[&str]| {
         project.call(method, &[&["webhooks", &webhook.id.to_string()], rest].concat())
     };
     match command {
-        WebhookCommand::List => {
+        WebhookVerb::List => {
             let table = ListTable::new("webhooks", "ID", |webhook: &WebhookBody| webhook.id.to_string())
                 .column("STATE", |webhook| webhook.state.clone())
                 .column("EVENTS", |webhook| or_all(&webhook.events))
@@ -181,16 +181,16 @@ pub async fn run(invocation: &Invocation, command: WebhookCommand) -> Result {
                 .column("URL", |webhook| inert(&webhook.url));
             out.list(&project.call(Method::GET, &["webhooks"]).pages().all().await?, &table)
         }
-        WebhookCommand::Show(webhook) => out
+        WebhookVerb::Show(webhook) => out
             .details(&call(Method::GET, webhook, &[]).json::<WebhookBody>().await?, &webhook.id.to_string()),
-        WebhookCommand::Create(CreateArgs { url, messages, change }) => {
+        WebhookVerb::Create(CreateArgs { url, messages, change }) => {
             invocation.target.refuse_environment("--only-env")?;
             let mut body = NewWebhookBody::new(url);
             (body.events, body.environments) = (messages.events, messages.environments);
             body.format = messages.format.map(Into::into);
             issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change).await
         }
-        WebhookCommand::Update(args) => {
+        WebhookVerb::Update(args) => {
             invocation.target.refuse_environment("--only-env")?;
             let (id, change) = (args.webhook.id.to_string(), args.change.clone().into());
             let done = |webhook: &WebhookBody| {
@@ -200,17 +200,17 @@ pub async fn run(invocation: &Invocation, command: WebhookCommand) -> Result {
                 .change(call(Method::PATCH, args.webhook, &[]).body(&changes(args)), &change, done)
                 .await
         }
-        WebhookCommand::Delete(DeleteArgs { webhook, change }) => {
+        WebhookVerb::Delete(DeleteArgs { webhook, change }) => {
             let id = webhook.id.to_string();
             let done = |_: &NoBody| Confirmation::new(&id, format!("Deleted the webhook {id}."));
             invocation.change(call(Method::DELETE, webhook, &[]), &change.into(), done).await
         }
-        WebhookCommand::Rotate(RotateArgs { webhook, overlap, change }) => {
+        WebhookVerb::Rotate(RotateArgs { webhook, overlap, change }) => {
             let call = call(Method::POST, webhook, &["rotate"]).query_if("overlap_seconds", overlap);
             issue(invocation, call, change).await
         }
-        WebhookCommand::Test(webhook) => deliver(invocation, call(Method::POST, webhook, &["test"])).await,
-        WebhookCommand::Attempts(AttemptsArgs { webhook, limit }) => {
+        WebhookVerb::Test(webhook) => deliver(invocation, call(Method::POST, webhook, &["test"])).await,
+        WebhookVerb::Attempts(AttemptsArgs { webhook, limit }) => {
             let table =
                 ListTable::new("attempts", "EVENT", |attempt: &WebhookAttemptBody| attempt.event_id.clone())
                     .column("TYPE", |attempt| attempt.event_type.clone())
@@ -220,7 +220,7 @@ pub async fn run(invocation: &Invocation, command: WebhookCommand) -> Result {
                     .column("RESULT", outcome);
             out.list(&first(call(Method::GET, webhook, &["attempts"]), limit).await?, &table)
         }
-        WebhookCommand::Redeliver(RedeliverArgs { webhook, event }) => {
+        WebhookVerb::Redeliver(RedeliverArgs { webhook, event }) => {
             deliver(invocation, call(Method::POST, webhook, &["redeliver"]).body(&RedeliveryBody::new(event)))
                 .await
         }
