@@ -12,6 +12,7 @@ import { PermissionFields, ScopeFields, permissionsOf, scopeOf, scopeText } from
 
 const KEYS = '/projects/{project}/api-keys';
 const DAY_MS = 86_400_000;
+/** Only users approve requests and acknowledge alerts, so a key has no use for those permissions. */
 const OFFERED: Permission[] = [
   'config:document:read',
   'config:document:write',
@@ -26,6 +27,10 @@ const OFFERED: Permission[] = [
   'project:key:read',
   'project:key:write',
   'audit:record:read',
+  'change:request:propose',
+  'change:emergency:write',
+  'project:policy:write',
+  'project:webhook:write',
 ];
 
 function showSecret({ name, key }: Schemas['CreatedApiKey']): void {

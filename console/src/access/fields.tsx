@@ -58,8 +58,8 @@ export function RoleField({ role, isPlatform }: { role?: string; isPlatform?: bo
   const custom = (roles.data ?? []).filter((one) => !one.built_in).map(({ name }) => name);
   const options: [string, string][] = [
     ['viewer', 'viewer: reads configs and schemas'],
-    ['editor', 'editor: also changes them'],
-    ['admin', 'admin: also manages environments, keys and members'],
+    ['editor', 'editor: also changes them, and proposes changes'],
+    ['admin', 'admin: also approves, and manages the project'],
     ...(isPlatform ? [['platform-admin', 'platform-admin: everything'] as [string, string]] : []),
   ];
   const others = [...new Set([...custom, role ?? 'viewer'])].filter(

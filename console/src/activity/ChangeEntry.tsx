@@ -4,6 +4,7 @@ import { structuredPatch } from 'diff';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { ConfigPlace, Schemas } from '../api/request';
+import { Passage } from '../changes/Passage';
 import { readLayer } from '../config/source';
 import { pretty } from '../json/text';
 import { configHref, useQueryString } from '../shell/links';
@@ -82,6 +83,7 @@ export function ChangeEntry({ change, seenFrom, children }: Props): ReactElement
             {kind === 'delete' ? <Badge tone="bad">deleted</Badge> : kindOf(change)} by {author(change)} ·{' '}
             <When at={change.created_at} />
             {version > 0 && ` · v${version}`} · revision&nbsp;{revision}
+            <Passage review={change.review} />
           </small>
         </div>
         <div className="row">

@@ -9,7 +9,7 @@ import {
   type UseQueryResult,
 } from '@tanstack/react-query';
 import { request, withQuery, type ApiRequest, type Schemas } from './request';
-import { send, useSession } from './session';
+import { send, useActor, useSession } from './session';
 import { ApiError, hasCode, type Reply } from './transport';
 
 export const cache = new QueryClient({
@@ -30,9 +30,14 @@ export function reload(): Promise<void> {
   return cache.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'dry run' });
 }
 
-export function useRead<T>(call: ApiRequest<T> | undefined, refetchInterval?: number): UseQueryResult<Reply<T>> {
+/** A refusal ends the polling: each one is a record in the audit. */
+function polling(ms?: number): (query: { state: { error: Error | null } }) => number | undefined {
+  return ({ state: { error } }) => (error instanceof ApiError && [403, 404].includes(error.status) ? undefined : ms);
+}
+
+export function useRead<T>(call: ApiRequest<T> | undefined, pollMs?: number): UseQueryResult<Reply<T>> {
   const queryFn = (): Promise<Reply<T>> => send(call as ApiRequest<T>);
-  return useQuery({ queryKey: [call?.url], queryFn, enabled: call !== undefined, refetchInterval });
+  return useQuery({ queryKey: [call?.url], queryFn, enabled: call !== undefined, refetchInterval: polling(pollMs) });
 }
 
 interface Page {
@@ -45,14 +50,21 @@ export interface Paged<T extends Page> {
   items: T['items'];
 }
 
+/** How often to read what changes without an event, such as change requests and alerts. A hidden tab reads nothing. */
+export const POLL_MS = 5000;
+
 /** A list that grows page by page. With `keep`, the previous list stays while another filter is read. */
-export function usePaged<T extends Page>(call: ApiRequest<T> | undefined, keep = false): Paged<T> {
+export function usePaged<T extends Page>(
+  call: ApiRequest<T> | undefined,
+  { keep, pollMs }: { keep?: boolean; pollMs?: number } = {},
+): Paged<T> {
   const query = useInfiniteQuery({
     queryKey: [call?.url, 'pages'],
     queryFn: async ({ pageParam }) => (await send(withQuery(call as ApiRequest<T>, { page_token: pageParam }))).body,
     initialPageParam: '',
     getNextPageParam: (last: T) => last.next_page_token || undefined,
     placeholderData: keep ? keepPreviousData : undefined,
+    refetchInterval: polling(pollMs),
     enabled: call !== undefined,
   });
   return { query, items: query.data?.pages.flatMap((page) => page.items) ?? [] };
@@ -69,13 +81,18 @@ export async function* pagesOf<T extends Page>(call: ApiRequest<T>): AsyncGenera
 }
 
 /** A whole list. */
-export function useAll<T extends Page>(call: ApiRequest<T> | undefined): UseQueryResult<T['items']> {
+export function useAll<T extends Page>(call: ApiRequest<T> | undefined, pollMs?: number): UseQueryResult<T['items']> {
   const queryFn = async (): Promise<T['items']> => {
     const items = [];
     for await (const page of pagesOf(call as ApiRequest<T>)) items.push(...page.body.items);
     return items;
   };
-  return useQuery({ queryKey: [call?.url, 'all'], queryFn, enabled: call !== undefined });
+  return useQuery({
+    queryKey: [call?.url, 'all'],
+    queryFn,
+    enabled: call !== undefined,
+    refetchInterval: polling(pollMs),
+  });
 }
 
 /** Nothing, if the config does not exist. */
@@ -98,13 +115,24 @@ export function useEnvironments(project: string): Schemas['Environment'][] {
   return (all.data ?? []).toSorted((a, b) => Number(!a.abstract) - Number(!b.abstract) || a.revision - b.revision);
 }
 
+export function usePolicies(project: string | undefined): UseQueryResult<Schemas['Policy'][]> {
+  return useAll(project ? request('get', '/projects/{project}/policies', { path: { project } }) : undefined, POLL_MS);
+}
+
+/** The open change requests of all projects that wait for the user's approval. */
+export function useInbox(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> {
+  return useRead(useActor().startsWith('user:') ? request('get', '/changes') : undefined, POLL_MS);
+}
+
 export type Permission = Schemas['NewApiKey']['permissions'][number];
 /** Why the caller may not use a permission; nothing if the caller may. */
 export type Refusals = (permission: Permission) => string | undefined;
 
 export const CHECKING = 'Checking your rights…';
 
-export function useRefusals(target: { project?: string; environment?: string; key?: string } = {}): Refusals {
+type Target = { project?: string; environment?: string; key?: string };
+
+export function useRefusals(target: Target = {}): Refusals {
   const actions = useRead(request('get', '/auth/actions', { query: target }));
   return (permission) => {
     // If the check fails, the action itself shows what the server says.
@@ -113,15 +141,23 @@ export function useRefusals(target: { project?: string; environment?: string; ke
   };
 }
 
+type Proposable = 'config:document:write' | 'config:document:delete' | 'config:schema:write';
+
+/** Refusals of the changes for which the right to propose is enough. */
+export function useReviewRefusals(target: Target): (permission: Proposable) => string | undefined {
+  const refusals = useRefusals(target);
+  return (permission) => refusals('change:request:propose') && refusals(permission);
+}
+
 /** Why the caller may change no config of a project or environment. Writers of only some keys find out for each one. */
 export function useWriteRefusal(project: string, environment?: string): string | undefined {
-  const [session, refusal] = [useSession(), useRefusals({ project, environment })('config:document:write')];
+  const [session, refusal] = [useSession(), useReviewRefusals({ project, environment })('config:document:write')];
   const caller = session.kind === 'open' ? session.caller : undefined;
   const grants = !caller ? [] : 'user' in caller ? caller.grants : [caller.api_key];
   const isPartial = grants.some(
     (grant) =>
       grant.project === project &&
-      grant.permissions.includes('config:document:write') &&
+      grant.permissions.some((one) => one === 'config:document:write' || one === 'change:request:propose') &&
       (environment
         ? grant.key_prefixes && (grant.environments?.includes(environment) ?? true)
         : (grant.key_prefixes ?? grant.environments)),

@@ -40,6 +40,13 @@ export function useSession(): SessionState {
   return useSyncExternalStore(subscribe, () => state);
 }
 
+/** The caller, as the history names it. */
+export function useActor(): string {
+  const session = useSession();
+  if (session.kind !== 'open') return '';
+  return 'user' in session.caller ? `user:${session.caller.user.id}` : `api-key:${session.caller.api_key.id}`;
+}
+
 function credential(): object {
   if (apiKey) return { Authorization: `Bearer ${apiKey}` };
   return csrfToken ? { 'X-CSRF-Token': csrfToken } : {};

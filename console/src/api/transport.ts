@@ -16,6 +16,7 @@ export class Reply<T> {
   constructor(
     readonly text: string,
     readonly headers: Headers,
+    readonly status: number,
   ) {
     this.body = (text ? JSON.parse(text) : undefined) as T;
   }
@@ -75,7 +76,11 @@ export async function exchange(call: ApiRequest, headers: object, signal?: Abort
 }
 
 export async function read<T>(response: Response): Promise<Reply<T>> {
-  return new Reply<T>(await response.text().catch(() => Promise.reject(unreachable())), response.headers);
+  return new Reply<T>(
+    await response.text().catch(() => Promise.reject(unreachable())),
+    response.headers,
+    response.status,
+  );
 }
 
 export function pause(ms: number): Promise<void> {

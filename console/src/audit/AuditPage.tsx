@@ -11,7 +11,7 @@ import { useQueryString } from '../shell/links';
 import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { tell } from '../ui/dialogs';
-import { author, counted } from '../ui/format';
+import { author, counted, localTime } from '../ui/format';
 import { Facts, PageHead, PagedTable } from '../ui/layout';
 import { Empty, Failure, Notice } from '../ui/states';
 
@@ -26,14 +26,6 @@ async function download(call: ApiRequest, type: string, name: string): Promise<v
   });
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-}
-
-/** A time of the URL as the local time that an input shows. */
-function local(time: string): string {
-  const date = new Date(time);
-  return isNaN(date.getTime())
-    ? ''
-    : new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 }
 
 function showRecord(record: Schemas['AuditRecord']): void {
@@ -126,8 +118,8 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
           defaultValue={query.outcome}
           options={[['', 'Any'], 'success', 'denied', 'failure']}
         />
-        <Field label="From" name="from" type="datetime-local" defaultValue={local(get('from'))} />
-        <Field label="Until" name="until" type="datetime-local" defaultValue={local(get('until'))} />
+        <Field label="From" name="from" type="datetime-local" defaultValue={localTime(get('from'))} />
+        <Field label="Until" name="until" type="datetime-local" defaultValue={localTime(get('until'))} />
         <Button type="submit">Filter</Button>
       </form>
       <PagedTable

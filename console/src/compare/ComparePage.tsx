@@ -1,6 +1,6 @@
 // Two environments side by side, and the promotion of chosen keys.
 import { useState, type ReactElement } from 'react';
-import { useEnvironmentList, useEnvironments, usePaged, useRefusals } from '../api/queries';
+import { useEnvironmentList, useEnvironments, usePaged, useReviewRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { useQueryString } from '../shell/links';
 import { Badge, Button, Checkbox, EnvironmentBadge, Field, Select } from '../ui/controls';
@@ -34,7 +34,7 @@ function Differences({
   });
   const list = usePaged(call);
   const [chosen, setChosen] = useState<string[]>([]);
-  const refusal = useRefusals({ project, environment: to, key: chosen[0] })('config:document:write');
+  const refusal = useReviewRefusals({ project, environment: to, key: chosen[0] })('config:document:write');
   const hasLayer = (item: Schemas['ConfigDifference']): boolean => (item.to?.version ?? 0) > 0;
   const promotable = list.items.filter(hasLayer).map(({ key }) => key);
   const keys = chosen.filter((key) => promotable.includes(key));

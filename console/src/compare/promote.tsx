@@ -1,7 +1,7 @@
 // A promotion: first its conflicts, if there are any, and then its review.
-import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
-import { send } from '../api/session';
+import { request, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
+import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { ask } from '../ui/dialogs';
 import { counted } from '../ui/format';
@@ -26,7 +26,7 @@ function reviewPromotion(project: string, body: Promotion, onDone: () => void): 
 
 export async function promote(project: string, body: Promotion, onDone: () => void): Promise<void> {
   // The review shows every other refusal.
-  const refusal = await send(withQuery(call(project, body), { dry_run: true })).then(
+  const refusal = await dryRun(call(project, body)).then(
     () => undefined,
     (error: unknown) => error,
   );

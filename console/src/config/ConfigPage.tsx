@@ -1,8 +1,9 @@
 // One config in one environment: its values with their origins, its document and its history.
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useEnvironments, useRefusals } from '../api/queries';
+import { useEnvironments, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
+import { OpenRequests } from '../changes/OpenRequests';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
 import { configHref, editorHref, href, useQueryString } from '../shell/links';
@@ -18,7 +19,7 @@ import './config.css';
 function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }): ReactElement {
   const { effective, own, precondition: headers } = source;
   const { project, environment, key } = place;
-  const refusals = useRefusals(place);
+  const refusals = useReviewRefusals(place);
   const isLayered = !effective || effective.meta.layers;
   const removal = own?.meta.mode === 'hide' ? 'Stop hiding' : isLayered ? 'Remove own layer' : 'Delete';
   const change = (submit: string, call: Parameters<typeof review>[0]['call']): void =>
@@ -138,6 +139,7 @@ export default function ConfigPage({ place }: { place: ConfigPlace }): ReactElem
       <PageHead title={place.key} isCode beside={<EnvironmentBadge name={place.environment} />} summary={elsewhere}>
         {source.data && <Actions place={place} source={source.data} />}
       </PageHead>
+      <OpenRequests place={place} />
       <Loaded query={source}>{(data) => <Content place={place} source={data} />}</Loaded>
     </>
   );

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import { ChangeEntry } from '../activity/ChangeEntry';
 import { undo } from '../activity/undo';
-import { usePaged, useRefusals } from '../api/queries';
+import { usePaged, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
 import { review } from '../review/Review';
@@ -13,7 +13,7 @@ import type { ConfigSource } from './source';
 
 export function History({ place, source }: { place: ConfigPlace; source: ConfigSource }): ReactNode {
   const list = usePaged(request('get', `${CONFIG}/history`, { path: place, query: { layer: 'effective' } }));
-  const refusal = useRefusals(place)('config:document:write');
+  const refusal = useReviewRefusals(place)('config:document:write');
   if (hasCode(list.query.error, 'config_not_found')) return null;
   const rollBack = (version: number): void =>
     review({

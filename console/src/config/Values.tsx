@@ -1,8 +1,9 @@
 // The values of the effective document: the layer that each comes from, and who set it, when and why.
 import { useState, type ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useRead, useRefusals } from '../api/queries';
+import { useRead, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
+import { Passage } from '../changes/Passage';
 import { configHref, editorHref, useQueryString } from '../shell/links';
 import { Button, EnvironmentBadge, When } from '../ui/controls';
 import { author } from '../ui/format';
@@ -19,6 +20,7 @@ function Origin({ place, change }: { place: ConfigPlace; change?: Schemas['Histo
       </Link>
       <small>
         {author(change)} · <When at={change.created_at} />
+        <Passage review={change.review} />
       </small>
     </>
   );
@@ -26,7 +28,7 @@ function Origin({ place, change }: { place: ConfigPlace; change?: Schemas['Histo
 
 export function Values({ place }: { place: ConfigPlace }): ReactElement {
   const blame = useRead(request('get', `${CONFIG}/blame`, { path: place }));
-  const [mayEdit, marked] = [!useRefusals(place)('config:document:write'), useQueryString().get('at')];
+  const [mayEdit, marked] = [!useReviewRefusals(place)('config:document:write'), useQueryString().get('at')];
   const [rows, setRows] = useState(ROWS_STEP);
   return (
     <Loaded query={blame}>

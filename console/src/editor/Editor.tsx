@@ -1,17 +1,17 @@
 // An edit of the own layer of a config: as a form or as text, with the server's verdict while the user types.
 import { useQuery } from '@tanstack/react-query';
-import { Suspense, lazy, useMemo, useState, type ReactElement } from 'react';
+import { Suspense, lazy, use, useMemo, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
-import { CONFIG, RawJson, request, withQuery, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
-import { send } from '../api/session';
+import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
 import { ANY } from '../json/shape';
 import { compact, parse, pretty, type TextFault } from '../json/text';
+import { dryRun, mustPropose } from '../review/dryRun';
 import { review } from '../review/Review';
 import { configHref, useQueryString } from '../shell/links';
-import { Button, Select } from '../ui/controls';
+import { Button, ProtectedEnvironments, Select } from '../ui/controls';
 import { Failure, Loading, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { DocumentForm } from './DocumentForm';
@@ -52,9 +52,13 @@ interface Props {
   base?: string;
   schemas: Schemas['SchemaItem'][];
   refusal?: string;
+  /** Whether the caller may only propose. */
+  isProposal: boolean;
+  /** The change request that this edit replaces. */
+  replaces?: number;
 }
 
-export function Editor({ place, source, base, schemas, refusal }: Props): ReactElement {
+export function Editor({ place, source, base, schemas, refusal, isProposal, replaces }: Props): ReactElement {
   const [[, navigate], { get }] = [useLocation(), useQueryString()];
   const { draft: stored, setDraft, isKept } = useDraft<Draft>(`${place.project}/${place.environment}/${place.key}`);
   const latest = useMemo(() => originOf(source), [source]);
@@ -82,13 +86,17 @@ export function Editor({ place, source, base, schemas, refusal }: Props): ReactE
   const verdict = useQuery({
     queryKey: ['dry run', trial],
     queryFn: () =>
-      send(withQuery(trial as ApiRequest, { dry_run: true })).catch((error: unknown) => {
+      dryRun(trial as ApiRequest, isProposal).catch((error: unknown) => {
         if (hasCode(error, 'version_conflict')) void reload();
         throw error;
       }),
     enabled: trial !== undefined,
     gcTime: 0,
   });
+  // The button keeps its word while the next verdict is on its way.
+  const [isGated, setGated] = useState<boolean>();
+  if (verdict.data && mustPropose(verdict.data) !== isGated) setGated(mustPropose(verdict.data));
+  const isProtected = use(ProtectedEnvironments).includes(place.environment);
   const violations = (verdict.error instanceof ApiError && verdict.error.problem?.body.errors) || undefined;
 
   const blocker =
@@ -105,6 +113,8 @@ export function Editor({ place, source, base, schemas, refusal }: Props): ReactE
       submit: `Save to ${place.environment}`,
       done: `${place.key} is saved in ${place.environment}.`,
       call: () => put(draft.text),
+      isProposal,
+      replaces,
       onConflict: () => void reload(),
       onDone: () => {
         setDraft(undefined);
@@ -185,7 +195,7 @@ export function Editor({ place, source, base, schemas, refusal }: Props): ReactE
             {stored ? 'Discard draft' : 'Cancel'}
           </Button>
           <Button tone="primary" refusal={blocker} onClick={startReview}>
-            Review
+            {(isGated ?? isProtected) || isProposal || replaces ? 'Review and propose' : 'Review'}
           </Button>
         </div>
       </div>

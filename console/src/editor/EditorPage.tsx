@@ -1,10 +1,13 @@
 // The editor of a config: reads what it needs, and keeps the draft.
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { CHECKING, useAll, useEnvironments, useRefusals } from '../api/queries';
+import { CHECKING, useAll, useEnvironments, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { hasCode } from '../api/transport';
+import { OpenRequests } from '../changes/OpenRequests';
+import { Replaced } from '../changes/Replaced';
 import { readLayer, useSource } from '../config/source';
+import { useQueryString } from '../shell/links';
 import { EnvironmentBadge } from '../ui/controls';
 import { PageHead } from '../ui/layout';
 import { Failure, Loading, Notice } from '../ui/states';
@@ -29,7 +32,9 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
   const schemas = useAll(
     request('get', '/projects/{project}/schemas', { path: { project }, query: { page_size: 1000 } }),
   );
-  const refusal = useRefusals(place)('config:document:write');
+  const refusal = useReviewRefusals(place)('config:document:write');
+  const isProposal = !!useRefusals(place)('config:document:write') && !refusal;
+  const replaces = Number(useQueryString().get('replaces')) || undefined;
   const error = source.error ?? base.error;
   const isReady = source.data && !schemas.isPending;
   return (
@@ -42,6 +47,7 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
       />
       {error && <Failure error={error} retry={source.refetch} />}
       {isReady && refusal && refusal !== CHECKING && <Notice tone="warn">{refusal}</Notice>}
+      {replaces ? <Replaced project={project} id={replaces} /> : <OpenRequests place={place} />}
       {isReady ? (
         <Editor
           place={place}
@@ -49,6 +55,8 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
           base={base.data ?? undefined}
           schemas={schemas.data ?? []}
           refusal={refusal}
+          isProposal={isProposal}
+          replaces={replaces}
         />
       ) : (
         !error && <Loading />

@@ -28,7 +28,7 @@ export function MatrixPage({ project }: { project: string }): ReactElement {
   const [prefix, differences] = [useDebounced(get('prefix'), 150), get('differences') !== ''];
   const query = { prefix, differences: differences || undefined, page_size: PAGE_SIZE };
   const call = request('get', '/projects/{project}/matrix', { path: { project }, query });
-  const { query: matrix, items } = usePaged(call, true);
+  const { query: matrix, items } = usePaged(call, { keep: true });
   const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
   const first = matrix.data?.pages[0];
   const { hasNextPage, isFetching, error, fetchNextPage } = matrix;

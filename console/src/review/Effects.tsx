@@ -1,13 +1,12 @@
 // What a dry run says that a change would do. Environments with the same differences share one diff.
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import type { Schemas } from '../api/request';
-import type { Reply } from '../api/transport';
-import { Badge, EnvironmentBadge } from '../ui/controls';
+import { Badge, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
 import { Diff } from '../ui/Diff';
 import { counted } from '../ui/format';
 import { Failures, Notice } from '../ui/states';
-
-export type DryRun = Partial<Schemas['UpdatedSchemaResult'] & { unchanged: boolean }>;
+import type { DryRun } from './dryRun';
+import './review.css';
 
 /** More effects than this start closed. */
 const OPEN_MAX = 10;
@@ -24,7 +23,7 @@ export function isNothing(dryRun: DryRun): boolean {
 
 function grouped(effects: Schemas['Effect'][]): Group[] {
   const groups = new Map<string, Group>();
-  for (const effect of effects) {
+  for (const effect of effects.filter(({ action }) => action !== 'unchanged')) {
     const [, first = effect.name, ...rest] = effect.name.split('/');
     const isConfig = effect.kind === 'config';
     const name = isConfig ? rest.join('/') : first;
@@ -36,11 +35,46 @@ function grouped(effects: Schemas['Effect'][]): Group[] {
   return [...groups.values()];
 }
 
-export function Effects({ reply }: { reply: Reply<DryRun> }): ReactElement {
-  const { effects = [], unbound = [], warnings = [], failures, failing_documents } = reply.body;
-  if (isNothing(reply.body)) return <Notice>Nothing would change.</Notice>;
-  const groups = grouped(effects.filter(({ action }) => action !== 'unchanged'));
-  const reached = [...new Set(groups.flatMap((group) => group.environments))];
+/** The environments in which a config changes. */
+export function environmentsOf(effects: Schemas['Effect'][]): string[] {
+  return [...new Set(grouped(effects).flatMap((group) => group.environments))];
+}
+
+export function Diffs({ effects }: { effects: Schemas['Effect'][] }): ReactNode {
+  return grouped(effects).map(({ effect, name, environments }, at) => (
+    <details key={at} className="panel effect" open={at < OPEN_MAX}>
+      <summary>
+        <code>{name}</code>
+        <Badge tone={effect.action === 'delete' ? 'bad' : undefined}>
+          {effect.action}
+          {effect.kind !== 'config' && ` ${effect.kind}`}
+        </Badge>
+        <span className="push">
+          <EnvironmentBadges names={environments} />
+        </span>
+      </summary>
+      {effect.text ? (
+        <Diff text={effect.text} />
+      ) : (
+        effect.kind === 'config' && <p className="muted">No value changes that you may read.</p>
+      )}
+    </details>
+  ));
+}
+
+/** `children` go between the verdict and the differences. */
+export function Effects({
+  result,
+  diff,
+  children,
+}: {
+  result: DryRun;
+  diff?: string;
+  children: ReactNode;
+}): ReactElement {
+  const { effects = [], unbound = [], warnings = [], failures, failing_documents } = result;
+  if (isNothing(result)) return <Notice>Nothing would change.</Notice>;
+  const reached = environmentsOf(effects);
   return (
     <>
       <Notice tone="good">
@@ -73,27 +107,8 @@ export function Effects({ reply }: { reply: Reply<DryRun> }): ReactElement {
           <Failures failures={failures ?? []} total={failing_documents} />
         </Notice>
       )}
-      {groups.map(({ effect, name, environments }, at) => (
-        <details key={at} className="panel effect" open={at < OPEN_MAX}>
-          <summary>
-            <code>{name}</code>
-            <Badge tone={effect.action === 'delete' ? 'bad' : undefined}>
-              {effect.action}
-              {effect.kind !== 'config' && ` ${effect.kind}`}
-            </Badge>
-            <span className="row push">
-              {environments.map((one) => (
-                <EnvironmentBadge key={one} name={one} />
-              ))}
-            </span>
-          </summary>
-          {effect.text ? (
-            <Diff text={effect.text} />
-          ) : (
-            effect.kind === 'config' && <p className="muted">No value changes that you may read.</p>
-          )}
-        </details>
-      ))}
+      {children}
+      <Diffs effects={effects.map((effect) => ({ ...effect, text: effect.text ?? diff }))} />
     </>
   );
 }

@@ -1,16 +1,20 @@
 // The review of a change: the server's dry run with its differences and verdict, a message, and the change itself.
+// Where a policy demands it, the change is proposed instead.
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type ReactElement, type ReactNode } from 'react';
+import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
-import { withQuery, type ApiRequest } from '../api/request';
+import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
+import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, announce, closeDialog, showDialog } from '../ui/dialogs';
 import { Failure, Loading, Notice } from '../ui/states';
-import { Effects, isNothing, type DryRun } from './Effects';
-import './review.css';
+import { dryRun } from './dryRun';
+import { Effects, isNothing } from './Effects';
+import { Demands, WayFields, useWay } from './ways';
 
 export interface Change {
   title: string;
@@ -21,6 +25,13 @@ export interface Change {
   call: (revision?: number) => ApiRequest;
   message?: string;
   note?: ReactNode;
+  /** The differences of a change whose dry run has none. */
+  diff?: string;
+  /** Whether it is known that the caller may only propose. */
+  isProposal?: boolean;
+  /** The change request that this change replaces. */
+  replaces?: number;
+  /** Runs after the change is made or proposed. */
   onDone?: () => void;
   /** Takes over if a precondition fails. */
   onConflict?: () => void;
@@ -32,22 +43,23 @@ const RETRY_PAUSES_MS = [500, 1000, 2000, 4000];
 const randomKey = (): string => crypto.getRandomValues(new BigUint64Array(2)).join('-');
 
 /** Sends a change until there is an answer. The idempotency key makes sure that it happens at most once. */
-async function commit(call: ApiRequest, key: string): Promise<void> {
+async function commit(call: ApiRequest, key: string): Promise<Reply<unknown>> {
   const keyed = { ...call, headers: { ...call.headers, 'Idempotency-Key': key } };
-  for (const ms of [...RETRY_PAUSES_MS, undefined]) {
+  for (const ms of RETRY_PAUSES_MS) {
     try {
-      await send(keyed);
-      return;
+      return await send(keyed);
     } catch (error) {
-      if (ms === undefined || !(error instanceof ApiError && error.isTransient)) throw error;
+      if (!(error instanceof ApiError && error.isTransient)) throw error;
       await pause(ms);
     }
   }
+  return send(keyed);
 }
 
-function Review({ title, submit, done, call, note, onDone, onConflict, message: preset = '' }: Change): ReactElement {
-  const [key] = useState(randomKey);
-  const [message, setMessage] = useState(preset);
+function Review(change: Change): ReactElement {
+  const { title, submit, done, call, note, replaces, onDone, onConflict } = change;
+  const [[key], [, navigate]] = [useState(randomKey), useLocation()];
+  const [message, setMessage] = useState(change.message ?? '');
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
       closeDialog();
@@ -55,28 +67,35 @@ function Review({ title, submit, done, call, note, onDone, onConflict, message: 
     }
     throw error;
   };
-  const dryRun = useQuery({
+  const trial = useQuery({
     queryKey: ['dry run', key],
-    queryFn: () => send(withQuery(call(), { dry_run: true })).catch(handOver) as Promise<Reply<DryRun>>,
+    queryFn: () => dryRun(call(), change.isProposal).catch(handOver),
     staleTime: Infinity,
     gcTime: 0,
   });
-  const exact = withQuery(call(dryRun.data?.revision), { message: message.trim() });
+  const way = useWay(trial.data, replaces);
+  const exact = withQuery(call(trial.data?.revision), { message: message.trim(), ...way.query });
   const saving = useMutation({
     mutationFn: () => commit(exact, key).catch(handOver),
-    onSuccess: () => {
+    onSuccess: ({ status, body }) => {
+      const [proposed, here] = [status === 202 ? (body as Schemas['ChangeRequest']) : undefined, location.href];
       closeDialog();
-      announce(done);
+      announce(proposed ? `The change is proposed as #${proposed.id}.` : done);
       onDone?.();
+      // The request's page takes the place of a page that `onDone` has opened.
+      if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
       void reload();
     },
+    // A policy or a freeze has begun since the dry run.
+    onError: (error) => hasCode(error, 'approval_required', 'frozen') && trial.refetch(),
   });
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
-  const refusal = dryRun.error
+  const isLocked = saving.isPending || isUnknown;
+  const refusal = trial.error
     ? 'The server refuses this change.'
-    : !dryRun.data
+    : !trial.data
       ? 'The server is checking the change.'
-      : isNothing(dryRun.data.body) && 'There is nothing to change.';
+      : isNothing(trial.data.result) && 'There is nothing to change.';
   return (
     <Dialog title={title} kind="wide">
       <form
@@ -87,7 +106,15 @@ function Review({ title, submit, done, call, note, onDone, onConflict, message: 
         }}
       >
         {note}
-        {dryRun.error ? <Failure error={dryRun.error} /> : dryRun.data ? <Effects reply={dryRun.data} /> : <Loading />}
+        {trial.error ? (
+          <Failure error={trial.error} />
+        ) : trial.data ? (
+          <Effects result={trial.data.result} diff={change.diff}>
+            <Demands verdict={trial.data} />
+          </Effects>
+        ) : (
+          <Loading />
+        )}
         <details>
           <summary>Copy as command or curl</summary>
           <div className="stack">
@@ -97,21 +124,27 @@ function Review({ title, submit, done, call, note, onDone, onConflict, message: 
         <footer className="row saving">
           {saving.error && <Failure error={saving.error} />}
           {isUnknown && <Notice tone="warn">The change may have been made. Try again: it is never made twice.</Notice>}
-          {!dryRun.error && (
+          {!refusal && <WayFields way={way} isLocked={isLocked} />}
+          {!trial.error && (
             <Field
               label="Message"
               placeholder="Why is this change needed?"
               required
               maxLength={1000}
               spellCheck
-              readOnly={saving.isPending || isUnknown}
+              readOnly={isLocked}
               value={message}
               onChange={(event) => setMessage(event.target.value)}
             />
           )}
           <Button onClick={closeDialog}>Back</Button>
-          <Button type="submit" tone="primary" refusal={refusal} aria-busy={saving.isPending}>
-            {submit}
+          <Button
+            type="submit"
+            tone={way.choice.name === 'emergency' ? 'danger' : 'primary'}
+            refusal={refusal}
+            aria-busy={saving.isPending}
+          >
+            {way.submit ?? submit}
           </Button>
         </footer>
       </form>

@@ -1,7 +1,7 @@
 // A new schema, or a new version of one. The review lists the documents that it would break.
 import { useMemo, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { pagesOf, useEnvironments, useRead, useRefusals } from '../api/queries';
+import { pagesOf, useEnvironments, useRead, useReviewRefusals } from '../api/queries';
 import { RawJson, request, type Schemas } from '../api/request';
 import { useDraft } from '../editor/draft';
 import TextEditor from '../editor/TextEditor';
@@ -51,7 +51,7 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
   const [, navigate] = useLocation();
   const path = { project, schema: name };
   const current = useRead(name ? request('get', SCHEMA, { path }) : undefined);
-  const [environments, refusal] = [useEnvironments(project), useRefusals({ project })('config:schema:write')];
+  const [environments, refusal] = [useEnvironments(project), useReviewRefusals({ project })('config:schema:write')];
   const { draft: stored, setDraft } = useDraft<Draft>(`${project} schema ${name}`);
   const { mode = 'strict', version } = current.data?.body ?? {};
   const draft = stored ?? {

@@ -1,7 +1,7 @@
 // The schemas of a project, and one schema with its versions and its configs.
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useEnvironments, usePaged, useRead, useRefusals } from '../api/queries';
+import { useEnvironments, usePaged, useRead, useReviewRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
@@ -122,7 +122,7 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
 
 function Schema({ path }: Props): ReactElement {
   const { project, schema } = path;
-  const [refusals, environments] = [useRefusals({ project }), useEnvironments(project)];
+  const [refusals, environments] = [useReviewRefusals({ project }), useEnvironments(project)];
   return (
     <>
       <PageHead title={schema} isCode beside={<Badge>schema</Badge>}>
@@ -161,7 +161,7 @@ function List({ project }: { project: string }): ReactElement {
         <Button
           tone="primary"
           icon="plus"
-          refusal={useRefusals({ project })('config:schema:write')}
+          refusal={useReviewRefusals({ project })('config:schema:write')}
           to={`/projects/${project}/schemas/edit`}
         >
           New schema

@@ -1,6 +1,6 @@
 // Chooses between the sign-in and the pages.
 import { Suspense, lazy, useEffect, useState, type ReactElement } from 'react';
-import { Redirect, Route, Switch, useLocation, useRoute } from 'wouter';
+import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { cache } from '../api/queries';
 import { useSession } from '../api/session';
 import { MatrixPage } from '../matrix/MatrixPage';
@@ -12,7 +12,7 @@ import { PageHead } from '../ui/layout';
 import { Empty, Loading } from '../ui/states';
 import { Crash } from './Crash';
 import { Frame } from './Frame';
-import { useQueryString } from './links';
+import { useProjectName, useQueryString } from './links';
 import { ProjectsPage } from './ProjectsPage';
 
 const ConfigPage = lazy(() => import('../config/ConfigPage'));
@@ -21,6 +21,12 @@ const ComparePage = lazy(() => import('../compare/ComparePage'));
 const ActivityPage = lazy(() => import('../activity/ActivityPage'));
 const SchemasPage = lazy(() => import('../schemas/SchemasPage'));
 const SchemaEditorPage = lazy(() => import('../schemas/SchemaEditorPage'));
+const ChangesPage = lazy(() => import('../changes/ChangesPage'));
+const ChangePage = lazy(() => import('../changes/ChangePage'));
+const InboxPage = lazy(() => import('../changes/InboxPage'));
+const PoliciesPage = lazy(() => import('../policies/PoliciesPage'));
+const AlertsPage = lazy(() => import('../alerts/AlertsPage'));
+const WebhooksPage = lazy(() => import('../webhooks/WebhooksPage'));
 const AccessPage = lazy(() => import('../access/AccessPage'));
 const AccountPage = lazy(() => import('../account/AccountPage'));
 const AuditPage = lazy(() => import('../audit/AuditPage'));
@@ -64,6 +70,23 @@ function ProjectPages({ project }: { project: string }): ReactElement {
       <Route path={`${root}/schemas/edit`}>
         <SchemaEditorPage key={get('name')} project={project} name={get('name')} />
       </Route>
+      <Route path={`${root}/changes`}>
+        <ChangesPage project={project} />
+      </Route>
+      <Route<{ change: string }> path={`${root}/changes/:change`}>
+        {({ change }) =>
+          /^[1-9]\d{0,14}$/.test(change) ? <ChangePage project={project} id={Number(change)} /> : <NotFound />
+        }
+      </Route>
+      <Route path={`${root}/policies`}>
+        <PoliciesPage project={project} />
+      </Route>
+      <Route path={`${root}/alerts`}>
+        <AlertsPage project={project} />
+      </Route>
+      <Route path={`${root}/webhooks`}>
+        <WebhooksPage project={project} />
+      </Route>
       <Route path={`${root}/access`}>
         <AccessPage project={project} />
       </Route>
@@ -78,9 +101,7 @@ function ProjectPages({ project }: { project: string }): ReactElement {
 }
 
 function Pages({ mustEnrol }: { mustEnrol: boolean }): ReactElement {
-  const [path] = useLocation();
-  const name = useRoute('/projects/:project/*?')[1]?.project;
-  const project = name && /^[a-z0-9-]+$/.test(name) ? name : undefined;
+  const [[path], project] = [useLocation(), useProjectName()];
   useEffect(() => closeDialog, [path]);
   return (
     <Frame project={project}>
@@ -94,6 +115,9 @@ function Pages({ mustEnrol }: { mustEnrol: boolean }): ReactElement {
             <Switch>
               <Route path="/">
                 <ProjectsPage />
+              </Route>
+              <Route path="/inbox">
+                <InboxPage />
               </Route>
               <Route path="/access">
                 <AccessPage />

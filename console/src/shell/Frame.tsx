@@ -2,13 +2,14 @@
 import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useLive } from '../api/events';
-import { CHECKING, useProjects, useRefusals } from '../api/queries';
+import { CHECKING, POLL_MS, useInbox, usePolicies, useProjects, useRead, useRefusals } from '../api/queries';
+import { request } from '../api/request';
 import { signOut, useSession } from '../api/session';
-import { Button } from '../ui/controls';
+import { Button, ProtectedEnvironments } from '../ui/controls';
 import { showDialog, tell } from '../ui/dialogs';
 import { Icon } from '../ui/Icon';
 import { Failure } from '../ui/states';
-import { PLATFORM_PAGES, projectPages, type Destination } from './navigation';
+import { OWN_PAGES, PLATFORM_PAGES, projectPages, type Destination } from './navigation';
 import { Palette } from './Palette';
 
 document.documentElement.dataset.theme = localStorage.getItem('theme') ?? '';
@@ -20,12 +21,31 @@ function switchTheme(): void {
   localStorage.setItem('theme', dataset.theme);
 }
 
+function Count({ page }: { page?: { items: unknown[]; next_page_token: string } }): ReactNode {
+  if (!page?.items.length) return null;
+  return (
+    <span className="count">
+      {page.items.length}
+      {page.next_page_token && '+'}
+    </span>
+  );
+}
+
+function InboxCount(): ReactElement {
+  return <Count page={useInbox().data?.body} />;
+}
+
+function AlertCount({ project }: { project: string }): ReactElement {
+  const call = request('get', '/projects/{project}/alerts', { path: { project }, query: { state: 'open' } });
+  return <Count page={useRead(call, POLL_MS).data?.body} />;
+}
+
 function Links({ title, pages, project }: { title: string; pages: Destination[]; project?: string }): ReactElement {
   const [[here], refusals] = [useLocation(), useRefusals({ project })];
   return (
     <nav aria-label={title}>
       <span>{title}</span>
-      {pages.map(({ name, icon, path, also, needs }) => {
+      {pages.map(({ name, icon, path, also, needs, counts }) => {
         const refusal = needs && refusals(needs);
         return refusal && refusal !== CHECKING ? (
           <a key={path} role="link" tabIndex={0} aria-disabled title={refusal}>
@@ -33,9 +53,15 @@ function Links({ title, pages, project }: { title: string; pages: Destination[];
             {name}
           </a>
         ) : (
-          <Link key={path} href={path} aria-current={here === path || also?.includes(here) ? 'page' : undefined}>
+          <Link
+            key={path}
+            href={path}
+            aria-current={here === path || also?.some((start) => here.startsWith(start)) ? 'page' : undefined}
+          >
             <Icon name={icon} />
             {name}
+            {counts === 'inbox' && <InboxCount />}
+            {counts === 'alerts' && project && <AlertCount project={project} />}
           </Link>
         );
       })}
@@ -46,6 +72,7 @@ function Links({ title, pages, project }: { title: string; pages: Destination[];
 export function Frame({ project, children }: { project?: string; children: ReactNode }): ReactElement {
   const [path, navigate] = useLocation();
   const [session, isLive, projects] = [useSession(), useLive(project), useProjects().data ?? []];
+  const policies = usePolicies(project).data ?? [];
   const main = useRef<HTMLElement>(null);
   // The pages of the last project stay at hand on the pages of the platform.
   const [shown, setShown] = useState(project ?? sessionStorage.getItem('project') ?? undefined);
@@ -108,11 +135,12 @@ export function Frame({ project, children }: { project?: string; children: React
         </Button>
       </header>
       <div className="side">
+        <Links title="For you" pages={OWN_PAGES} />
         {shown && <Links title="Project" pages={projectPages(shown)} project={shown} />}
         <Links title="Platform" pages={PLATFORM_PAGES} />
       </div>
       <main ref={main} tabIndex={0}>
-        {children}
+        <ProtectedEnvironments value={policies.map(({ environment }) => environment)}>{children}</ProtectedEnvironments>
       </main>
     </div>
   );

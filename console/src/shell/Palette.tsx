@@ -10,7 +10,7 @@ import { Icon } from '../ui/Icon';
 import { Failure } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { configHref } from './links';
-import { PLATFORM_PAGES, projectPages } from './navigation';
+import { OWN_PAGES, PLATFORM_PAGES, projectPages } from './navigation';
 
 const RESULTS_MAX = 30;
 /** Outside a project, the palette searches this many projects. */
@@ -81,6 +81,7 @@ export function Palette({ project }: { project?: string }): ReactElement {
   const isSearching = typed !== '' && (typed !== settled || results.isPending || (!project && projects.isPending));
   const pages = [
     ...(project ? projectPages(project) : []),
+    ...OWN_PAGES,
     ...PLATFORM_PAGES,
     ...names.map((name) => ({ name: `Project ${name}`, icon: 'folder' as const, path: `/projects/${name}` })),
   ]

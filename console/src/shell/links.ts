@@ -1,5 +1,5 @@
 // The URLs of the console. Every state that is worth sharing is in the path or the query.
-import { useLocation } from 'wouter';
+import { useLocation, useRoute } from 'wouter';
 import { useSearch } from 'wouter/use-browser-location';
 import type { ConfigPlace } from '../api/request';
 
@@ -19,6 +19,16 @@ export function configHref({ project, environment, key }: ConfigPlace, values: V
 
 export function editorHref(place: ConfigPlace, at?: string): string {
   return configHref(place, { at }, 'edit');
+}
+
+export function changeHref(project: string, id: number): string {
+  return `/projects/${project}/changes/${id}`;
+}
+
+/** The project of the page that is shown. */
+export function useProjectName(): string | undefined {
+  const name = useRoute('/projects/:project/*?')[1]?.project;
+  return name && /^[a-z0-9-]+$/.test(name) ? name : undefined;
 }
 
 interface QueryString {

@@ -6,10 +6,12 @@ export interface Destination {
   name: string;
   icon: IconName;
   path: string;
-  /** Other paths that belong to it. */
+  /** The starts of other paths that belong to it. */
   also?: string[];
   /** The permission without which the page shows nothing. */
   needs?: Permission;
+  /** What the number beside the name counts. */
+  counts?: 'inbox' | 'alerts';
 }
 
 export function projectPages(project: string): Destination[] {
@@ -17,12 +19,18 @@ export function projectPages(project: string): Destination[] {
   return [
     { name: 'Matrix', icon: 'matrix', path: root, also: [`${root}/config`, `${root}/edit`] },
     { name: 'Compare', icon: 'compare', path: `${root}/compare` },
+    { name: 'Change requests', icon: 'request', path: `${root}/changes`, also: [`${root}/changes/`] },
     { name: 'Activity', icon: 'activity', path: `${root}/activity` },
     { name: 'Schemas', icon: 'schema', path: `${root}/schemas`, also: [`${root}/schemas/edit`] },
+    { name: 'Policies', icon: 'shield', path: `${root}/policies` },
+    { name: 'Alerts', icon: 'bell', path: `${root}/alerts`, counts: 'alerts' },
+    { name: 'Webhooks', icon: 'send', path: `${root}/webhooks`, needs: 'project:webhook:write' },
     { name: 'Access', icon: 'key', path: `${root}/access` },
     { name: 'Audit', icon: 'audit', path: `${root}/audit`, needs: 'audit:record:read' },
   ];
 }
+
+export const OWN_PAGES: Destination[] = [{ name: 'Inbox', icon: 'inbox', path: '/inbox', counts: 'inbox' }];
 
 export const PLATFORM_PAGES: Destination[] = [
   { name: 'Projects', icon: 'folder', path: '/' },

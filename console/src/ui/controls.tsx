@@ -1,11 +1,11 @@
 // Buttons, fields and small labels.
-import { useId, useState, type ComponentProps, type ReactElement, type ReactNode } from 'react';
+import { createContext, use, useId, useState, type ComponentProps, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
-import { isProduction, relative } from './format';
+import { absolute, isProduction, relative } from './format';
 import { Icon, type IconName } from './Icon';
 
 interface ButtonProps extends ComponentProps<'button'> {
-  tone?: 'primary' | 'danger' | 'quiet';
+  tone?: 'primary' | 'plain' | 'danger' | 'quiet';
   icon?: IconName;
   /** Why the action is not possible. The button stays focusable, and shows the reason. */
   refusal?: string | false;
@@ -114,14 +114,41 @@ export function Badge({
   return <span className={`badge ${tone ?? ''}`}>{children}</span>;
 }
 
-/** The name of an environment. Production has a sign as well as a colour. */
+/** The environments of the shown project that have a policy. */
+export const ProtectedEnvironments = createContext<string[]>([]);
+
+/** The name of an environment. Production has a sign as well as a colour, and a protected one has a shield. */
 export function EnvironmentBadge({ name }: { name: string }): ReactElement {
-  if (!isProduction(name)) return <span className="badge environment">{name}</span>;
+  const isMarked = isProduction(name);
   return (
-    <span className="badge environment production" title="Production">
-      <Icon name="alert" />
+    <span className={`badge environment ${isMarked ? 'production' : ''}`} title={isMarked ? 'Production' : undefined}>
+      {isMarked && <Icon name="alert" />}
       {name}
+      {use(ProtectedEnvironments).includes(name) && (
+        <span className="protected" role="img" aria-label="protected" title="Protected by a policy">
+          <Icon name="shield" />
+        </span>
+      )}
     </span>
+  );
+}
+
+export function EnvironmentBadges({ names }: { names: string[] }): ReactElement {
+  return (
+    <span className="row">
+      {names.map((name) => (
+        <EnvironmentBadge key={name} name={name} />
+      ))}
+    </span>
+  );
+}
+
+/** A time that is planned, so that its distance from now says too little. */
+export function At({ time }: { time: string }): ReactElement {
+  return (
+    <time dateTime={time} title={relative(Date.parse(time))}>
+      {absolute(time)}
+    </time>
   );
 }
 

@@ -75,7 +75,7 @@ export interface FormValues {
 
 interface FormProps {
   submit: string;
-  tone?: 'danger';
+  tone?: 'danger' | 'plain';
   action: (values: FormValues) => Promise<unknown>;
   beside?: ReactNode;
   children?: ReactNode;

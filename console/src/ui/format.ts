@@ -16,6 +16,26 @@ export function relative(ms: number): string {
   return new Intl.RelativeTimeFormat('en').format(Math.trunc(seconds / unit[1]), unit[0]);
 }
 
+/** A time in the zone of the browser, which it names. */
+export function absolute(time: string): string {
+  const parts = { year: 'numeric', month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit' } as const;
+  return new Date(time).toLocaleString(undefined, { ...parts, timeZoneName: 'short' });
+}
+
+/** A time as the local time that an input shows; empty if it is no time. */
+export function localTime(time: string): string {
+  const date = new Date(time);
+  return isNaN(date.getTime())
+    ? ''
+    : new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+}
+
+/** The local time of an input as a time of the API; nothing if it is no time. */
+export function utcTime(local: string): string | undefined {
+  const date = new Date(local);
+  return isNaN(date.getTime()) ? undefined : date.toISOString();
+}
+
 export function counted(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
@@ -43,6 +63,11 @@ export function author({ created_by, created_by_email, created_by_name }: Author
     created_by_name ??
     created_by.replace(/^api-key:/, 'API key ').replace(/^user:.*(.{8})$/, 'user …$1')
   );
+}
+
+/** An actor, with the `names` of the body that mentions it. */
+export function actorName(actor: string, names: Record<string, string>): string {
+  return author({ created_by: actor, created_by_name: names[actor] });
 }
 
 /** The items of a list that a user typed, separated by commas or spaces; nothing if there are none. */

@@ -38,7 +38,7 @@ export function Notice({ tone, children }: { tone?: 'good' | 'warn'; children: R
   );
 }
 
-function Violations({ errors }: { errors: Schemas['Violation'][] }): ReactElement {
+export function Violations({ errors }: { errors: Schemas['Violation'][] }): ReactElement {
   return (
     <ul className="violations">
       {errors.map(({ pointer, message }, at) => (

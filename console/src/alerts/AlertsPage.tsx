@@ -1,0 +1,115 @@
+// What needs attention in a project: emergency changes and disabled webhooks.
+import { useMutation } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { Link } from 'wouter';
+import { POLL_MS, reload, usePaged, useRefusals } from '../api/queries';
+import { request, withQuery, type Schemas } from '../api/request';
+import { send, useActor } from '../api/session';
+import { href, useQueryString } from '../shell/links';
+import { Badge, Button, EnvironmentBadge, Select, When } from '../ui/controls';
+import { CopyAs } from '../ui/CopyAs';
+import { announce, tell } from '../ui/dialogs';
+import { actorName } from '../ui/format';
+import { PageHead, PagedTable } from '../ui/layout';
+import { Empty, Failure } from '../ui/states';
+
+const ALERTS = '/projects/{project}/alerts';
+
+interface Props {
+  project: string;
+  alert: Schemas['Alert'];
+}
+
+function Subject({ project, alert: { kind, environment, webhook, count, message } }: Props): ReactElement {
+  return (
+    <>
+      <div className="row">
+        {kind === 'emergency_change' ? (
+          <Link href={href(`/projects/${project}/activity`, { env: environment ?? '' })}>
+            {count > 1 ? `${count} emergency changes` : 'Emergency change'}
+          </Link>
+        ) : kind === 'webhook_disabled' ? (
+          <Link href={href(`/projects/${project}/webhooks`, { id: webhook ?? '' })}>Webhook {webhook} is disabled</Link>
+        ) : (
+          kind
+        )}
+        {environment && <EnvironmentBadge name={environment} />}
+      </div>
+      {message}
+    </>
+  );
+}
+
+function Acknowledge({ project, alert }: Props): ReactElement {
+  const [actor, refusals] = [useActor(), useRefusals({ project, environment: alert.environment ?? undefined })];
+  const sending = useMutation({
+    mutationFn: () => send(request('post', `${ALERTS}/{alert}/acknowledge`, { path: { project, alert: alert.id } })),
+    onSuccess: () => announce('The alert is acknowledged.'),
+    onError: (error) => tell('The alert is not acknowledged', <Failure error={error} />),
+    onSettled: reload,
+  });
+  const isOwn = alert.kind === 'emergency_change' && alert.actor === actor;
+  return (
+    <Button
+      aria-label={`Acknowledge alert ${alert.id}`}
+      aria-busy={sending.isPending}
+      refusal={
+        refusals('project:alert:acknowledge') ?? (isOwn && 'Another user has to acknowledge your emergency change.')
+      }
+      onClick={() => sending.isPending || sending.mutate()}
+    >
+      Acknowledge
+    </Button>
+  );
+}
+
+export default function AlertsPage({ project }: { project: string }): ReactElement {
+  const { get, set } = useQueryString();
+  const state = get('state');
+  const call = withQuery(request('get', ALERTS, { path: { project } }), { state });
+  return (
+    <>
+      <PageHead title="Alerts" summary="What needs attention in this project, the newest first.">
+        <CopyAs call={call} />
+      </PageHead>
+      <div className="filters">
+        <Select
+          label="State"
+          value={state}
+          options={[
+            ['', 'All'],
+            ['open', 'Open'],
+            ['acknowledged', 'Acknowledged'],
+            ['resolved', 'Resolved'],
+          ]}
+          onChange={(event) => set({ state: event.target.value })}
+        />
+      </div>
+      <PagedTable
+        label="Alerts"
+        list={usePaged(call, { pollMs: POLL_MS })}
+        empty={
+          <Empty title={state ? `No alert is ${state}` : 'This project has no alerts'}>
+            An emergency change opens an alert, and so does a webhook that Guardian has to disable.
+          </Empty>
+        }
+        columns={{
+          Alert: (alert) => <Subject project={project} alert={alert} />,
+          Opened: ({ created_at, actor, names }) => (
+            <>
+              <When at={created_at} />
+              <small>{actorName(actor, names)}</small>
+            </>
+          ),
+          State: (alert) => (
+            <>
+              <Badge tone={alert.state === 'open' ? 'bad' : undefined}>{alert.state}</Badge>
+              {alert.acknowledged_by && <small>by {actorName(alert.acknowledged_by, alert.names)}</small>}
+            </>
+          ),
+          Actions: (alert) => alert.state === 'open' && <Acknowledge key={alert.id} project={project} alert={alert} />,
+        }}
+      />
+    </>
+  );
+}

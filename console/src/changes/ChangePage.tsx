@@ -1,0 +1,152 @@
+// The review of one change request: its differences, checks, approvals and discussion.
+import type { UseQueryResult } from '@tanstack/react-query';
+import { useEffect, type ReactElement, type ReactNode } from 'react';
+import { Link } from 'wouter';
+import { useRead } from '../api/queries';
+import { request } from '../api/request';
+import { useActor } from '../api/session';
+import type { Reply } from '../api/transport';
+import { Diffs, environmentsOf } from '../review/Effects';
+import { changeHref, configHref, href } from '../shell/links';
+import { At, Button, EnvironmentBadges, When } from '../ui/controls';
+import { CopyAs } from '../ui/CopyAs';
+import { actorName } from '../ui/format';
+import { Facts, PageHead, Section } from '../ui/layout';
+import { Loaded, Notice } from '../ui/states';
+import { Ending } from './actions';
+import { CHANGE, StateBadge, subject, targetText, titleOf, type ChangeRequest } from './change';
+import { Approvals, Checks } from './Checks';
+import { Discussion } from './Discussion';
+import './changes.css';
+
+/** The event stream reports only changes to what a request builds on, and none to the request itself. */
+const BRIEF_POLL_MS = 2000;
+
+/** The differences cost a dry run, so the request is read in full only when its brief form has changed. */
+function useChange(project: string, id: number): UseQueryResult<Reply<ChangeRequest>> {
+  const path = { project, change: id };
+  const full = useRead(request('get', CHANGE, { path }));
+  const brief = useRead(request('get', CHANGE, { path, query: { brief: true } }), BRIEF_POLL_MS).data?.body;
+  const digest = (one?: ChangeRequest): string | undefined =>
+    one && JSON.stringify([one.state, one.stale, one.ready, one.approvals, one.comment_count, one.impact]);
+  const isBehind = brief && full.data && digest(brief) !== digest(full.data.body);
+  const { refetch } = full;
+  useEffect(() => {
+    if (isBehind) void refetch({ cancelRefetch: false });
+  }, [isBehind, brief, refetch]);
+  return full;
+}
+
+/** The editor, for the author of a request that changes one config. */
+function useRevision({
+  project,
+  id,
+  state,
+  created_by,
+  targets: [only],
+  target_count,
+}: ChangeRequest): string | undefined {
+  if (useActor() !== created_by || state !== 'open' || target_count > 1 || only?.kind !== 'config') return undefined;
+  return configHref({ project, environment: only.environment ?? '', key: only.name }, { replaces: id }, 'edit');
+}
+
+function Stale({ change }: { change: ChangeRequest }): ReactElement {
+  const [revision, { project, targets, target_count }] = [useRevision(change), change];
+  const prefix = target_count === 1 && targets[0]?.kind === 'config' ? targets[0].name : undefined;
+  return (
+    <Notice tone="warn">
+      <strong>This request is stale, and can never be applied</strong>
+      <p>
+        Since it was proposed, something that it builds on has changed. The result would not be what was reviewed, and
+        Guardian never merges silently.{' '}
+        <Link href={href(`/projects/${project}/activity`, { prefix })}>See what changed</Link>.{' '}
+        {revision
+          ? 'Choose Edit to propose it again on the present document.'
+          : `${actorName(change.created_by, change.names)} can propose it again.`}
+      </p>
+    </Notice>
+  );
+}
+
+function Differences({ change }: { change: ChangeRequest }): ReactElement {
+  const { effects, impact, targets } = change;
+  const isEffective = change.state === 'open' && !change.stale && !change.checks?.some(({ problem }) => problem);
+  const changed = environmentsOf(effects ?? []);
+  const same = isEffective && changed.length > 0 ? impact.environments.filter((name) => !changed.includes(name)) : [];
+  const summary = isEffective ? 'What each environment gets once the request is applied.' : 'What the request writes.';
+  return (
+    <Section title="Differences" summary={summary}>
+      <Diffs effects={effects ?? []} />
+      {!effects?.length && <Notice>There are no differences to show for {targets.map(targetText).join(', ')}.</Notice>}
+      {same.length > 0 && (
+        <div className="row muted">
+          No value that you may read changes in <EnvironmentBadges names={same} />
+        </div>
+      )}
+    </Section>
+  );
+}
+
+function facts(change: ChangeRequest): Record<string, ReactNode> {
+  const { project, not_before, not_after, replaces, applied_revision, digest } = change;
+  const isOpen = change.state === 'open';
+  return {
+    Reaches:
+      change.impact.environments.length > 0 ? (
+        <EnvironmentBadges names={change.impact.environments} />
+      ) : (
+        'No environment'
+      ),
+    ...(not_before
+      ? { 'Scheduled for': <At time={not_before} /> }
+      : isOpen && { Schedule: 'None: it is applied by hand' }),
+    ...((isOpen || not_after) && {
+      [not_after ? 'Not after' : 'Expires']: <At time={not_after ?? change.expires_at} />,
+    }),
+    ...(applied_revision && { Revision: applied_revision }),
+    ...(replaces && { Replaces: <Link href={changeHref(project, replaces)}>#{replaces}</Link> }),
+    Digest: <code title={digest}>{digest.slice(0, 16)}</code>,
+  };
+}
+
+function Request({ change }: { change: ChangeRequest }): ReactElement {
+  const [revision, { project, id }] = [useRevision(change), change];
+  return (
+    <>
+      <PageHead
+        title={titleOf(change)}
+        beside={<span className="number">#{id}</span>}
+        summary={
+          <>
+            <StateBadge change={change} /> <strong>{actorName(change.created_by, change.names)}</strong> proposed to
+            change {subject(change)} · <When at={change.created_at} />
+          </>
+        }
+      >
+        <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
+        {revision && <Button to={revision}>Edit</Button>}
+        {change.state === 'open' && <Ending change={change} />}
+      </PageHead>
+      {change.stale && <Stale change={change} />}
+      <div className="request">
+        <Differences change={change} />
+        <div className="stack aside">
+          {change.state === 'open' && <Checks change={change} />}
+          <Approvals change={change} />
+          <Facts facts={facts(change)} />
+        </div>
+        <Discussion change={change} />
+      </div>
+    </>
+  );
+}
+
+export default function ChangePage({ project, id }: { project: string; id: number }): ReactElement {
+  const change = useChange(project, id);
+  return (
+    <>
+      {!change.data && <PageHead title={`Change request #${id}`} />}
+      <Loaded query={change}>{({ body }) => <Request change={body} />}</Loaded>
+    </>
+  );
+}

@@ -1,0 +1,57 @@
+// The change requests of a project.
+import type { ReactElement } from 'react';
+import { POLL_MS, useEnvironments, usePaged } from '../api/queries';
+import { request, withQuery } from '../api/request';
+import { useQueryString } from '../shell/links';
+import { Select } from '../ui/controls';
+import { CopyAs } from '../ui/CopyAs';
+import { PageHead, PagedList } from '../ui/layout';
+import { Empty } from '../ui/states';
+import { CHANGES } from './change';
+import { ChangeList } from './ChangeList';
+
+const STATES: [string, string][] = [
+  ['open', 'Open'],
+  ['closed', 'Ended in any way'],
+  ['applied', 'Applied'],
+  ['rejected', 'Rejected'],
+  ['withdrawn', 'Withdrawn'],
+  ['expired', 'Expired'],
+  ['all', 'All'],
+];
+
+export default function ChangesPage({ project }: { project: string }): ReactElement {
+  const { get, set } = useQueryString();
+  const [state, environment, environments] = [get('state') || 'open', get('env'), useEnvironments(project)];
+  const call = withQuery(request('get', CHANGES, { path: { project } }), {
+    state: state === 'all' ? '' : state,
+    environment,
+  });
+  return (
+    <>
+      <PageHead title="Change requests" summary="Changes that wait for approvals or for their time, the newest first.">
+        <CopyAs call={call} />
+      </PageHead>
+      <div className="filters">
+        <Select label="State" value={state} options={STATES} onChange={(event) => set({ state: event.target.value })} />
+        <Select
+          label="Environment"
+          value={environment}
+          options={[['', 'All'], ...environments.map(({ name }) => name)]}
+          onChange={(event) => set({ env: event.target.value })}
+        />
+      </div>
+      <PagedList
+        list={usePaged(call, { pollMs: POLL_MS })}
+        empty={
+          <Empty title={state === 'open' && !environment ? 'No change request is open' : 'No change request matches'}>
+            Edit a config, and propose the change in its review. On the page Policies, make that the rule for an
+            environment.
+          </Empty>
+        }
+      >
+        {(changes) => <ChangeList changes={changes} />}
+      </PagedList>
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+// What must hold before a request is applied, and who has approved it.
+import type { ReactElement, ReactNode } from 'react';
+import type { Schemas } from '../api/request';
+import { At, Badge, EnvironmentBadge, When } from '../ui/controls';
+import { actorName, sentence } from '../ui/format';
+import { Icon } from '../ui/Icon';
+import { Failures, Violations } from '../ui/states';
+import { Advancing } from './actions';
+import type { ChangeRequest } from './change';
+
+const NAMES: Record<string, string> = {
+  current: 'Up to date',
+  valid: 'Valid',
+  approvals: 'Approved',
+  freeze: 'No freeze',
+  window: 'In its window',
+};
+const FAILED: Record<string, string> = {
+  current: 'Stale',
+  valid: 'Not valid',
+  approvals: 'Not approved yet',
+  freeze: 'Frozen',
+  window: 'Not in its window',
+};
+/** These checks pass in time, or with an approval. The others need a new change. */
+const WAITING = ['approvals', 'freeze', 'window'];
+
+/** A sentence of the server, with its times in the zone of the browser. */
+function Detail({ text }: { text: string }): ReactNode {
+  return sentence(text)
+    .split(/(\d{4}-\d\d-\d\dT[\d:.]+Z)/)
+    .map((part, at) => (at % 2 === 1 && !isNaN(Date.parse(part)) ? <At key={at} time={part} /> : part));
+}
+
+function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): ReactElement {
+  const [kind, icon] = passed
+    ? (['passed', 'check'] as const)
+    : WAITING.includes(name)
+      ? (['waiting', 'clock'] as const)
+      : (['failed', 'close'] as const);
+  return (
+    <li className={kind}>
+      <Icon name={icon} />
+      <div>
+        {(passed ? NAMES : FAILED)[name] ?? `${name}: ${kind}`}
+        <small>
+          <Detail text={detail} />
+        </small>
+        {problem?.errors && <Violations errors={problem.errors} />}
+        {problem?.failures && <Failures failures={problem.failures} total={problem.total} />}
+      </div>
+    </li>
+  );
+}
+
+export function Checks({ change }: { change: ChangeRequest }): ReactElement {
+  // No other check can help a stale request.
+  const checks = change.checks?.filter(({ name }) => !change.stale || name === 'current');
+  return (
+    <section className="panel card" aria-label="Checks">
+      <h2>Checks</h2>
+      <ul className="marks">
+        {checks?.map((check) => (
+          <Check key={check.name} {...check} />
+        ))}
+      </ul>
+      <Advancing change={change} />
+    </section>
+  );
+}
+
+export function Approvals({ change: { impact, approvals, names, state } }: { change: ChangeRequest }): ReactElement {
+  const demands = impact.policies.filter(({ approvals_required }) => approvals_required > 0);
+  const none =
+    state !== 'open'
+      ? 'Nobody approved it.'
+      : impact.approvals_needed > 0
+        ? 'Nobody has approved it yet.'
+        : 'It needs no approval.';
+  return (
+    <section className="panel card" aria-label="Approvals">
+      <h2>Approvals</h2>
+      {demands.map(({ environment, approvals: given, approvals_required: required, approvers }) => (
+        <div key={environment}>
+          <div className="row">
+            <EnvironmentBadge name={environment} />
+            <span className="push">
+              <Badge tone={given >= required ? 'good' : 'warn'}>
+                {given} of {required}
+              </Badge>
+            </span>
+          </div>
+          <small>
+            From {approvers?.map((id) => actorName(`user:${id}`, names)).join(', ') ?? 'any user who may approve'}
+          </small>
+        </div>
+      ))}
+      {approvals.length === 0 ? (
+        <p className="muted">{none}</p>
+      ) : (
+        <ul className="marks">
+          {approvals.map(({ created_by, created_at }) => (
+            <li key={created_by} className="passed">
+              <Icon name="check" />
+              <div>{actorName(created_by, names)}</div>
+              <small>
+                <When at={created_at} />
+              </small>
+            </li>
+          ))}
+        </ul>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,101 @@
+// What happened to a change request, in order, and the form for a comment.
+import { useState, type ReactElement } from 'react';
+import { reload } from '../api/queries';
+import { request } from '../api/request';
+import { send } from '../api/session';
+import { When } from '../ui/controls';
+import { Form } from '../ui/dialogs';
+import { actorName } from '../ui/format';
+import { Icon, type IconName } from '../ui/Icon';
+import { Section } from '../ui/layout';
+import { CHANGE, pathOf, type ChangeRequest } from './change';
+
+interface Step {
+  at: string;
+  actor?: string | null;
+  verb: string;
+  icon: IconName;
+  tone?: 'passed' | 'failed';
+  text?: string | null;
+}
+
+const ENDS: Record<string, Pick<Step, 'verb' | 'icon' | 'tone'>> = {
+  applied: { verb: 'applied the request', icon: 'request', tone: 'passed' },
+  rejected: { verb: 'rejected the request', icon: 'close', tone: 'failed' },
+  withdrawn: { verb: 'withdrew the request', icon: 'hidden' },
+};
+
+function stepsOf(change: ChangeRequest): Step[] {
+  const { state, closed_at, closed_by, reason } = change;
+  const steps: Step[] = [
+    { at: change.created_at, actor: change.created_by, verb: 'proposed the change', icon: 'plus' },
+    ...change.approvals.map((one): Step => ({
+      at: one.created_at,
+      actor: one.created_by,
+      verb: 'approved',
+      icon: 'check',
+      tone: 'passed',
+    })),
+    ...(change.comments ?? []).map((one): Step => ({
+      at: one.created_at,
+      actor: one.created_by,
+      verb: 'commented',
+      icon: 'comment',
+      text: one.text,
+    })),
+  ];
+  const end = closed_by && ENDS[state];
+  if (closed_at)
+    steps.push({
+      at: closed_at,
+      text: reason,
+      ...(end ? { ...end, actor: closed_by } : { verb: `The request is ${state}`, icon: 'clock' }),
+    });
+  return steps.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+}
+
+export function Discussion({ change }: { change: ChangeRequest }): ReactElement {
+  const [text, setText] = useState('');
+  const comment = async (): Promise<void> => {
+    await send(request('post', `${CHANGE}/comments`, { path: pathOf(change), body: { text } }));
+    // What was typed meanwhile stays.
+    setText((typed) => (typed === text ? '' : typed));
+    await reload();
+  };
+  return (
+    <Section title="Discussion">
+      <ol className="timeline">
+        {stepsOf(change).map((step, at) => (
+          <li key={at} className={step.tone}>
+            <Icon name={step.icon} />
+            <div className={step.text ? 'panel' : ''}>
+              <p className="muted">
+                {step.actor && (
+                  <strong>{step.actor === 'system' ? 'Guardian' : actorName(step.actor, change.names)}</strong>
+                )}{' '}
+                {step.verb} · <When at={step.at} />
+              </p>
+              {step.text && <p className="said">{step.text}</p>}
+            </div>
+          </li>
+        ))}
+      </ol>
+      {change.actions?.includes('comment') && (
+        <Form submit="Add comment" tone="plain" action={comment}>
+          <textarea
+            aria-label="Comment"
+            placeholder="Ask a question, or say what you have checked"
+            required
+            rows={3}
+            maxLength={4000}
+            value={text}
+            onChange={(event) => setText(event.target.value)}
+            onKeyDown={(event) => {
+              if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.currentTarget.form?.requestSubmit();
+            }}
+          />
+        </Form>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,29 @@
+// The open requests that change a config. Another change to it would make them stale.
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { useAll } from '../api/queries';
+import { request, type ConfigPlace } from '../api/request';
+import { changeHref } from '../shell/links';
+import { Notice } from '../ui/states';
+import { CHANGES, StateBadge, titleOf } from './change';
+
+export function OpenRequests({ place: { project, environment, key } }: { place: ConfigPlace }): ReactNode {
+  const open = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open', environment } })).data ?? [];
+  const near = open.filter(
+    ({ stale, targets }) => !stale && targets.some(({ kind, name }) => kind === 'config' && name === key),
+  );
+  if (near.length === 0) return null;
+  return (
+    <Notice>
+      {near.map((change) => (
+        <p key={change.id}>
+          An open request changes this config:{' '}
+          <Link href={changeHref(project, change.id)}>
+            #{change.id} {titleOf(change)}
+          </Link>{' '}
+          <StateBadge change={change} />
+        </p>
+      ))}
+    </Notice>
+  );
+}

@@ -1,0 +1,30 @@
+// How a version passed the policies, as the end of the line that says who made it.
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import type { Schemas } from '../api/request';
+import { changeHref, useProjectName } from '../shell/links';
+import { Badge } from '../ui/controls';
+import { counted } from '../ui/format';
+
+export function Passage({ review }: { review?: Schemas['Review'] | null }): ReactNode {
+  const project = useProjectName();
+  if (!review || !project) return null;
+  const { change_request: id, approved_by, emergency } = review;
+  return (
+    <>
+      {id && (
+        <>
+          {' · '}
+          <Link href={changeHref(project, id)}>request #{id}</Link>
+          {approved_by.length > 0 && ` with ${counted(approved_by.length, 'approval')}`}
+        </>
+      )}
+      {emergency && (
+        <>
+          {' · '}
+          <Badge tone="bad">emergency</Badge> {emergency}
+        </>
+      )}
+    </>
+  );
+}

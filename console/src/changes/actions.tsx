@@ -1,0 +1,119 @@
+// The buttons of an open change request. The server says which are allowed; this file only says why one is not.
+import { useMutation } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { reload } from '../api/queries';
+import { request, withQuery } from '../api/request';
+import { send, useActor } from '../api/session';
+import { Button, EnvironmentBadges, Field } from '../ui/controls';
+import { announce, ask } from '../ui/dialogs';
+import { sentence } from '../ui/format';
+import { Failure } from '../ui/states';
+import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
+
+const NO_APPROVER = 'You need the role admin, or the permission change:request:approve.';
+const STALE = 'The request is stale.';
+
+function approvalRefusal(change: ChangeRequest, actor: string): string | undefined {
+  if (change.actions?.includes('approve')) return undefined;
+  if (!actor.startsWith('user:')) return 'Only users approve, never API keys.';
+  if (change.created_by === actor) return 'Another user has to approve your request.';
+  if (change.approvals.some(({ created_by }) => created_by === actor)) return 'You have approved it.';
+  if (change.stale) return STALE;
+  const { policies } = change.impact;
+  if (policies.length > 0 && policies.every(({ approvers }) => approvers?.every((id) => `user:${id}` !== actor)))
+    return 'The policy names other approvers.';
+  return change.created_by.startsWith('api-key:')
+    ? `${NO_APPROVER} Whoever created or rotated the author's key cannot approve.`
+    : NO_APPROVER;
+}
+
+function applyRefusal(change: ChangeRequest): string | undefined {
+  if (change.actions?.includes('apply')) return undefined;
+  const failed = change.checks?.find(({ passed }) => !passed);
+  return change.stale
+    ? STALE
+    : failed
+      ? sentence(failed.detail)
+      : 'You need the right to propose this change, or to approve it yourself.';
+}
+
+function apply(change: ChangeRequest): void {
+  ask({
+    title: `Apply #${change.id}?`,
+    submit: 'Apply',
+    done: `#${change.id} is applied.`,
+    content: (
+      <>
+        <p>This changes {subject(change)} now.</p>
+        <EnvironmentBadges names={change.impact.environments} />
+      </>
+    ),
+    action: () => send(request('post', `${CHANGE}/apply`, { path: pathOf(change) })),
+  });
+}
+
+/** Approve and apply. */
+export function Advancing({ change }: { change: ChangeRequest }): ReactElement {
+  const [notApprove, notApply] = [approvalRefusal(change, useActor()), applyRefusal(change)];
+  const approval = useMutation({
+    mutationFn: () =>
+      send(request('post', `${CHANGE}/approvals`, { path: pathOf(change), body: { digest: change.digest } })),
+    onSuccess: () => announce(`You have approved #${change.id}.`),
+    onSettled: reload,
+  });
+  return (
+    <>
+      {approval.error && <Failure error={approval.error} />}
+      <footer className="row">
+        <Button
+          tone={!notApprove && notApply ? 'primary' : undefined}
+          icon="check"
+          refusal={notApprove}
+          aria-busy={approval.isPending}
+          onClick={() => approval.isPending || approval.mutate()}
+        >
+          Approve
+        </Button>
+        <Button tone={notApply ? undefined : 'primary'} refusal={notApply} onClick={() => apply(change)}>
+          Apply
+        </Button>
+      </footer>
+    </>
+  );
+}
+
+/** Withdraw for the author, reject for everybody else. */
+export function Ending({ change }: { change: ChangeRequest }): ReactElement {
+  const isOwn = useActor() === change.created_by;
+  const [action, verb, done] = isOwn
+    ? (['withdraw', 'Withdraw', 'withdrawn'] as const)
+    : (['reject', 'Reject', 'rejected'] as const);
+  const end = (): void =>
+    ask({
+      title: `${verb} #${change.id}?`,
+      submit: verb,
+      tone: 'danger',
+      done: `#${change.id} is ${done}.`,
+      content: (
+        <Field
+          label="Reason"
+          name="reason"
+          maxLength={1000}
+          spellCheck
+          hint="A request that has ended cannot be opened again."
+        />
+      ),
+      action: ({ text }) =>
+        send(
+          withQuery(request('post', `${CHANGE}/${action}`, { path: pathOf(change) }), {
+            message: text('reason').trim(),
+          }),
+        ),
+    });
+  const refusal = !change.actions?.includes(action) && NO_APPROVER;
+  return (
+    <Button tone="danger" refusal={refusal} onClick={end}>
+      {verb}
+    </Button>
+  );
+}

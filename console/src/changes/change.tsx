@@ -1,0 +1,50 @@
+// What the pages of change requests share: paths, and a request's state and subject in words.
+import type { ReactElement } from 'react';
+import type { Schemas } from '../api/request';
+import { Badge } from '../ui/controls';
+import { counted } from '../ui/format';
+import { Icon, type IconName } from '../ui/Icon';
+
+export type ChangeRequest = Schemas['ChangeRequest'];
+
+export const CHANGES = '/projects/{project}/changes';
+export const CHANGE = '/projects/{project}/changes/{change}';
+
+export const pathOf = ({ project, id }: ChangeRequest): { project: string; change: number } => ({
+  project,
+  change: id,
+});
+
+function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 'good' | 'bad' | 'warn' | 'accent'] {
+  const { state, impact } = change;
+  if (state === 'applied') return ['Applied', 'check', 'good'];
+  if (state === 'rejected') return ['Rejected', 'close', 'bad'];
+  if (state !== 'open') return [state.charAt(0).toUpperCase() + state.slice(1), 'hidden'];
+  if (change.stale) return ['Stale', 'alert', 'warn'];
+  if (change.ready) return ['Ready', 'request', 'accent'];
+  if (impact.approvals_needed > 0) return [`Needs ${counted(impact.approvals_needed, 'approval')}`, 'request', 'warn'];
+  if (change.not_before) return ['Scheduled', 'clock', 'accent'];
+  return impact.policies.some(({ freeze }) => freeze) ? ['Frozen', 'lock', 'warn'] : ['Open', 'request', 'accent'];
+}
+
+export function StateBadge({ change }: { change: ChangeRequest }): ReactElement {
+  const [text, icon, tone] = standing(change);
+  return (
+    <Badge tone={tone}>
+      <Icon name={icon} />
+      {text}
+    </Badge>
+  );
+}
+
+export function targetText({ kind, name, environment }: Schemas['ChangeTarget']): string {
+  if (kind === 'config') return `${name} in ${environment}`;
+  return kind === 'policy' ? `the policy of ${environment ?? name}` : `the ${kind} ${name}`;
+}
+
+/** What a request changes, such as "cart.service in prod and 2 more". */
+export function subject({ targets: [first], target_count }: ChangeRequest): string {
+  return (first ? targetText(first) : 'nothing') + (target_count > 1 ? ` and ${target_count - 1} more` : '');
+}
+
+export const titleOf = (change: ChangeRequest): string => change.message || `Change ${subject(change)}`;

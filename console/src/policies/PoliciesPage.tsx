@@ -1,0 +1,113 @@
+// The environments of a project, and the policy that protects each.
+import type { ReactElement, ReactNode } from 'react';
+import { useEnvironments, usePolicies, useRefusals } from '../api/queries';
+import { request, type Schemas } from '../api/request';
+import { At, Badge, Button, EnvironmentBadge, When } from '../ui/controls';
+import { CopyAs } from '../ui/CopyAs';
+import { actorName } from '../ui/format';
+import { PageHead, Table } from '../ui/layout';
+import { Loaded } from '../ui/states';
+import { askForPolicy, removePolicy } from './edit';
+import './policies.css';
+
+interface Row {
+  name: string;
+  policy?: Schemas['Policy'];
+  /** The protected environments that inherit from this one. */
+  heirs: string[];
+}
+
+function rowsOf(environments: Schemas['Environment'][], policies: Schemas['Policy'][]): Row[] {
+  const inherits = (heir: string, name: string): boolean => {
+    const base = environments.find((one) => one.name === heir)?.base;
+    return !!base && (base === name || inherits(base, name));
+  };
+  return environments.map(({ name }) => ({
+    name,
+    policy: policies.find(({ environment }) => environment === name),
+    heirs: policies.map(({ environment }) => environment).filter((heir) => inherits(heir, name)),
+  }));
+}
+
+function Freezes({ policy }: Row): ReactNode {
+  if (!policy) return null;
+  const coming = policy.freezes.filter(({ until }) => new Date(until) > new Date());
+  if (coming.length === 0) return <span className="muted">None</span>;
+  return coming.map(({ from, until, reason }, at) => (
+    <div key={at}>
+      {new Date(from) <= new Date() && <Badge tone="warn">in force</Badge>} {reason}
+      <small>
+        <At time={from} /> to <At time={until} />
+      </small>
+    </div>
+  ));
+}
+
+function Actions({ project, name, policy }: Row & { project: string }): ReactElement {
+  const refusal = useRefusals({ project, environment: name })('project:policy:write');
+  return (
+    <>
+      <Button
+        aria-label={policy ? `Change the policy of ${name}` : `Protect ${name}`}
+        refusal={refusal}
+        onClick={() => askForPolicy(project, name, policy)}
+      >
+        {policy ? 'Change' : 'Protect'}
+      </Button>
+      {policy && (
+        <Button
+          tone="danger"
+          aria-label={`Remove the policy of ${name}`}
+          refusal={refusal}
+          onClick={() => removePolicy(project, policy)}
+        >
+          Remove
+        </Button>
+      )}
+    </>
+  );
+}
+
+export default function PoliciesPage({ project }: { project: string }): ReactElement {
+  const [policies, environments] = [usePolicies(project), useEnvironments(project)];
+  return (
+    <>
+      <PageHead
+        title="Policies"
+        summary="A policy applies to every change that reaches its environment, also through a base or a schema, and to its own loosening."
+      >
+        <CopyAs call={request('get', '/projects/{project}/policies', { path: { project } })} />
+      </PageHead>
+      <Loaded query={policies}>
+        {(all) => (
+          <Table
+            label="Policies"
+            items={rowsOf(environments, all)}
+            columns={{
+              Environment: ({ name }) => <EnvironmentBadge name={name} />,
+              Approvals: ({ policy, heirs }) => (
+                <>
+                  {policy ? policy.approvals || 'None needed' : <span className="muted">No policy</span>}
+                  {heirs.length > 0 && <small>Changes here must meet the policy of {heirs.join(', ')}</small>}
+                </>
+              ),
+              Approvers: ({ policy }) =>
+                !!policy?.approvals &&
+                (policy.approvers?.map((id) => actorName(`user:${id}`, policy.names)).join(', ') ??
+                  'Any user who may approve'),
+              Freezes: (row) => <Freezes {...row} />,
+              Changed: ({ policy }) =>
+                policy && (
+                  <>
+                    <When at={policy.updated_at} />
+                    <small>{actorName(policy.updated_by, policy.names)}</small>
+                  </>
+                ),
+              Actions: (row) => <Actions project={project} {...row} />,
+            }}
+          />
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,28 @@
+// The dry run of a change, and whether the change has to be proposed.
+import { withQuery, type ApiRequest, type Schemas } from '../api/request';
+import { send } from '../api/session';
+import { hasCode } from '../api/transport';
+
+export type DryRun = Partial<Schemas['UpdatedSchemaResult'] & { unchanged: boolean; impact: Schemas['Impact'] }>;
+
+export interface Verdict {
+  result: DryRun;
+  revision: number;
+  /** Whether the caller may only propose the change. */
+  isProposal: boolean;
+}
+
+/** A change that the caller may not make is tried again as a proposal. */
+export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verdict> {
+  try {
+    const { body, revision } = await send(withQuery(call, { dry_run: true, propose: isProposal || undefined }));
+    return { result: body as DryRun, revision, isProposal };
+  } catch (error) {
+    if (isProposal || !hasCode(error, 'forbidden')) throw error;
+    return dryRun(call, true).catch((next: unknown) => Promise.reject(hasCode(next, 'forbidden') ? error : next));
+  }
+}
+
+export function mustPropose({ result: { impact }, isProposal }: Verdict): boolean {
+  return isProposal || (!!impact && (impact.approvals_needed > 0 || impact.policies.some(({ freeze }) => freeze)));
+}

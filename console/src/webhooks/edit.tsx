@@ -1,0 +1,144 @@
+// The dialogs that create and change a webhook, and rotate its secret. A secret is shown once.
+import type { ReactElement } from 'react';
+import { useEnvironments } from '../api/queries';
+import { request, type Schemas } from '../api/request';
+import { send } from '../api/session';
+import { Checkbox, Copyable, Field, Select } from '../ui/controls';
+import { ask, tell, type FormValues } from '../ui/dialogs';
+import { listed } from '../ui/format';
+import { Notice } from '../ui/states';
+
+export type Webhook = Schemas['Webhook'];
+
+export const WEBHOOKS = '/projects/{project}/webhooks';
+export const WEBHOOK = '/projects/{project}/webhooks/{webhook}';
+
+const FAMILIES = ['config.*', 'schema.*', 'environment.*', 'policy.*', 'change.*', 'alert.*'];
+
+function Choices({
+  legend,
+  name,
+  all,
+  chosen,
+}: {
+  legend: string;
+  name: string;
+  all: string[];
+  chosen: string[];
+}): ReactElement {
+  return (
+    <fieldset>
+      <legend>{legend}</legend>
+      <div className="choices short">
+        {all.map((one) => (
+          <Checkbox
+            key={one}
+            name={name}
+            value={one}
+            defaultChecked={chosen.includes(one)}
+            label={<code>{one}</code>}
+          />
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+function Fields({ project, webhook }: { project: string; webhook?: Webhook }): ReactElement {
+  const { url, format, events = [], environments = [] } = webhook ?? {};
+  const known = useEnvironments(project).map(({ name }) => name);
+  return (
+    <>
+      <Field
+        label="URL"
+        name="url"
+        type="url"
+        required
+        maxLength={2000}
+        defaultValue={url}
+        hint="An address that is not public must be in the setting egress.allow."
+      />
+      <Select
+        label="Format"
+        name="format"
+        defaultValue={format}
+        options={[
+          ['standard', 'Standard Webhooks'],
+          ['slack', 'A message for Slack'],
+        ]}
+      />
+      <Choices legend="Only these events" name="events" all={FAMILIES} chosen={events} />
+      <Field
+        label="And these single events"
+        name="types"
+        defaultValue={events.filter((type) => !FAMILIES.includes(type)).join(', ')}
+        hint="Such as change.propose, change.apply. If you choose no event, all are sent."
+      />
+      <Choices
+        legend="Only these environments"
+        name="environments"
+        all={[...new Set([...known, ...environments])]}
+        chosen={environments}
+      />
+    </>
+  );
+}
+
+function bodyOf({ text, all }: FormValues): Pick<Webhook, 'url' | 'format' | 'events' | 'environments'> {
+  const events = [...new Set([...all('events'), ...(listed(text('types')) ?? [])])];
+  return { url: text('url'), format: text('format') as Webhook['format'], events, environments: all('environments') };
+}
+
+function showSecret({ id, secret }: Webhook): void {
+  tell(
+    `The secret of webhook ${id}`,
+    <>
+      <Notice tone="warn">Store it now. It is shown only once.</Notice>
+      <Copyable label="Secret" text={secret ?? ''} />
+      <p className="muted">The endpoint verifies each message with it, using any library for Standard Webhooks.</p>
+    </>,
+  );
+}
+
+export function createWebhook(project: string): void {
+  ask({
+    title: 'New webhook',
+    submit: 'Create webhook',
+    content: <Fields project={project} />,
+    action: async (values) =>
+      showSecret((await send(request('post', WEBHOOKS, { path: { project }, body: bodyOf(values) }))).body),
+  });
+}
+
+export function changeWebhook(project: string, webhook: Webhook): void {
+  ask({
+    title: `Change webhook ${webhook.id}`,
+    submit: 'Save the webhook',
+    done: 'The webhook is saved.',
+    content: <Fields project={project} webhook={webhook} />,
+    action: (values) =>
+      send(request('patch', WEBHOOK, { path: { project, webhook: webhook.id }, body: bodyOf(values) })),
+  });
+}
+
+export function rotateSecret(project: string, { id }: Webhook): void {
+  ask({
+    title: `Rotate the secret of webhook ${id}`,
+    submit: 'Rotate',
+    content: (
+      <Select
+        label="The present secret stops signing"
+        name="overlap"
+        options={[
+          ['86400', 'In a day'],
+          ['3600', 'In an hour'],
+          ['0', 'Now: it has leaked'],
+        ]}
+      />
+    ),
+    action: async ({ text }) => {
+      const query = { overlap_seconds: Number(text('overlap')) };
+      showSecret((await send(request('post', `${WEBHOOK}/rotate`, { path: { project, webhook: id }, query }))).body);
+    },
+  });
+}
