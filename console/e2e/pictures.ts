@@ -1,9 +1,9 @@
 // Takes pictures of the console: those of the README, and every page in every look, to be judged by eye.
 import type { Page } from '@playwright/test';
 import { join } from 'node:path';
-import { ROOT } from './kit/cluster';
+import { ROOT, configPath } from './kit/cluster';
 import { PAGES } from './kit/pages';
-import { button, expect, field, openAs, settled, test } from './kit/test';
+import { button, confirm, expect, field, link, openAs, settled, test } from './kit/test';
 
 test('README', async ({ page, demo }) => {
   await page.setViewportSize({ width: 1440, height: 860 });
@@ -27,6 +27,62 @@ async function inEveryLook(page: Page, name: string): Promise<void> {
     }
   }
 }
+
+test('a change request', async ({ page, otherPage: ben, own }) => {
+  await own.start(['--demo', '--nodes', '1']);
+  const shop = '/projects/shop';
+  const [from, until] = [20, 23].map((days) => new Date(Date.now() + days * 86_400_000).toISOString());
+  await own.api('PUT', `${shop}/environments/prod/policy`, {
+    approvals: 2,
+    freezes: [{ from, until, reason: 'Spring sale' }],
+  });
+  await own.api('PUT', `${shop}/environments/staging/policy`, { approvals: 1 });
+  await openAs(ben, own, 'ben', `${shop}/edit?env=base&key=checkout.service`);
+  await field(ben, 'attempts').fill('2');
+  await button(ben, 'Review and propose').click();
+  await field(ben, 'At a later time').check();
+  await inEveryLook(ben, 'protected-proposal');
+  await field(ben, 'As a change request').check();
+  await confirm(ben, 'Propose', 'Retries doubled the load in the last outage');
+  await openAs(ben, own, 'admin@localhost', `${shop}/changes/1`);
+  await field(ben, 'Comment').fill('The load test passes with two attempts.');
+  await button(ben, 'Add comment').click();
+  await expect(field(ben, 'Comment')).toHaveValue('');
+  await button(ben, 'Approve').click();
+  await expect(ben.getByText('1 of 2')).toBeVisible();
+
+  await page.setViewportSize({ width: 1440, height: 1040 });
+  await openAs(page, own, 'ana', `${shop}/changes/1`);
+  await expect(page.getByText('Live', { exact: true })).toBeVisible();
+  await expect(link(page, /^Inbox\s*1$/)).toBeVisible();
+  await page.screenshot({ path: join(ROOT, 'docs/pictures/change-request.png') });
+
+  const take = async (name: string, path: string) => {
+    await page.goto(`${own.url}/ui${path}`);
+    await settled(page);
+    await inEveryLook(page, `protected-${name}`);
+  };
+  await take('request', `${shop}/changes/1`);
+  await take('inbox', '/inbox');
+  await take('config', `${shop}/config?env=prod&key=checkout.service`);
+  // The node itself is the endpoint. It has no such route, so the attempts fail.
+  await own.api('POST', `${shop}/webhooks`, { url: `${own.url}/hook`, events: ['alert.*', 'change.*'] });
+  const emergency = `${configPath('prod/checkout.service')}?overwrite=true&emergency=Checkout+is+down`;
+  await own.api('PUT', emergency, {
+    content: { timeout_ms: 5000 },
+    mode: 'merge',
+    message: 'Wait longer for the bank',
+  });
+  await take('stale', `${shop}/changes/1`);
+  for (const name of ['changes', 'policies', 'alerts', 'activity', 'webhooks']) await take(name, `${shop}/${name}`);
+  await take('webhook', `${shop}/webhooks?id=1`);
+  await button(page, 'Change').click();
+  await inEveryLook(page, 'protected-webhook-form');
+  await page.goto(`${own.url}/ui${shop}/policies`);
+  await button(page, 'Change the policy of prod').click();
+  await expect(page.getByRole('checkbox', { name: 'Ana' })).toBeVisible();
+  await inEveryLook(page, 'protected-policy-form');
+});
 
 test('every page', async ({ page, demo }) => {
   test.setTimeout(0);

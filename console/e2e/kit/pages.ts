@@ -1,4 +1,5 @@
 // Every page of the console, with the demo's data, and a text that it shows.
+// The demo has no change request and no webhook, so protection.spec.ts checks their pages.
 const SHOP = '/projects/shop';
 
 export const PAGES: Record<string, [path: string, text: string]> = {
@@ -10,6 +11,11 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   editor: [`${SHOP}/edit?env=prod&key=gateway.service`, 'Number of instances.'],
   compare: [`${SHOP}/compare`, 'orders.staging.internal'],
   activity: [`${SHOP}/activity?prefix=payments.`, 'Never retry a charge'],
+  changes: [`${SHOP}/changes`, 'No change request is open'],
+  inbox: ['/inbox', 'wait for your approval'],
+  policies: [`${SHOP}/policies`, 'No policy'],
+  alerts: [`${SHOP}/alerts`, 'This project has no alerts'],
+  webhooks: [`${SHOP}/webhooks`, 'This project has no webhooks yet'],
   schemas: [`${SHOP}/schemas`, 'database'],
   schema: [`${SHOP}/schemas?name=retry`, 'backoff_ms'],
   'schema-configs': [`${SHOP}/schemas?name=database&tab=bound-configs`, 'orders.database'],
