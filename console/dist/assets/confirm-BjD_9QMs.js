@@ -1,1 +1,0 @@
-import{at as e,p as t,w as n}from"./layout-LZq9LBb9.js";import{x as r}from"./libraries-BEbCA_dS.js";var i=r();function a({verb:r,what:a,consequence:o,call:s,refusal:c}){return i.jsx(n,{tone:`danger`,"aria-label":`${r} ${a}`,refusal:c,onClick:()=>t({title:`${r} ${a}?`,submit:r,tone:`danger`,done:`Done.`,content:i.jsx(`p`,{children:o}),action:()=>e(s)}),children:r})}export{a as t};
