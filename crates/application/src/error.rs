@@ -218,8 +218,8 @@ pub enum Error {
         error: Box<Error>,
     },
     /// Not a failure: the change was submitted as a change request, so the use case has no result of its own.
-    #[error("the change was submitted as change request {}", .0.item.request.id.number)]
-    Proposed(Box<crate::ChangeResult<crate::ChangeSummary>>),
+    #[error("the change was submitted as change request {}", .0.summary.request.id.number)]
+    Proposed(Box<crate::ProposedChange>),
     /// A URL leads to an address that the operator does not allow.
     #[error("{0}")]
     AddressNotAllowed(String),

@@ -62,6 +62,7 @@ pub use request::paging::{Page, PageRequest};
 pub use request::route::ChangeRoute;
 pub use review::{
     Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, ChangeSummary, Policies,
+    ProposedChange,
 };
 pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};

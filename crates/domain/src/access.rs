@@ -187,6 +187,17 @@ pub enum Denial {
     InheritedBindings,
 }
 
+/// The permissions that a decision demands of its actor.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Authority {
+    /// Those of the command.
+    Own,
+    /// Those of [a proposer](Permission::for_proposer).
+    Proposer,
+    /// None: the command is that of a change request, whose submission checked them.
+    Granted,
+}
+
 /// The actor of a request and, for a user, the rights that the request carries.
 #[derive(Clone, Copy, Debug)]
 pub struct Principal<'a> {

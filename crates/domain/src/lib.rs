@@ -41,7 +41,7 @@ pub mod role;
 pub mod state;
 mod text;
 
-pub use access::{Actor, Permission, Resource};
+pub use access::{Actor, Authority, Permission, Resource};
 pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
@@ -67,7 +67,6 @@ pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest,
 pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
-pub use entities::numbered::{LastNumbers, NumberedId};
 pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyRules};
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
 pub use entities::receipt::NewReceipt;
@@ -85,7 +84,7 @@ pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
-pub use ids::{ConfigId, EnvironmentId, KeyRef, SchemaId};
+pub use ids::{ConfigId, EnvironmentId, KeyRef, LastNumbers, NumberedId, SchemaId};
 pub use incarnation::{Incarnation, IncarnationId};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
@@ -101,7 +100,5 @@ pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
 pub use state::gate::{Impact, PolicyDemand, ReviewCounts};
-pub use state::{
-    ApplyResult, ApplyRules, Authority, Header, LayerStack, Restore, RestoreError, Row, RowKey, State,
-};
+pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -70,3 +70,10 @@ impl ChangeResult<Receipt> {
         ChangeResult { item: (), revision, mode, unbound, impact, after }
     }
 }
+
+impl From<crate::ProposedChange> for ChangeResult<crate::ChangeSummary> {
+    fn from(proposed: crate::ProposedChange) -> Self {
+        let mode = if proposed.is_replay { CommitMode::Replayed } else { CommitMode::Committed };
+        Self::new(proposed.summary, proposed.revision, mode)
+    }
+}

@@ -128,7 +128,12 @@ impl Core {
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
         let summary = summary(ctx, &state, request, self.env.clock.now());
-        Err(Error::Proposed(Box::new(changed.map(|_| Ok(summary))?)))
+        let is_replay = matches!(changed.mode, CommitMode::Replayed);
+        Err(Error::Proposed(Box::new(crate::ProposedChange {
+            summary,
+            revision: changed.revision,
+            is_replay,
+        })))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Builds the identity services on their ports.
 
 use super::access_tokens::AccessTokenIssuer;
+use super::audit_progress::AuditProgress;
 use super::audit_trail::AuditTrail;
 use super::callers::Callers;
 use super::challenge::Challenges;
@@ -12,7 +13,6 @@ use super::issuer_rights::{IssuerRights, Registrations};
 use super::password::{Passwords, Reauthentication};
 use super::password_reset::PasswordResets;
 use super::pending_steps::PendingSteps;
-use super::projector::AuditProgress;
 use super::rights::Rights;
 use super::role_checks::RoleChecks;
 use super::sign_in::{SessionIssuer, SignInSteps};

@@ -9,6 +9,7 @@ mod account;
 mod actions;
 mod anonymous;
 mod audit;
+mod audit_progress;
 mod audit_trail;
 mod build;
 mod cache;

@@ -4,14 +4,14 @@
 //! the log is complete. Nothing is therefore lost while the database is unavailable, and an empty database is filled
 //! from the oldest retained entry.
 
+use super::audit_progress::AuditProgress;
 use super::callers::AuthorizedCaller;
 use super::debug_by_name;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
 use crate::ResourceKind;
 use crate::ports::identity::{
-    ActionName, ActorName, AuditLog, AuditOutcome, DeletedResource, NewAuditRecord, Observation,
-    OrganisationStore,
+    ActionName, ActorName, AuditOutcome, DeletedResource, NewAuditRecord, Observation, OrganisationStore,
 };
 use crate::{AuditCopy, Core, Error};
 use async_trait::async_trait;
@@ -23,32 +23,12 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 
 /// Maximum number of revisions that are copied in one transaction.
 const PROJECTION_BATCH_MAX: usize = 500;
 /// Maximum number of batches that `wait_for_projection` copies before it gives up.
 const PROJECTION_BATCHES_MAX: usize = 50;
-
-/// Tracks how far the audit chain has been copied to the audit log.
-#[derive(Clone)]
-pub(super) struct AuditProgress {
-    pub(super) log: Arc<dyn AuditLog>,
-    /// The last completely copied revision, as of the last call to `read`.
-    pub(super) reached: Arc<AtomicU64>,
-}
-
-debug_by_name!(AuditProgress);
-
-impl AuditProgress {
-    /// Reads the revision up to which the audit log is complete. The identity data of projects and environments deleted
-    /// up to that revision is already removed.
-    pub(super) async fn read(&self) -> Result<Revision, Error> {
-        let revision = self.log.projected().await?.revision;
-        self.reached.store(revision.0, Ordering::Relaxed);
-        Ok(revision)
-    }
-}
 
 /// Copies the replicated audit chain into the audit log.
 #[derive(Clone)]

@@ -1,7 +1,7 @@
 //! Resolving the rights of a user. Rights are tagged with the user's epoch, a counter that is raised to invalidate
 //! previously resolved rights.
 
-use super::projector::AuditProgress;
+use super::audit_progress::AuditProgress;
 use super::{UserLocks, debug_by_name};
 use crate::Error;
 use crate::ports::identity::{GrantHorizon, RoleStore, SecondFactorStore};

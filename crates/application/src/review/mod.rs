@@ -6,12 +6,13 @@ mod apply;
 mod detail;
 mod policies;
 mod schedule;
+mod standing;
 mod summary;
 
 pub use alerts::Alerts;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
-pub use summary::ChangeSummary;
+pub use standing::{ChangeSummary, ProposedChange};
 pub(crate) use summary::{summary, visible_impact};
 
 use crate::debug::debug_by_name;
@@ -88,7 +89,7 @@ impl ChangeRequests {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let ctx = RequestContext { route: ChangeRoute::Propose { window, replaces }, ..ctx.clone() };
         let tried = match self.transactions.transact(&ctx, transaction).await {
-            Err(Error::Proposed(proposed)) => return Ok(*proposed),
+            Err(Error::Proposed(proposed)) => return Ok((*proposed).into()),
             other => other?,
         };
         let changed =

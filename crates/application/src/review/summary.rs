@@ -1,24 +1,11 @@
 //! The standing of a change request, as one caller may see it.
 
+use super::standing::ChangeSummary;
 use crate::RequestContext;
 use domain::access::authorize;
 use domain::{
-    Actor, ChangeRequest, Ending, EnvironmentId, Impact, KeyLabel, Permission, ProjectName, Resource, State,
-    Timestamp,
+    Actor, ChangeRequest, EnvironmentId, Impact, Permission, ProjectName, Resource, State, Timestamp,
 };
-
-#[derive(Clone, Debug)]
-pub struct ChangeSummary {
-    pub request: ChangeRequest,
-    /// `None` while it is open.
-    pub ending: Option<Ending>,
-    pub is_stale: bool,
-    /// Whether nothing but the validation of its documents could refuse it now.
-    pub is_ready: bool,
-    pub impact: Impact,
-    /// The name of the API key that is the author, if the caller may read that key.
-    pub author_key: Option<KeyLabel>,
-}
 
 pub(crate) fn summary(
     ctx: &RequestContext,

@@ -16,7 +16,7 @@ mod declare;
 pub mod environment;
 pub mod history;
 pub mod member;
-pub mod numbered;
+mod numbered;
 pub mod policy;
 pub mod project;
 pub mod receipt;

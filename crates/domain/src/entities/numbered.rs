@@ -1,43 +1,6 @@
 //! The ids of change requests, alerts and webhooks: numbers that count up within a project.
 
-use crate::state::table::{TableKey, key_parts};
-use crate::{ProjectName, State};
-use serde::{Deserialize, Serialize};
-use std::ops::RangeInclusive;
-
-/// A number within a project. Like a version, it is not reused after a restore.
-#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
-pub struct NumberedId {
-    pub project: ProjectName,
-    pub number: u64,
-}
-
-impl NumberedId {
-    /// All ids of a project.
-    pub(crate) fn all(project: &ProjectName) -> RangeInclusive<Self> {
-        Self { project: project.clone(), number: 0 }..=Self { project: project.clone(), number: u64::MAX }
-    }
-
-    /// The name in the audit chain, such as `demo/changes/7`.
-    pub(crate) fn path(&self, collection: &str) -> String {
-        format!("{}/{collection}/{}", self.project, self.number)
-    }
-}
-
-impl TableKey for NumberedId {
-    fn write(&self, bytes: &mut Vec<u8>) {
-        key_parts(bytes, &[&self.project, &self.number]);
-    }
-}
-
-/// The last numbers that a project has used.
-#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(default)]
-pub struct LastNumbers {
-    pub change: u64,
-    pub alert: u64,
-    pub webhook: u64,
-}
+use crate::{LastNumbers, NumberedId, ProjectName, State};
 
 impl State {
     pub(crate) fn last_numbers(&self, project: &ProjectName) -> LastNumbers {

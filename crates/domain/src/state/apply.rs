@@ -1,8 +1,9 @@
 //! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
 //! chain.
 
-use super::decide::{Authority, decide_as};
+use super::decide::decide_as;
 use super::{State, decide, evolve};
+use crate::Authority;
 use crate::access::identify;
 use crate::{
     AuditEntry, Command, Commit, Event, NewReceipt, Outcome, Proposal, Receipt, Rejection, Timestamp,

@@ -2,21 +2,11 @@
 //! every refusal as a value.
 
 use crate::access::authorize;
+use crate::entities::change::passage;
 use crate::entities::config::inherited_bindings::REBIND_RULE_VERSION;
 use crate::entities::rules::Decision;
 use crate::{Actor, Command, CommandWeight, Event, Permission, Proposal, Rejection, Resource, State};
-use crate::{Passage, entities::change::passage};
-
-/// The permissions that a decision demands of its actor.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Authority {
-    /// Those of the command.
-    Own,
-    /// Those of [a proposer](Permission::for_proposer).
-    Proposer,
-    /// None: the command is that of a change request, whose submission checked them.
-    Granted,
-}
+use crate::{Authority, Passage};
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
 /// have been revoked since the request was admitted.

@@ -17,7 +17,7 @@ mod tests;
 
 pub use crate::entities::environment::layers::LayerStack;
 pub use apply::ApplyResult;
-pub use decide::{Authority, decide};
+pub use decide::decide;
 pub use evolve::evolve;
 pub use header::{ApplyRules, Header};
 pub use restore::{Restore, RestoreError};

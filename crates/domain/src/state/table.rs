@@ -72,6 +72,7 @@ table_keys! {
     EnvironmentId: |id| [&id.project, &id.name],
     KeyRef: |key| [&key.project.as_ref().map_or("", ProjectName::as_str), &key.id],
     MemberId: |id| [id],
+    crate::NumberedId: |id| [&id.project, &id.number],
     ProjectName: |name| [name],
     SchemaId: |id| [&id.project, &id.name],
     UserId: |id| [id],

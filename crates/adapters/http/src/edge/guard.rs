@@ -13,7 +13,7 @@ use crate::reply::Reply;
 use crate::request_info::RequestInfo;
 use crate::state::Api;
 use application::ports::identity::AUTHORIZATION_CODE_BYTES_MAX;
-use application::{ChangeResult, ChangeSummary};
+use application::{ChangeResult, ProposedChange};
 use axum::extract::{MatchedPath, Request};
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
@@ -146,9 +146,10 @@ where
 
 /// Gives the response to a change that became a change request its body.
 fn proposed(mut response: Response) -> Response {
-    let Some(changed) = response.extensions_mut().remove::<Arc<ChangeResult<ChangeSummary>>>() else {
+    let Some(proposed) = response.extensions_mut().remove::<Box<ProposedChange>>() else {
         return response;
     };
+    let changed = ChangeResult::from(*proposed);
     let reply = Reply::changed(StatusCode::ACCEPTED, &change_body(&changed.item), &changed);
     reply.map(|reply| reply.location(change_location(&changed.item)).done()).into_response()
 }

@@ -105,7 +105,7 @@ impl From<Error> for Problem {
                 .with("revision", revision.0),
             Error::Step { step, error } => Self::from(*error).with("operation", step),
             Error::SecretShownOnce(id) => Self::new(Code::SecretShownOnce, detail).with("id", id.as_str()),
-            Error::Proposed(proposed) => Self { proposed: Some(proposed.into()), ..Self::internal(detail) },
+            Error::Proposed(proposed) => Self { proposed: Some(proposed), ..Self::internal(detail) },
             Error::AddressNotAllowed(_) => Self::new(Code::AddressNotAllowed, detail).with("field", "url"),
             Error::Member(refusal) => refusal.into(),
             Error::Contended => Self::new(Code::Contended, detail),

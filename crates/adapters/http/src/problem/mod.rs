@@ -8,7 +8,6 @@ mod review;
 
 pub(crate) use guardian_api::Code;
 
-use application::{ChangeResult, ChangeSummary};
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
@@ -29,7 +28,7 @@ pub(crate) struct Problem {
     /// The name of the limit that was reached, for metrics. Default: the text in the JSON field `limit`.
     limit: Option<&'static str>,
     /// Not a refusal: the change became this request. A use case reports that as an error, having no result of its own.
-    proposed: Option<Arc<ChangeResult<ChangeSummary>>>,
+    proposed: Option<Box<application::ProposedChange>>,
 }
 
 /// The body of a problem.

@@ -59,8 +59,10 @@ async fn reply(
     api: &Api,
     ctx: &RequestContext,
     status: StatusCode,
-    changed: ChangeResult<ChangeSummary>,
+    mut changed: ChangeResult<ChangeSummary>,
 ) -> Result<Reply, Problem> {
+    // The body has the impact already, also in a dry run.
+    changed.impact = None;
     let mut body = [change_body(&changed.item)];
     add_names(api, ctx, Some(&changed.item.request.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Reply::changed(status, &body[0], &changed)
@@ -135,9 +137,7 @@ async fn submit_change(
     let (steps, message, window, replaces) = converted.await?;
     let transaction = Transact { steps, message: change.message(message.as_deref())? };
     let ctx = change.with(&bytes);
-    let mut changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
-    // The body has the impact already, also in a dry run.
-    changed.impact = None;
+    let changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
     let location = change_location(&changed.item);
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }

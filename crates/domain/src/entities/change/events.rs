@@ -1,10 +1,10 @@
 //! The events of change requests.
 
-use super::{Approval, ChangeBody, ChangeComment, ChangeEnd, ChangeRequest, Ending, Passage};
+use super::{Approval, ChangeComment, ChangeEnd, ChangeRequest, Ending, Passage};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    Actor, ChangeAction, Commit, Digest, EffectAction, EnvironmentName, Event, EventEffect, Message,
+    Actor, ChangeAction, Command, Commit, Digest, EffectAction, EnvironmentName, Event, EventEffect, Message,
     NumberedId, Receipt, ResourceKind, State, UserId,
 };
 use serde::{Deserialize, Serialize};
@@ -46,6 +46,14 @@ pub enum ChangeEvent {
     Removed {
         id: NumberedId,
     },
+}
+
+/// The command of a request, as the archive stores it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ChangeBody {
+    pub id: NumberedId,
+    /// Without the wrapper [`Command::Layered`]: the checks are repeated when it is applied.
+    pub command: Command,
 }
 
 /// What the audit chain says about a request.
@@ -172,6 +180,14 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
 }
 
 impl ChangeRequest {
+    pub(crate) fn label(&self) -> ChangeLabel {
+        ChangeLabel {
+            id: self.id.clone(),
+            message: self.message.clone(),
+            environments: self.environments.clone(),
+        }
+    }
+
     pub(crate) fn removed(&self) -> Event {
         Event::Change(ChangeEvent::Removed { id: self.id.clone() })
     }

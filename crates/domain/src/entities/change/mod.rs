@@ -6,18 +6,18 @@ mod events;
 mod intent;
 pub(crate) mod refusal;
 mod review;
+mod subjects;
 mod submit;
 mod table;
 pub(crate) mod target;
 
 pub use commands::{ChangeCommand, Submission};
 pub(crate) use events::passage;
-pub use events::{ChangeEvent, ChangeLabel};
+pub use events::{ChangeBody, ChangeEvent, ChangeLabel};
 
 use crate::limits::CHANGE_LIFETIME_MS;
 use crate::{
-    Actor, Command, CommentText, Digest, EnvironmentName, Message, NumberedId, Reason, Revision, Timestamp,
-    UserId,
+    Actor, CommentText, Digest, EnvironmentName, Message, NumberedId, Reason, Revision, Timestamp, UserId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -111,14 +111,6 @@ impl Ending {
     }
 }
 
-/// The command of a request, as the archive stores it.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct ChangeBody {
-    pub id: NumberedId,
-    /// Without the wrapper [`Command::Layered`]: the checks are repeated when it is applied.
-    pub command: Command,
-}
-
 /// How a change passed the policies. The history records it.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -147,13 +139,5 @@ impl ChangeRequest {
     /// What it counts for in the quota, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.body_bytes + self.comments.iter().map(|one| one.text.as_str().len() as u64).sum::<u64>()
-    }
-
-    pub(crate) fn label(&self) -> ChangeLabel {
-        ChangeLabel {
-            id: self.id.clone(),
-            message: self.message.clone(),
-            environments: self.environments.clone(),
-        }
     }
 }

@@ -1,10 +1,6 @@
-//! What a change request changes, and whether that has changed since.
+//! What a change request changes.
 
-use crate::entities::policy::PolicyCommand;
-use crate::{
-    Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, ProjectName, Resource,
-    Revision, SchemaId, State,
-};
+use crate::{ConfigId, EnvironmentId, Permission, ProjectName, Resource, SchemaId};
 use serde::{Deserialize, Serialize};
 
 /// A thing that a policy can protect.
@@ -66,85 +62,5 @@ impl ChangeTarget {
     /// Whether the request only has a precondition on the subject.
     pub fn is_check(&self) -> bool {
         self.permission == Permission::DocumentRead
-    }
-}
-
-impl Command {
-    /// The command without the wrapper [`Self::Layered`].
-    pub fn unlayered(&self) -> &Self {
-        if let Self::Layered { command, .. } = self { command.unlayered() } else { self }
-    }
-
-    /// Whether the command can be a change request or an emergency change.
-    pub fn is_reviewable(&self) -> bool {
-        !self.subjects().is_empty()
-    }
-
-    /// The subjects with the permissions that the command needs for them; none unless it is reviewable. The wildcard is
-    /// safe: a command that it covers has no way through the gate.
-    pub(crate) fn subjects(&self) -> Vec<(ChangeSubject, Permission)> {
-        use ChangeSubject as S;
-        use Permission as P;
-        let put = |mode| if mode == LayerMode::Hide { P::DocumentDelete } else { P::DocumentWrite };
-        vec![match self.unlayered() {
-            Self::Transact { operations, .. } => {
-                let permission = |operation: &Operation| match operation {
-                    Operation::Check { .. } => P::DocumentRead,
-                    Operation::Put(write) => put(write.mode),
-                    Operation::Delete { .. } => P::DocumentDelete,
-                };
-                return operations.iter().map(|one| (S::Config(one.id().clone()), permission(one))).collect();
-            }
-            Self::PutConfig { write, .. } => (S::Config(write.id.clone()), put(write.mode)),
-            Self::DeleteConfig(deletion) => (S::Config(deletion.id.clone()), P::DocumentDelete),
-            Self::CreateEnvironment { id } => (S::Environment(id.clone()), P::EnvironmentWrite),
-            Self::DefineEnvironment(new) => (S::Environment(new.id.clone()), P::EnvironmentWrite),
-            Self::DeleteEnvironment { id } => (S::Environment(id.clone()), P::EnvironmentDelete),
-            Self::CreateSchema(new) => (S::Schema(new.id.clone()), P::SchemaWrite),
-            Self::UpdateSchema(new) => (S::Schema(new.id.clone()), P::SchemaWrite),
-            Self::DeleteSchema { id, .. } => (S::Schema(id.clone()), P::SchemaDelete),
-            Self::Policy(PolicyCommand { id, .. }) => (S::Policy(id.clone()), P::PolicyWrite),
-            Self::ChangeProject(new) if new.quotas.is_some() => (S::Project(new.name.clone()), P::QuotaWrite),
-            Self::ChangeProject(new) => (S::Project(new.name.clone()), P::ProjectWrite),
-            Self::DeleteProject { name } => (S::Project(name.clone()), P::ProjectDelete),
-            Self::SetPurgePolicy { project, .. } => (S::Project(project.clone()), P::ProjectWrite),
-            Self::PurgeDeleted(purge) => (S::Project(purge.project.clone()), P::ProjectWrite),
-            _ => return Vec::new(),
-        }]
-    }
-}
-
-impl State {
-    /// A number that differs after every change to the subject; 0 if the subject does not exist.
-    pub(super) fn subject_version(&self, subject: &ChangeSubject) -> u64 {
-        let version = match subject {
-            ChangeSubject::Config(id) => self.config(id).map(|config| config.version.0),
-            ChangeSubject::Environment(id) => self.environment(id).map(|found| found.version.0),
-            ChangeSubject::Schema(id) => self.schema(id).map(|schema| schema.latest.0),
-            ChangeSubject::Policy(id) => self.policy(id).map(|policy| policy.revision.0),
-            ChangeSubject::Project(name) => self.project(name).map(|project| project.revision.0),
-        };
-        version.unwrap_or(0)
-    }
-
-    /// Whether the target, or a layer or base near it, has changed after the revision.
-    pub(super) fn has_moved(&self, target: &ChangeTarget, since: Revision) -> bool {
-        let is_relinked = |id: &EnvironmentId| {
-            self.environment(id).map(Environment::linked).is_none_or(|linked| linked > since)
-        };
-        self.subject_version(&target.subject) != target.version
-            || match &target.subject {
-                ChangeSubject::Config(id) => self
-                    .near(&id.environment_id())
-                    .iter()
-                    .any(|near| is_relinked(near) || self.layer_changed(&near.config(&id.key)) > Some(since)),
-                ChangeSubject::Environment(id) if target.is_guarded => {
-                    let below = target.base.iter().flat_map(|base| self.chain(base));
-                    let mut tree = self.near(id).into_iter().chain(below);
-                    tree.any(|near| is_relinked(&near) || self.layer_totals(&near).changed > since)
-                }
-                ChangeSubject::Policy(id) => self.environment(id).is_none_or(|found| found.revision > since),
-                ChangeSubject::Environment(_) | ChangeSubject::Schema(_) | ChangeSubject::Project(_) => false,
-            }
     }
 }

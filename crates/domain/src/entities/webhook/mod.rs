@@ -2,10 +2,11 @@
 //! settings and their cursors; the leader delivers.
 
 mod rules;
+mod table;
 
 pub use rules::{WebhookCommand, WebhookEvent, WebhookProgress};
 
-use crate::{Actor, EnvironmentName, NumberedId, ProjectName, Revision, State, Timestamp};
+use crate::{Actor, EnvironmentName, NumberedId, Revision, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -118,26 +119,5 @@ impl Webhook {
     pub fn secrets(&self, at: Timestamp) -> Vec<WebhookSecret> {
         let previous = self.previous.iter().filter(|(_, until)| at < *until).map(|(secret, _)| secret);
         [&self.secret].into_iter().chain(previous).cloned().collect()
-    }
-}
-
-impl State {
-    pub fn webhook(&self, id: &NumberedId) -> Option<&Webhook> {
-        self.webhooks.get(id)
-    }
-
-    /// The webhooks of a project, the oldest first.
-    pub fn webhooks(&self, project: &ProjectName) -> impl Iterator<Item = &Webhook> + use<'_> {
-        self.webhooks.range(NumberedId::all(project)).map(|(_, webhook)| webhook)
-    }
-
-    pub fn all_webhooks(&self) -> impl Iterator<Item = &Webhook> {
-        self.webhooks.values()
-    }
-
-    /// The revision up to which every enabled webhook has its events. The audit chain must keep all later entries.
-    pub fn delivered_revision(&self) -> Revision {
-        let enabled = self.all_webhooks().filter(|webhook| webhook.disabled.is_none());
-        enabled.map(|webhook| webhook.cursor).min().unwrap_or(self.revision())
     }
 }

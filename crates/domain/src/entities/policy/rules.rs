@@ -1,74 +1,17 @@
-//! Policies: what an environment demands of every change that reaches it. [The gate](crate::state::gate) enforces
-//! them.
+//! The command and the event of policies, and their table.
 
-use super::rules::{Decision, EntityCommand, EntityEvent, within};
+use super::{Policy, PolicyCommand, PolicyEvent, PolicyRules};
 use crate::audit::change::AuditChange;
+use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::limits::{APPROVALS_MAX, APPROVERS_MAX, FREEZES_MAX, REVIEW_FORMAT_VERSION};
 use crate::{
-    Actor, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
-    EnvironmentName, Event, EventEffect, Limit, Permission, ProjectName, Reason, Receipt, Rejection,
-    Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, UserId,
+    ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, EnvironmentName,
+    Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
+    ReviewRefusal, State,
 };
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The policy of a protected environment.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Policy {
-    pub id: EnvironmentId,
-    pub rules: PolicyRules,
-    /// The revision of the last change. It serves as the version.
-    pub revision: Revision,
-    pub updated_at: Timestamp,
-    pub updated_by: Actor,
-}
-
-/// The demands of a policy. The audit chain records them, so the fields are in alphabetical order.
-#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-pub struct PolicyRules {
-    /// With 0, changes need no request.
-    pub approvals: u32,
-    /// The only users whose approvals count; `None` for all who have the permission.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub approvers: Option<BTreeSet<UserId>>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub freezes: Vec<Freeze>,
-}
-
-/// A time in which only emergency changes are accepted. The fields are in alphabetical order.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct Freeze {
-    pub from: Timestamp,
-    pub reason: Reason,
-    /// The end, exclusive.
-    pub until: Timestamp,
-}
-
 impl PolicyRules {
-    /// The freeze at this time; of several, the one that ends last.
-    pub fn freeze_at(&self, at: Timestamp) -> Option<&Freeze> {
-        self.freezes.iter().filter(|one| (one.from..one.until).contains(&at)).max_by_key(|one| one.until)
-    }
-
-    pub fn counts(&self, user: &UserId) -> bool {
-        self.approvers.as_ref().is_none_or(|listed| listed.contains(user))
-    }
-
-    /// Whether these rules refuse every change that `old` would refuse from the time `at` on.
-    pub(crate) fn is_as_strict_as(&self, old: &Self, at: Timestamp) -> bool {
-        let has_no_new_approver = match (&self.approvers, &old.approvers) {
-            (_, None) => true,
-            (None, Some(_)) => old.approvals == 0,
-            (Some(new), Some(listed)) => old.approvals == 0 || new.is_subset(listed),
-        };
-        let stays_frozen = |freeze: &Freeze| {
-            let ends =
-                std::iter::successors(Some(freeze.from.max(at)), |at| Some(self.freeze_at(*at)?.until));
-            ends.last() >= Some(freeze.until)
-        };
-        self.approvals >= old.approvals && has_no_new_approver && old.freezes.iter().all(stays_frozen)
-    }
-
     fn check(&self) -> Result<(), Rejection> {
         let (approvals, listed) = (self.approvals as usize, self.approvers.as_ref().map(BTreeSet::len));
         for (limit, count, max) in [
@@ -86,24 +29,6 @@ impl PolicyRules {
         }
         Ok(())
     }
-}
-
-/// Sets or deletes the policy of an environment.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct PolicyCommand {
-    pub id: EnvironmentId,
-    /// `None` deletes the policy.
-    pub rules: Option<PolicyRules>,
-    /// The revision that the policy must have; 0 if there must be none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub expected: Option<Revision>,
-}
-
-/// The policy of an environment was set, or deleted if `rules` is `None`.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct PolicyEvent {
-    pub id: EnvironmentId,
-    pub rules: Option<PolicyRules>,
 }
 
 impl<'a> EntityCommand<'a> for &'a PolicyCommand {

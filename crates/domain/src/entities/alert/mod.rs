@@ -1,0 +1,109 @@
+//! Alerts: things in a project that need attention. They open, are acknowledged, and resolve.
+
+mod rules;
+
+use crate::{Actor, EnvironmentId, EnvironmentName, NumberedId, Revision, Timestamp, UserId};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Alert {
+    pub id: NumberedId,
+    /// The last cause.
+    pub cause: AlertCause,
+    pub actor: Actor,
+    /// How often it was caused while it was open.
+    pub count: u64,
+    /// The revision of the last cause.
+    pub revision: Revision,
+    pub state: AlertState,
+    pub created_at: Timestamp,
+    pub updated_at: Timestamp,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub acknowledged_by: Option<UserId>,
+}
+
+/// What an alert is about.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct AlertCause {
+    pub kind: AlertKind,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub environment: Option<EnvironmentName>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub webhook: Option<u64>,
+    pub message: String,
+    /// The users who may not acknowledge it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub excluded: BTreeSet<UserId>,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertKind {
+    EmergencyChange,
+    WebhookDisabled,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertState {
+    Open,
+    Acknowledged,
+    Resolved,
+}
+
+impl AlertKind {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::EmergencyChange => "emergency_change",
+            Self::WebhookDisabled => "webhook_disabled",
+        }
+    }
+}
+
+impl AlertState {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Acknowledged => "acknowledged",
+            Self::Resolved => "resolved",
+        }
+    }
+}
+
+impl Alert {
+    /// The environment that it concerns.
+    pub fn environment(&self) -> Option<EnvironmentId> {
+        Some(EnvironmentId { project: self.id.project.clone(), name: self.cause.environment.clone()? })
+    }
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertCommand {
+    Acknowledge { id: NumberedId },
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertEvent {
+    /// An alert opened, or an open alert was caused again.
+    Raised {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    Acknowledged {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    Resolved {
+        id: NumberedId,
+        cause: AlertCause,
+    },
+    /// An old alert made room for a new one.
+    Removed {
+        id: NumberedId,
+    },
+}
