@@ -4,8 +4,7 @@
 use adapter_system::RandomIds;
 use application::ports::IdGenerator as _;
 use application::{
-    Application, ChangeResult, ChangeRoute, ChangeSummary, CreateApiKey, Error, RequestContext, Step,
-    Transact,
+    Application, ChangeRoute, ChangeSummary, CreateApiKey, Error, RequestContext, Step, Transact,
 };
 use axum::Router;
 use axum::body::Bytes;
@@ -29,7 +28,7 @@ pub fn with_users(router: Router, app: Application) -> Router {
         let body: Value = serde_json::from_slice(&bytes).expect(VALID);
         let (status, answer) = match Box::pin(serve(&app, &context(&body, &bytes), &body)).await {
             Ok(answer) => (StatusCode::OK, answer),
-            Err(Error::Proposed(proposed)) => (StatusCode::ACCEPTED, summary(*proposed)),
+            Err(Error::Proposed(proposed)) => (StatusCode::ACCEPTED, summary(proposed.summary)),
             Err(error) => match code(&error) {
                 Some(code) => (StatusCode::CONFLICT, json!({ "code": code })),
                 None => (StatusCode::INTERNAL_SERVER_ERROR, json!({ "detail": error.to_string() })),
@@ -51,10 +50,10 @@ async fn serve(app: &Application, ctx: &RequestContext, body: &Value) -> Result<
         }
         "approvals" => {
             let digest = Digest::parse(text(body, "digest")).expect(VALID);
-            summary(app.changes.approve(ctx, &id, digest).await?)
+            summary(app.changes.approve(ctx, &id, digest).await?.item)
         }
-        "apply" => summary(app.changes.apply(ctx, &id).await?),
-        "reject" => summary(app.changes.reject(ctx, &id).await?),
+        "apply" => summary(app.changes.apply(ctx, &id).await?.item),
+        "reject" => summary(app.changes.reject(ctx, &id).await?.item),
         "api-keys" => {
             let key = CreateApiKey {
                 project: project(),
@@ -120,8 +119,8 @@ fn step(operation: &Value) -> Step {
     }
 }
 
-fn summary(changed: ChangeResult<ChangeSummary>) -> Value {
-    let ChangeSummary { request, impact, .. } = changed.item;
+fn summary(summary: ChangeSummary) -> Value {
+    let ChangeSummary { request, impact, .. } = summary;
     json!({
         "id": request.id.number,
         "digest": request.digest,
