@@ -31,6 +31,13 @@ pub fn of(error: &Error) -> Option<String> {
     Some(text.to_owned())
 }
 
+/// The advice for a stale change request. It fits the author and the reviewers.
+pub fn of_stale(id: u64) -> String {
+    format!(
+        "see what changed with `guardian change show {id}`; the author can propose it again with --replaces {id}"
+    )
+}
+
 /// Whether this client refused the certificate of the server. Trying again does not help then.
 pub fn is_certificate_refused(error: &Error) -> bool {
     // The TLS library's error arrives inside I/O errors, which hide its type.
@@ -94,7 +101,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         }
         Code::ChangeNotFound => "see the change requests: guardian change list --state all",
         Code::DigestMismatch => "review the request again: guardian change show ID",
-        Code::ChangeStale => "propose the change again, with --replaces ID",
+        Code::ChangeStale => {
+            "see what changed with `guardian change show ID`; the author can propose it again"
+        }
         Code::PolicyNotFound => "see the protected environments: guardian policy list",
         Code::AlertNotFound => "see the alerts: guardian alert list --state all",
         Code::WebhookNotFound => "see the webhooks: guardian webhook list",

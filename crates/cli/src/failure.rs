@@ -17,6 +17,9 @@ pub type Result<T = ()> = std::result::Result<T, Failure>;
 /// Maximum number of details that are printed, such as violations.
 const SHOWN_MAX: usize = 20;
 
+/// The server's advice for callers of the HTTP API. The command line has its own.
+const HTTP_ADVICE: &str = "; repeat the request with propose=true to submit it for approval";
+
 /// A failed command.
 #[derive(Clone, Debug)]
 pub struct Failure {
@@ -121,6 +124,7 @@ impl From<Error> for Failure {
         let status = status_of(&error);
         let message = match &error {
             Error::Refused(problem) => match &problem.code {
+                ProblemCode::Known(Code::ApprovalRequired) => problem.detail.replace(HTTP_ADVICE, ""),
                 ProblemCode::Known(_) => problem.detail.clone(),
                 // The code is from a newer server and unknown to this client, so print it as it is.
                 ProblemCode::Unknown(code) => format!("{} ({code})", problem.detail),

@@ -40,6 +40,19 @@ impl GivenTime {
         Self::parse(text, 1, OffsetDateTime::now_utc())
     }
 
+    /// Parses the time at which a change is to be made. A minute of the past is accepted, because clocks differ.
+    pub(crate) fn scheduled(text: &str) -> Result<Self, String> {
+        let time = Self::future(text)?;
+        if time.instant < OffsetDateTime::now_utc() - Duration::MINUTE {
+            return Err(
+                "this time has passed. --at says when to make the change, such as now or 2h; a rollback \
+                        takes the time to return to with --to"
+                    .to_owned(),
+            );
+        }
+        Ok(time)
+    }
+
     pub fn instant(&self) -> OffsetDateTime {
         self.instant
     }

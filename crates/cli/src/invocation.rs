@@ -3,12 +3,13 @@
 use crate::change::{ChangeArgs, ReviewArgs};
 use crate::context::{Options, Target};
 use crate::failure::{Failure, Result};
-use crate::output::Output;
+use crate::output::{Output, note};
 use crate::proposal;
 use guardian_client::api::ChangeRequestBody;
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::sync::Once;
 
 /// One run of a client command.
 #[derive(Debug)]
@@ -18,6 +19,8 @@ pub struct Invocation {
     pub out: Output,
     /// The options that a suggested command needs to reach the same project.
     repeated: Vec<String>,
+    /// A command that makes several emergency changes mentions the alert once.
+    alert_note: Once,
 }
 
 impl Invocation {
@@ -32,7 +35,12 @@ impl Invocation {
         ];
         let repeated = given.into_iter().filter_map(|(name, value)| Some([name.to_owned(), value?]));
         let repeated = repeated.flatten().collect();
-        Ok(Self { target: Target::find(options)?, out: Output::new(options.output), repeated })
+        Ok(Self {
+            target: Target::find(options)?,
+            out: Output::new(options.output),
+            repeated,
+            alert_note: Once::new(),
+        })
     }
 
     /// A command for an environment of this project, to paste into the shell that runs this command.
@@ -85,9 +93,24 @@ impl Invocation {
         explain: impl FnOnce(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
         match review.attach(call).send().await {
-            Ok(answer) => Ok(Some(answer)),
+            Ok(answer) => {
+                // Only a dry run has an impact.
+                if !matches!(answer.impact(), Ok(Some(_))) {
+                    self.changed(review);
+                }
+                Ok(Some(answer))
+            }
             Err(Error::Proposed(request)) => self.proposed(*request, review).await.map(|()| None),
             Err(error) => Err(explain(error)),
+        }
+    }
+
+    /// After an emergency change, reminds of its alert.
+    pub fn changed(&self, review: &ReviewArgs) {
+        if review.emergency.is_some() {
+            self.alert_note.call_once(|| {
+                note("note: an emergency change opens an alert, which another user must acknowledge: guardian alert list");
+            });
         }
     }
 

@@ -1,6 +1,6 @@
 //! A change request after its submission: prints it, waits for its end, and applies it.
 
-use crate::advice::is_certificate_refused;
+use crate::advice::{self, is_certificate_refused};
 use crate::context::Target;
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -20,6 +20,7 @@ const EXPIRY_GRACE: Duration = Duration::from_mins(1);
 pub async fn announce(target: &Target, out: &Output, request: ChangeRequestBody, wait: bool) -> Result {
     let (id, link) = (request.id, target.console_url(&request.console_path)?);
     let text = format!("Proposed change request {id}. It {}.\n{link}", request_status(&request));
+    warn_of_expiry(&request);
     if !wait {
         return out.value(&request, &id.to_string(), || text);
     }
@@ -29,6 +30,20 @@ pub async fn announce(target: &Target, out: &Output, request: ChangeRequestBody,
     }
     let project = target.client()?.project(&request.project);
     RequestWait { project, request, applies: true }.run(out).await
+}
+
+/// Warns if a freeze holds the request for as long as it is open.
+fn warn_of_expiry(request: &ChangeRequestBody) {
+    let ChangeRequestBody { id, expires_at, .. } = request;
+    let freezes = request.impact.policies.iter().filter_map(|policy| policy.freeze.as_ref());
+    if let Some(until) = freezes.map(|freeze| &freeze.until).max_by_key(|until| parse_time(until))
+        && parse_time(expires_at) <= parse_time(until)
+    {
+        note(&format!(
+            "warning: change request {id} expires at {expires_at}, before the freeze ends; to outlast the freeze, \
+             propose it again with --replaces {id} and a --not-after later than {until}"
+        ));
+    }
 }
 
 /// The wait for the end of a change request.
@@ -144,9 +159,7 @@ fn ending(request: &ChangeRequestBody) -> Option<Failure> {
     let failure = |status| Failure::new(status, format!("change request {id} {}", request_status(request)));
     match request.state.as_str() {
         "applied" => None,
-        "open" => {
-            Some(failure(exit::STALE).advise(format!("propose the change again, with --replaces {id}")))
-        }
+        "open" => Some(failure(exit::STALE).advise(advice::of_stale(id))),
         "rejected" | "withdrawn" => Some(failure(exit::REJECTED)),
         "expired" => Some(failure(exit::EXPIRED)),
         _ => Some(failure(exit::FAILED)),

@@ -56,6 +56,7 @@ async fn each_command_says_how_to_propose_and_then_proposes() {
     for (at, line) in lines.iter().enumerate() {
         let message = shell.run_line(line).fails(4);
         assert!(message.contains("repeat the command with --propose; add --wait"), "{line}: {message}");
+        assert!(!message.contains("propose=true"), "{line}: {message}");
         let (id, printed) = (at + 1, shell.run_line(&format!("{line} --propose")).ok());
         assert!(
             printed.starts_with(&format!("Proposed change request {id}. It needs 1 approval.\n")),
@@ -130,7 +131,10 @@ async fn options_that_contradict_each_other_are_refused() {
         ("set web 2 --wait --emergency now", "cannot be used with"),
         ("set web 2 --emergency=", "a value is required"),
         ("set web 2 --at 10:30", "zone"),
+        ("set web 2 --at yesterday", "has passed"),
+        ("change submit {} --at 2020-01-01", "has passed"),
         ("rollback web --at 10m", "use --to"),
+        ("rollback web --at yesterday", "with --to"),
         ("schema unbind --key web --batches --propose", "cannot have --batches"),
         ("api-key create reader --propose", "unexpected argument"),
         ("policy show prod --env default", "two environments"),

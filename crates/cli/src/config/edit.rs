@@ -74,6 +74,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
             Err(failure) => failure,
             Ok(call) => match call.json::<ConfigBody>().await {
                 Ok(config) => {
+                    invocation.changed(&args.review);
                     let done = written(&config);
                     return invocation.out.value(&config, &done.name, || done.text);
                 }

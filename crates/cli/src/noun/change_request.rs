@@ -1,6 +1,7 @@
 //! `guardian change`: change requests.
 
 use super::first;
+use crate::advice;
 use crate::document;
 use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
@@ -79,7 +80,7 @@ pub struct SubmitArgs {
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
     /// Let the cluster apply the request at this time, such as 2h or 2027-01-31T02:00:00Z
-    #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::scheduled)]
     at: Option<GivenTime>,
     /// Let the request expire at this time. Default: after 7 days
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
@@ -263,7 +264,11 @@ async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
         request.digest
     };
     let call = args.request.post(invocation, "approvals")?.body(&NewApprovalBody::new(digest));
-    print_status(invocation, &call.json().await?, "Approved. ")
+    let approved = call.json().await.map_err(Failure::from).map_err(|failure| match failure.code {
+        Some(Code::ChangeStale) => failure.advise(advice::of_stale(id)),
+        _ => failure,
+    })?;
+    print_status(invocation, &approved, "Approved. ")
 }
 
 async fn close(invocation: &Invocation, args: CloseArgs, verb: &str) -> Result {
@@ -279,7 +284,7 @@ fn unapplied(failure: Failure, id: u64) -> Failure {
             failure.advise(format!("ask another user to run `guardian change approve {id}`; {wait}"))
         }
         Some(Code::Frozen) => failure.advise(wait),
-        Some(Code::ChangeStale) => failure.advise(format!("propose the change again, with --replaces {id}")),
+        Some(Code::ChangeStale) => failure.advise(advice::of_stale(id)),
         _ => failure,
     }
 }

@@ -10,7 +10,7 @@ use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{ListTable, actor_name, ago, counted, inert, parse_time};
+use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time};
 use clap::{Args, Subcommand};
 use guardian_client::api::{Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody};
 use guardian_client::{Call, CallPrecondition, Method};
@@ -182,7 +182,13 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
                 }
                 Ok(())
             };
-            args.protected.rewrite(invocation, &args.change, 1, edit).await
+            args.protected.rewrite(invocation, &args.change, 1, edit).await?;
+            if args.approvals != Some(0) {
+                note(
+                    "note: approvers need the permission change:request:approve (role admin), and the author never counts",
+                );
+            }
+            Ok(())
         }
         PolicyVerb::Freeze(args) => freeze(invocation, &args).await,
         PolicyVerb::Unfreeze(args) => unfreeze(invocation, &args).await,
@@ -211,9 +217,15 @@ async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
 async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
     let (name, time) = (args.protected.name(invocation)?, &args.covering);
     let edit = |policy: &mut PolicyPut| {
-        let before = policy.freezes.len();
-        policy.freezes.retain(|freeze| !args.all && !covers(freeze, time.instant()));
-        if policy.freezes.len() < before {
+        let lifts = |freeze: &mut FreezeBody| args.all || covers(freeze, time.instant());
+        let lifted: Vec<FreezeBody> = policy.freezes.extract_if(.., lifts).collect();
+        let now = OffsetDateTime::now_utc();
+        if args.change.review.proposes() && lifted.iter().any(|freeze| covers(freeze, now)) {
+            note(
+                "warning: the freeze is in force, so it also holds the request to lift it; to lift it now, use --emergency REASON",
+            );
+        }
+        if !lifted.is_empty() {
             return Ok(());
         }
         let when = if args.all { String::new() } else { format!(" at {}", time.timestamp()) };

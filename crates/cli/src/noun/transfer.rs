@@ -160,6 +160,9 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         return invocation.proposed(*request, &args.review).await;
     }
     let sent = sent?;
+    if !args.dry_run {
+        invocation.changed(&args.review);
+    }
     let (answer, impact) = (sent.json::<ImportReportBody>()?, sent.impact()?);
     let demands: String =
         impact.iter().flat_map(impact_lines).flat_map(|line| ["\n".to_owned(), line]).collect();

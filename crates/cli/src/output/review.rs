@@ -94,10 +94,16 @@ pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
     let name = |actor: &str| actor_name(&request.names, actor);
     let approvers: Vec<String> =
         request.approvals.iter().map(|approval| name(&approval.created_by)).collect();
+    let listed = request.impact.policies.iter().filter_map(|policy| {
+        let names: Vec<String> =
+            policy.approvers.as_ref()?.iter().map(|id| name(&format!("user:{id}"))).collect();
+        Some(format!("{} for {}", names.join(", "), policy.environment))
+    });
     let facts = [
         ("Message", inert(&request.message)),
         ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
         ("Reaches", request.impact.environments.join(", ")),
+        ("Approvers", listed.collect::<Vec<_>>().join("; ")),
         ("Approved", approvers.join(", ")),
         ("Expires", if request.state == "open" { request.expires_at.clone() } else { String::new() }),
         ("Replaces", request.replaces.map(|id| id.to_string()).unwrap_or_default()),
