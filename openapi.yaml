@@ -5412,8 +5412,8 @@ components:
       properties:
         environments:
           type: array
-          items: {type: string}
-          description: 'Only events that reach these environments, and those of the whole project. Absent or empty: all.'
+          items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+          description: 'Only events that reach these environments, and those of the whole project. Empty: all.'
           maxItems: 64
         events:
           type: array
@@ -7127,9 +7127,9 @@ components:
           type: [boolean, 'null']
           description: '`false` pauses deliveries. `true` continues with the first event that was not delivered.'
         environments:
-          type: [array, 'null']
-          items: {type: string}
-          description: 'The environments. Empty: all.'
+          type: array
+          items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+          description: 'Only events that reach these environments, and those of the whole project. Empty: all.'
           maxItems: 64
         events:
           type: [array, 'null']

@@ -27,6 +27,10 @@ async fn of_two_requests_on_one_key_the_second_becomes_stale() {
     let stale = desk.change(&requests[2]).await;
     assert_eq!(json!([stale["state"], stale["stale"], stale["ready"]]), json!(["open", true, false]));
     assert_eq!(desk.failed_checks(&requests[2]).await, json!(["current"]));
+    assert!(
+        stale["checks"][0]["detail"].to_string().contains("The config own in prod was changed"),
+        "{stale}"
+    );
     desk.apply(&requests[3]).await.is(200);
     assert_eq!(desk.content("prod/own").await, content);
 }
@@ -36,19 +40,19 @@ async fn a_request_is_stale_once_its_approvers_saw_another_result() {
     let desk = Desk::new().await;
     let (_, approver) = desk.user("admin").await;
     desk.environment(&json!({ "name": "next" })).await;
-    let approved = async |request: Value| approver.approve(&request).await.is(200).json();
+    let signed = async |request: Value| approver.approve(&request).await.is(200).json();
     let rebase = async |query: &str| desk.redefine(&format!("prod{query}"), &json!({ "base": "next" })).await;
     // The proposed base is not protected, so anybody can change it after the approval.
-    let request = approved(rebase(PROPOSE).await.is(202).json()).await;
+    let request = signed(rebase(PROPOSE).await.is(202).json()).await;
     desk.put("next/unseen", &json!(1), "").send().await.is(201);
     desk.apply(&request).await.refused(409, "change_stale");
 
-    let request = approved(desk.propose("prod/new", &json!(1)).await).await;
+    let request = signed(desk.propose("prod/new", &json!(1)).await).await;
     desk.put("prod/new", &json!(0), EMERGENCY).send().await.is(201);
     desk.delete(&format!("{}{EMERGENCY}", config_path("prod/new"))).if_any().send().await.is(204);
     desk.apply(&request).await.refused(409, "change_stale");
 
-    let request = approved(desk.propose("prod/own", &json!(2)).await).await;
+    let request = signed(desk.propose("prod/own", &json!(2)).await).await;
     rebase(EMERGENCY).await.is(200);
     desk.apply(&request).await.refused(409, "change_stale");
 
@@ -58,7 +62,7 @@ async fn a_request_is_stale_once_its_approvers_saw_another_result() {
     let promotion = desk
         .post(&format!("/promotions{PROPOSE}"))
         .json(&json!({ "from": "staging", "to": "prod", "prefix": "" }));
-    let request = approved(promotion.send().await.is(202).json()).await;
+    let request = signed(promotion.send().await.is(202).json()).await;
     desk.put("staging/promoted", &json!("unseen"), "").send().await.is(200);
     desk.apply(&request).await.is(200);
     assert_eq!(desk.content("prod/promoted").await, "seen");
@@ -240,10 +244,14 @@ async fn history_and_audit_name_the_author_the_request_and_the_approvers() {
     assert!(history[1].get("review").is_none(), "{history}");
 
     author.approve(&author.propose("prod/own", &json!(3)).await).await.refused(403, "self_approval");
+    author.put("prod/own", &json!(4), "").send().await.refused(409, "approval_required");
     approver.put("prod/own", &json!(4), EMERGENCY).send().await.is(200);
     let records = until("the audit has the changes", EVENTUALLY, async || {
         let records = desk.0.all(&desk.0.path("/audit")).await;
-        records.iter().any(|one| one["action"] == "change.emergency").then_some(records)
+        let is_refusal =
+            |one: &Value| one["outcome"] == "denied" && one["detail"]["code"] == "approval_required";
+        (records.iter().any(|one| one["action"] == "change.emergency") && records.iter().any(is_refusal))
+            .then_some(records)
     })
     .await;
     let first = |action: &str| records.iter().rfind(|one| one["action"] == action).expect(action);

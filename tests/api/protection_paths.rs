@@ -261,7 +261,7 @@ fn imports() -> Vec<SidePath> {
             line(lines, "config", "key", "shared")["content"] = json!(9);
         }),
         import("mode=replace", "a missing config", |lines| {
-            lines.retain(|line| line["config"]["key"] != "own")
+            lines.retain(|line| line["config"]["key"] != "own");
         }),
         import("mode=replace", "a missing config of the base, and a change elsewhere", |lines| {
             lines.retain(|line| line["config"]["key"] != "shared");

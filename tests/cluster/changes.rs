@@ -98,7 +98,9 @@ async fn a_window_that_passes_without_a_leader_is_never_made_up() {
     let leader = cluster.leader().await;
     let (down, left) = ([leader, (leader + 1) % 3], (leader + 2) % 3);
     cluster.wait_applied(left, approved).await;
-    down.into_iter().for_each(|at| cluster.kill(at));
+    for at in down {
+        cluster.kill(at);
+    }
 
     clock.set("+3h");
     let project = project.through(cluster.client(left));

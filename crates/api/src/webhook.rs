@@ -33,7 +33,7 @@ pub struct NewWebhookBody {
     pub events: Vec<String>,
     /// Only events that reach these environments, and those of the whole project. Absent or empty: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(feature = "openapi", schema(max_items = 64))]
+    #[cfg_attr(feature = "openapi", schema(schema_with = environment_names, required = false))]
     pub environments: Vec<String>,
     /// Default: `standard`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -56,7 +56,7 @@ pub struct WebhookChangeBody {
     pub events: Option<Vec<String>>,
     /// The environments. Empty: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "openapi", schema(max_items = 64))]
+    #[cfg_attr(feature = "openapi", schema(schema_with = environment_names, required = false))]
     pub environments: Option<Vec<String>>,
     /// The form of the messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -143,4 +143,13 @@ pub struct RedeliveryBody {
     /// The `event_id` of an attempt.
     #[cfg_attr(feature = "openapi", schema(max_length = 100))]
     pub event_id: String,
+}
+
+#[cfg(feature = "openapi")]
+fn environment_names() -> utoipa::openapi::schema::Array {
+    use utoipa::openapi::schema::{ArrayBuilder, ObjectBuilder, Type};
+    let name = ObjectBuilder::new().schema_type(Type::String).pattern(Some("name")).max_length(Some(63));
+    let description =
+        "Only events that reach these environments, and those of the whole project. Empty: all.";
+    ArrayBuilder::new().items(name.build()).max_items(Some(64)).description(Some(description)).build()
 }

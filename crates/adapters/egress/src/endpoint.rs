@@ -23,6 +23,9 @@ impl ParsedEndpoint {
         if text.contains(|letter: char| letter.is_control() || letter.is_whitespace() || letter == '\\') {
             return Err(invalid("must not contain spaces, backslashes or control characters"));
         }
+        if !text.contains("://") {
+            return Err(invalid("must begin with https:// or http://"));
+        }
         let url = Url::parse(text).map_err(|error| invalid(&format!("is malformed: {error}")))?;
         let (Some(host), Some(port), "http" | "https") =
             (url.host(), url.port_or_known_default(), url.scheme())

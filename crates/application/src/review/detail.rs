@@ -25,6 +25,8 @@ pub struct ChangeDetail {
     pub before: Option<Arc<State>>,
     /// Whether the command passes its checks now; `None` if they did not run.
     pub validation: Option<Result<(), Error>>,
+    /// What made the request stale, if the caller may read that.
+    pub stale_cause: Option<ChangeSubject>,
     pub offers: Vec<ChangeOffer>,
     /// The time for which all this holds.
     pub now: Timestamp,
@@ -74,9 +76,13 @@ impl ChangeRequests {
         let reads = |one: &ChangeTarget| may_read(ctx, &view, one, now);
         let before =
             (summary.ending.is_none() && request.targets.iter().all(reads)).then(|| view.state.clone());
+        let is_readable = |cause: &ChangeSubject| {
+            ctx.require(&view, cause.read_permission(), cause.resource(), now).is_ok()
+        };
+        let stale_cause = view.state.stale_cause(request).filter(is_readable);
         let offers = offers(ctx, &view.state, &summary, now);
         Ok(AtRevision::new(
-            ChangeDetail { summary, effects, command, before, validation, offers, now },
+            ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now },
             &view,
         ))
     }

@@ -93,12 +93,13 @@ async fn a_name_without_an_answer_passes_the_check() {
 async fn malformed_urls_are_refused_without_being_quoted() {
     let (egress, dialer) = MemoryDialer::new(&[], NO_CONTENT).egress(&[]);
     for (url, cause) in [
-        ("", "is malformed"),
-        ("hooks.test/s3cret", "is malformed"),
+        ("", "must begin with https://"),
+        ("hooks.test/s3cret", "must begin with https://"),
         ("http://[fe80::1%25eth0]/s3cret", "is malformed"),
         ("http://1.2.3.4.5/s3cret", "is malformed"),
         ("http://hooks.test:65536/s3cret", "is malformed"),
         ("ftp://hooks.test/s3cret", "must begin with https://"),
+        ("127.0.0.1:8080/s3cret", "must begin with https://"),
         ("file:///s3cret", "must begin with https://"),
         ("https://me:s3cret@hooks.test/", "a user or a password"),
         ("https://s3cret@hooks.test/", "a user or a password"),

@@ -60,7 +60,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
 
 /// `instance` is the id of the request, for the problem in a failed check.
 pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result<ChangeRequestBody, Problem> {
-    let ChangeDetail { summary, effects, command, before, validation, offers, now } = detail;
+    let ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now } = detail;
     let settings = settings_effect(&command, before.as_deref())?;
     let comment = |one: &domain::ChangeComment| CommentBody {
         text: one.text.as_str().to_owned(),
@@ -78,7 +78,7 @@ pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result
         effects: Some(settings.iter().chain(&effects).map(effect_body).collect()),
         comments: Some(summary.request.comments.iter().map(comment).collect()),
         checks: Some(if summary.ending.is_none() {
-            checks(&summary, validation, instance, now)
+            checks(&summary, stale_cause.as_ref(), validation, instance, now)
         } else {
             Vec::new()
         }),
@@ -89,6 +89,7 @@ pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result
 
 fn checks(
     summary: &ChangeSummary,
+    stale_cause: Option<&ChangeSubject>,
     validation: Option<Result<(), Error>>,
     instance: &str,
     now: domain::Timestamp,
@@ -100,9 +101,17 @@ fn checks(
         problem: None,
     };
     let (impact, request) = (&summary.impact, &summary.request);
+    let changed = match stale_cause {
+        Some(ChangeSubject::Config(id)) => format!("The config {} in {}", id.key, id.environment),
+        Some(ChangeSubject::Environment(id)) => format!("The environment {}", id.name),
+        Some(ChangeSubject::Schema(id)) => format!("The schema {}", id.name),
+        Some(ChangeSubject::Policy(id)) => format!("The policy of {}", id.name),
+        Some(ChangeSubject::Project(_)) => "The project".to_owned(),
+        None => "Something that it depends on".to_owned(),
+    };
     let stale = summary
         .is_stale
-        .then(|| "What it changes was changed after the submission. Submit it again.".to_owned());
+        .then(|| format!("{changed} was changed after the submission. The author must submit it again."));
     let valid = validation.map(|result| {
         let problem = result.err().map(Problem::from);
         let failure =

@@ -1,4 +1,4 @@
-//! Audits requests that lack credentials or rights.
+//! Audits requests that lack credentials, rights or approvals.
 
 use crate::problem::Code;
 use crate::request_info::RequestInfo;
@@ -27,7 +27,7 @@ impl AuditedRequest {
         Self { method: request.method().clone(), uri: request.uri().clone(), audited }
     }
 
-    /// Records a 401 or 403, except failed sign-ins and the like: their use cases record them.
+    /// Records a 401, a 403 or the refusal by a policy, except failed sign-ins and the like: their use cases record them.
     pub(super) fn refused(&self, api: &Api, info: &RequestInfo, code: Code) {
         let noted = matches!(
             code,
@@ -38,7 +38,8 @@ impl AuditedRequest {
                 | Code::RegistrationClosed
                 | Code::UserLocked
         );
-        let denied = matches!(code.status(), 401 | 403);
+        let denied =
+            matches!(code.status(), 401 | 403) || matches!(code, Code::ApprovalRequired | Code::Frozen);
         let Ok(identity) = api.app.identity() else { return };
         if !self.audited || noted || !denied || code == Code::QuotaExceeded {
             return;

@@ -20,7 +20,9 @@ pub enum ReviewRefusal {
     NoChange(u64),
     #[error("change request {number} is {}", .ending.name())]
     Closed { number: u64, ending: Ending },
-    #[error("change request {0} is stale: what it changes was changed after its submission")]
+    #[error(
+        "change request {0} is stale: what it changes, or a layer near it, was changed after its submission"
+    )]
     Stale(u64),
     #[error("the change request may not be applied before {0}")]
     NotDue(Timestamp),

@@ -62,24 +62,33 @@ impl State {
         version.unwrap_or(0)
     }
 
-    /// Whether the target, or a layer or base near it, has changed after the revision.
-    pub(super) fn has_moved(&self, target: &ChangeTarget, since: Revision) -> bool {
+    /// The target, or a layer or an environment near it, if that has changed after the revision.
+    pub(super) fn moved(&self, target: &ChangeTarget, since: Revision) -> Option<ChangeSubject> {
         let is_relinked = |id: &EnvironmentId| {
             self.environment(id).map(Environment::linked).is_none_or(|linked| linked > since)
         };
-        self.subject_version(&target.subject) != target.version
-            || match &target.subject {
-                ChangeSubject::Config(id) => self
-                    .near(&id.environment_id())
-                    .iter()
-                    .any(|near| is_relinked(near) || self.layer_changed(&near.config(&id.key)) > Some(since)),
-                ChangeSubject::Environment(id) if target.is_guarded => {
-                    let below = target.base.iter().flat_map(|base| self.chain(base));
-                    let mut tree = self.near(id).into_iter().chain(below);
-                    tree.any(|near| is_relinked(&near) || self.layer_totals(&near).changed > since)
+        if self.subject_version(&target.subject) != target.version {
+            return Some(target.subject.clone());
+        }
+        match &target.subject {
+            ChangeSubject::Config(id) => self.near(&id.environment_id()).into_iter().find_map(|near| {
+                let layer = near.config(&id.key);
+                if self.layer_changed(&layer) > Some(since) {
+                    return Some(ChangeSubject::Config(layer));
                 }
-                ChangeSubject::Policy(id) => self.environment(id).is_none_or(|found| found.revision > since),
-                ChangeSubject::Environment(_) | ChangeSubject::Schema(_) | ChangeSubject::Project(_) => false,
+                is_relinked(&near).then_some(ChangeSubject::Environment(near))
+            }),
+            ChangeSubject::Environment(id) if target.is_guarded => {
+                let below = target.base.iter().flat_map(|base| self.chain(base));
+                let mut tree = self.near(id).into_iter().chain(below);
+                tree.find(|near| is_relinked(near) || self.layer_totals(near).changed > since)
+                    .map(ChangeSubject::Environment)
             }
+            ChangeSubject::Policy(id) => {
+                let is_new = self.environment(id).is_none_or(|found| found.revision > since);
+                is_new.then(|| ChangeSubject::Environment(id.clone()))
+            }
+            ChangeSubject::Environment(_) | ChangeSubject::Schema(_) | ChangeSubject::Project(_) => None,
+        }
     }
 }

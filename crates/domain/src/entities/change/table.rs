@@ -2,7 +2,9 @@
 
 use super::ChangeRequest;
 use crate::planted::planted;
-use crate::{AlertKind, AlertState, EnvironmentId, NumberedId, ProjectName, ReviewCounts, State};
+use crate::{
+    AlertKind, AlertState, ChangeSubject, EnvironmentId, NumberedId, ProjectName, ReviewCounts, State,
+};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -31,8 +33,12 @@ impl State {
 
     /// Whether something that the request changes, or a layer or base near it, has changed since its submission.
     pub fn is_stale(&self, request: &ChangeRequest) -> bool {
-        !planted!(ApplyStaleRequest)
-            && request.targets.iter().any(|target| self.has_moved(target, request.revision))
+        !planted!(ApplyStaleRequest) && self.stale_cause(request).is_some()
+    }
+
+    /// The first thing whose change makes the request [stale](Self::is_stale).
+    pub fn stale_cause(&self, request: &ChangeRequest) -> Option<ChangeSubject> {
+        request.targets.iter().find_map(|target| self.moved(target, request.revision))
     }
 
     /// The environments that the request would reach now.
