@@ -89,7 +89,8 @@ impl World {
     pub fn new() -> Self {
         let test = application_with(Arc::new(JsonSchemaEngine::new()));
         let swap = ReplaceablePorts::new(test.ports.clone());
-        let application = Application::new(&swap.ports());
+        let endpoints = Arc::new(application::testing::FakeEndpoints::default());
+        let application = Application::new(&swap.ports()).with_webhooks(endpoints.ports());
         let seen = Arc::new(LastRoute::default());
         let ports = HttpPorts {
             probes: seen.clone(),
