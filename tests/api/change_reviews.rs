@@ -145,7 +145,7 @@ async fn an_author_who_may_not_read_learns_no_stored_document() {
 async fn a_reader_of_settings_sees_no_documents_in_a_request() {
     let desk = layered().await;
     desk.environment(&json!({ "name": "next" })).await;
-    desk.put("next/db", &json!({ "password": HIDDEN }), "").send().await.is(201);
+    desk.put("next/db", &json!({ "host": HIDDEN }), "").send().await.is(201);
     let request = desk.redefine("prod?propose=true", &json!({ "base": "next" })).await.is(202).json();
     assert!(desk.change(&request).await.to_string().contains(HIDDEN));
     let (_, reader) = desk.key(&["project:environment:read"]).await;
