@@ -1,5 +1,5 @@
 //! Change requests: stored commands that wait for approvals or for their time. The commands themselves are in the
-//! archive. Emergency changes are here too, as the only other way through [the gate](crate::state::gate).
+//! archive. Emergency changes are here too, as the only other way through the gate.
 
 mod commands;
 mod events;

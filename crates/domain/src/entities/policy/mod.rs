@@ -1,4 +1,4 @@
-//! Policies: what an environment demands of every change that reaches it. [The gate](crate::state::gate) enforces
+//! Policies: what an environment demands of every change that reaches it. The gate enforces
 //! them.
 
 mod rules;
