@@ -113,6 +113,7 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
         let mut settings = Settings { identity: plan.identity.clone(), ..Settings::default() };
         set_member(&mut settings, planned, *id);
         settings.bootstrap.admin_key_sha256 = admin_key.hash.to_string();
+        settings.limits.cluster_wide = true;
         plan.log_format.clone_into(&mut settings.log.format);
         settings.cluster.id = plan.cluster_id.to_string();
         settings.cluster.members.clone_from(&members);

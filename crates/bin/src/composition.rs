@@ -21,6 +21,7 @@ use adapter_system::{JobRunner, RandomIds, SystemClock};
 use adapter_telemetry::Metrics;
 use anyhow::Context as _;
 use application::backups::ScheduledBackups;
+use application::fleet::Fleet;
 use application::jobs::Job;
 use application::{Application, Env, Housekeeping, Ports, WebhookPorts};
 use domain::{ApiKeyId, Digest, KeyLabel, NewApiKey, Permission};
@@ -55,6 +56,7 @@ pub struct RunningServer {
 /// Builds and starts a node. `on_fatal` is called on a fatal error.
 pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Result<RunningServer> {
     log_warnings(&settings);
+    let (enrolment, checks) = (crate::enrolment::ports(&settings)?, settings.metric_source());
     let (origin, values) = (settings.link_origin(), settings.values);
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = server::bind(values.http.listen).with_context(unbound)?;
@@ -89,6 +91,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         None => None,
     };
     let app = application(&ports, identity.as_deref(), &values, origin, metrics.clone());
+    let app = app.with_metrics(checks).with_enrolments(enrolment);
+    node.exchange_fleet(app.fleet.table().clone());
     let backups = settings
         .backups
         .map(|schedule| ScheduledBackups::new(schedule, node.clone(), node.clone(), node.clone()));
@@ -107,6 +111,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         node: node.clone(),
         schemas,
         configs: app.configs.clone(),
+        fleet: Fleet::clone(&app.fleet),
         identity: identity.clone(),
         tls: tls.clone(),
         backups,
@@ -202,7 +207,7 @@ fn log_warnings(settings: &ServerSettings) {
 /// The background jobs that the settings turn on, except those of backups and of the identity services.
 fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<dyn Job>> {
     let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
-    jobs.push(app.changes.job());
+    jobs.extend([app.changes.job(), app.changes.rollout_job(), app.contracts.job(), app.fleet.job()]);
     jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
     let minutes = values.cluster.auto_replace_after_minutes;

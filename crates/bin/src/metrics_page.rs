@@ -8,13 +8,14 @@ use adapter_raft::{NodeStats, RaftNode, StoredBytes};
 use adapter_schema::JsonSchemaEngine;
 use adapter_system::SystemClock;
 use adapter_telemetry::{
-    BackupGauges, DiskGauges, FileSizes, JobGauges, Metrics, RaftGauges, RaftState, ReviewGauges,
+    BackupGauges, DiskGauges, FileSizes, FleetGauges, JobGauges, Metrics, RaftGauges, RaftState, ReviewGauges,
 };
 use application::Configs;
 use application::backups::ScheduledBackups;
+use application::fleet::{Fleet, InstanceState};
 use application::jobs::JobPhase;
 use application::ports::Clock as _;
-use domain::{AuditEntry, ReviewCounts, Revision, Timestamp};
+use domain::{AlertKind, AuditEntry, ReviewCounts, Revision, Timestamp};
 use share::ShareList;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -32,6 +33,7 @@ pub(crate) struct MetricSources {
     pub(crate) node: Arc<RaftNode>,
     pub(crate) schemas: JsonSchemaEngine,
     pub(crate) configs: Configs,
+    pub(crate) fleet: Fleet,
     pub(crate) identity: Option<Arc<IdentityRuntime>>,
     pub(crate) tls: Option<ClientTls>,
     pub(crate) backups: Option<Arc<ScheduledBackups>>,
@@ -70,6 +72,7 @@ impl MetricsPage {
         let header = self.of.node.header();
         metrics.audit_chain(header.audit_entries(), header.audit_retention_ms.map_or(0, seconds));
         metrics.reviews(review_gauges(&self.of.node.review_counts()));
+        self.report_fleet();
         metrics.checkpoint_backlog(stats.checkpoint_backlog_bytes);
         metrics.disk(DiskGauges {
             free_bytes: stats.space.free,
@@ -93,6 +96,25 @@ impl MetricsPage {
             tracing::error!(%error, "metrics not rendered");
             String::new()
         })
+    }
+
+    fn report_fleet(&self) {
+        let (metrics, state) = (&self.of.metrics, self.of.node.applied_state());
+        let (instances, reports) = (self.of.fleet.counts(&state), self.of.fleet.table().report_counts());
+        metrics.fleet(FleetGauges {
+            instances: InstanceState::ALL.map(|state| instances.of(state)),
+            reports: [reports.changed, reports.repeated, reports.refused],
+            rollouts: state.rollouts().count() as u64,
+            contracts: state.contract_counts().into(),
+        });
+        for (kind, count) in state.open_alert_counts() {
+            let label = match kind {
+                AlertKind::EmergencyChange => "emergency",
+                AlertKind::WebhookDisabled => "webhook",
+                other => other.name(),
+            };
+            metrics.open_alerts(label, count);
+        }
     }
 
     fn report_jobs(&self, leads: bool) {
@@ -172,8 +194,6 @@ fn review_gauges(counts: &ReviewCounts) -> ReviewGauges {
     ReviewGauges {
         protected_environments: counts.protected_environments,
         open_changes: counts.open_changes,
-        emergency_alerts: counts.emergency_alerts,
-        webhook_alerts: counts.webhook_alerts,
         webhooks_enabled: counts.webhooks_enabled,
         webhooks_failing: counts.webhooks_failing,
         webhooks_disabled: counts.webhooks_disabled,

@@ -5,6 +5,7 @@ use crate::caches::CacheMetrics;
 use crate::configs::ConfigMetrics;
 use crate::database::{DatabaseGauges, DatabaseMetrics};
 use crate::disk::{DiskGauges, DiskMetrics};
+use crate::fleet::{FleetGauges, FleetMetrics};
 use crate::http::Http;
 use crate::identity::{IdentityGauges, IdentityMetrics};
 use crate::jobs::{JobGauges, JobMetrics};
@@ -35,6 +36,7 @@ pub struct Metrics {
     backups: Backups,
     jobs: JobMetrics,
     reviews: ReviewMetrics,
+    fleet: FleetMetrics,
 }
 
 impl Metrics {
@@ -69,6 +71,7 @@ impl Metrics {
             backups: Backups::new(&registry)?,
             jobs: JobMetrics::new(&registry)?,
             reviews: ReviewMetrics::new(&registry)?,
+            fleet: FleetMetrics::new(&registry)?,
             registry,
         })
     }
@@ -314,9 +317,19 @@ impl Metrics {
         self.jobs.limit(name, used, max, waiting);
     }
 
-    /// Sets the gauges of policies, change requests, alerts and webhooks.
+    /// Sets the gauges of policies, change requests and webhooks.
     pub fn reviews(&self, gauges: ReviewGauges) {
         self.reviews.report(gauges);
+    }
+
+    /// Sets the number of open alerts of a kind.
+    pub fn open_alerts(&self, kind: &'static str, count: u64) {
+        self.reviews.open_alerts(kind, count);
+    }
+
+    /// Sets the metrics of instances, rollouts and contracts.
+    pub fn fleet(&self, gauges: FleetGauges) {
+        self.fleet.report(gauges);
     }
 
     /// Records an attempt to deliver a message to a webhook. Both labels are fixed words, such as `test` and `refused`.

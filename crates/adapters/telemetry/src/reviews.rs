@@ -3,7 +3,16 @@
 use crate::register::{MetricsResult, Registry, counters, gauge, gauges, histogram, set};
 use prometheus::{Histogram, IntCounterVec, IntGauge, IntGaugeVec};
 
-const ALERT_KINDS: &[&str] = &["emergency", "webhook"];
+const ALERT_KINDS: &[&str] = &[
+    "emergency",
+    "webhook",
+    "rollout_aborted",
+    "contract_suspended",
+    "join_token_reused",
+    "instances_rejecting",
+    "instances_lost",
+    "instances_behind",
+];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.
 const ATTEMPT_BUCKETS: &[f64] = &[0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 15.0];
@@ -13,8 +22,6 @@ const ATTEMPT_BUCKETS: &[f64] = &[0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5
 pub struct ReviewGauges {
     pub protected_environments: u64,
     pub open_changes: u64,
-    pub emergency_alerts: u64,
-    pub webhook_alerts: u64,
     pub webhooks_enabled: u64,
     pub webhooks_failing: u64,
     pub webhooks_disabled: u64,
@@ -69,19 +76,23 @@ impl ReviewMetrics {
             )?,
         };
         metrics.report(ReviewGauges::default());
+        for kind in ALERT_KINDS {
+            metrics.open_alerts(kind, 0);
+        }
         Ok(metrics)
     }
 
     pub(crate) fn report(&self, now: ReviewGauges) {
         set(&self.protected_environments, now.protected_environments);
         set(&self.open_changes, now.open_changes);
-        for (kind, count) in ALERT_KINDS.iter().zip([now.emergency_alerts, now.webhook_alerts]) {
-            set(&self.open_alerts.with_label_values(&[kind]), count);
-        }
         let by_state = [now.webhooks_enabled, now.webhooks_failing, now.webhooks_disabled];
         for (state, count) in WEBHOOK_STATES.iter().zip(by_state) {
             set(&self.webhooks.with_label_values(&[state]), count);
         }
+    }
+
+    pub(crate) fn open_alerts(&self, kind: &'static str, count: u64) {
+        set(&self.open_alerts.with_label_values(&[kind]), count);
     }
 
     pub(crate) fn attempt(&self, cause: &'static str, result: &'static str, seconds: f64) {

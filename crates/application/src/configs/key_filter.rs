@@ -1,11 +1,12 @@
 //! The config keys that a list or a watch covers: exact keys and key prefixes.
 
 use domain::ConfigKey;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Bound;
 
 /// A set of config keys. The default contains all keys.
-#[derive(Clone, Debug, Default, Eq, PartialEq)]
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct KeyFilter {
     keys: BTreeSet<ConfigKey>,
     prefixes: BTreeSet<String>,
@@ -40,11 +41,11 @@ impl KeyFilter {
         self.keys.is_empty() && self.prefixes.is_empty()
     }
 
-    pub(crate) fn keys(&self) -> &BTreeSet<ConfigKey> {
+    pub fn keys(&self) -> &BTreeSet<ConfigKey> {
         &self.keys
     }
 
-    pub(crate) fn prefixes(&self) -> &BTreeSet<String> {
+    pub fn prefixes(&self) -> &BTreeSet<String> {
         &self.prefixes
     }
 

@@ -11,6 +11,7 @@ pub mod identity_contract;
 mod ids;
 mod keys;
 mod node;
+mod passes;
 mod schemas;
 mod signal;
 
@@ -20,6 +21,7 @@ pub use endpoints::FakeEndpoints;
 pub use ids::SeededIds;
 pub use keys::PlainKeys;
 pub use node::{InjectedFault, SingleNode};
+pub use passes::PlainPasses;
 pub use schemas::FakeSchemas;
 pub use signal::Bell;
 

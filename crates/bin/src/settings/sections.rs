@@ -12,6 +12,7 @@ use super::egress::EgressSection;
 use super::formats::{
     ADDRESS, CLIENT_KEY, HOST_AND_PORT, HTTP_URL, MEMBER_ID, NAME, ORIGIN, PATH, PUBLIC_URL, SHA256,
 };
+use super::limits::LimitsSection;
 use super::provider::ProviderEntry;
 use super::upgrade::UpgradeSection;
 use domain::limits::MEMBERS_MAX;
@@ -145,6 +146,8 @@ pub struct TlsSection {
     /// email address or common name in the certificate.
     #[schemars(length(max = 1000), extend("items" = { "type": "string", "format": CLIENT_KEY }))]
     pub client_keys: Vec<String>,
+    /// Issues client certificates to enrolled instances, and accepts them.
+    pub instance_certificates: bool,
     /// The lowest accepted version of TLS.
     #[default = "1.2"]
     #[schemars(extend("enum" = ["1.2", "1.3"]))]
@@ -285,55 +288,6 @@ pub struct MemberEntry {
     /// The URL at which clients connect.
     #[schemars(length(min = 1), extend("format" = HTTP_URL, "writeOnly" = true))]
     pub api_url: String,
-}
-
-/// Limits of this node. Each node counts only its own requests, so a client that uses three nodes gets three times each
-/// rate. Requests that exceed a rate limit are refused with 429 `rate_limited`.
-#[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
-#[serde(deny_unknown_fields, default)]
-pub struct LimitsSection {
-    /// Reads per principal and node. This is also the burst size. 0 disables the limit.
-    #[default = 50_000]
-    #[schemars(range(max = 1_000_000))]
-    pub read_per_second: u32,
-    /// Changes per principal and node. 0 disables the limit.
-    #[default = 20_000]
-    #[schemars(range(max = 1_000_000))]
-    pub write_per_second: u32,
-    /// Watches opened per principal and node. 0 disables the limit.
-    #[default = 20_000]
-    #[schemars(range(max = 1_000_000))]
-    pub watch_open_per_second: u32,
-    /// Sign-ins, refreshes and registrations per client address and node. 0 disables the limit. Password guessing is
-    /// throttled separately, for all nodes together.
-    #[default = 300]
-    #[schemars(range(max = 1_000_000))]
-    pub sign_in_per_minute: u32,
-    /// Requests with a missing or invalid credential, per client address and node. 0 disables the limit.
-    #[default = 200]
-    #[schemars(range(max = 1_000_000))]
-    pub anonymous_per_second: u32,
-    /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
-    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5 seconds
-    /// and is then refused with 503 `overloaded`. At most 16 MiB of changes per project may wait. Parsing, patching,
-    /// hashing, merging and comparing large documents is limited to four times this rate, including reads, dry runs and
-    /// refused requests.
-    #[default = 4]
-    #[schemars(range(max = 65_536))]
-    pub large_mib_per_second: u64,
-    /// Maximum MiB of responses that one principal has requested but not yet read. Above the limit, a request waits
-    /// briefly and is then refused with 503 `overloaded`.
-    #[default = 64]
-    #[schemars(range(min = 16, max = 65_536))]
-    pub answer_mib_per_principal: usize,
-    /// Maximum MiB of responses that all clients of this node together have requested but not yet read.
-    #[default = 512]
-    #[schemars(range(min = 16, max = 1_048_576))]
-    pub answer_mib: usize,
-    /// Maximum number of requests in progress; 0 means 256 for each processor core. One project may run an eighth of
-    /// this number at a time. Lower the limit if the node shares its cores. Raise it if disks or the network are slow.
-    #[schemars(range(max = 1_048_576))]
-    pub requests_max: usize,
 }
 
 /// Users: their database, sessions and identity providers.

@@ -155,7 +155,14 @@ capabilities:
 {{- $_ := set $own.identity "database_file" "/etc/guardian/database/url" -}}
 {{- end -}}
 {{- include "guardian.checkSettings" (list . $own) -}}
-{{- range $section, $values := mergeOverwrite (deepCopy .Values.settings) $own }}
+{{- /* A new release gets cluster-wide rate limits. An upgrade keeps what the release has. */ -}}
+{{- $defaults := dict -}}
+{{- $stored := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-settings" (include "guardian.name" .)) -}}
+{{- $isWide := or .Release.IsInstall (contains "cluster_wide = true" (dig "data" "guardian.toml" "" $stored)) -}}
+{{- if and $isWide (not (contains "[limits]" .Values.extraSettings)) -}}
+{{- $_ := set $defaults "limits" (dict "cluster_wide" true) -}}
+{{- end -}}
+{{- range $section, $values := mergeOverwrite $defaults (deepCopy .Values.settings) $own }}
 [{{ $section }}]
 {{- range $key, $value := $values }}
 {{ $key }} = {{ toJson $value }}

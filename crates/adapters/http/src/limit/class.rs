@@ -1,8 +1,11 @@
 //! The classes of requests, each with a separate rate limit.
 
 use super::{LimitRules, RateLimit};
-use crate::openapi::Handling;
+use crate::openapi::{Handling, OperationInfo};
 use http::Method;
+
+/// The limit of reports on one node. It is enough for all instances that one credential may have.
+const REPORT_LIMIT: RateLimit = RateLimit { requests: 60_000, window_seconds: 10 };
 
 /// A class of requests.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -17,14 +20,24 @@ pub(crate) enum Class {
     SignIn,
     /// Requests without a credential or with an invalid one, per address.
     Anonymous,
+    /// Reports and goodbyes of instances, per principal. Many instances share a key, so reports must not compete with
+    /// its other requests.
+    Report,
 }
 
 impl Class {
     /// All classes.
-    pub(super) const ALL: [Self; 5] =
-        [Self::Read, Self::Write, Self::WatchOpen, Self::SignIn, Self::Anonymous];
+    pub(super) const ALL: [Self; 6] =
+        [Self::Read, Self::Write, Self::WatchOpen, Self::SignIn, Self::Anonymous, Self::Report];
 
-    /// The class of a request.
+    /// The class of a request; `operation` is `None` if no operation matches it.
+    pub(crate) fn of_operation(method: &Method, operation: Option<&OperationInfo>) -> Self {
+        match operation {
+            Some(known) if matches!(known.id.as_str(), "report_instance" | "delete_instance") => Self::Report,
+            _ => Self::of(method, operation.map(|known| known.handling).unwrap_or_default()),
+        }
+    }
+
     pub(crate) fn of(method: &Method, handling: Handling) -> Self {
         match handling {
             Handling::SignIn | Handling::Login | Handling::Token | Handling::Callback => Self::SignIn,
@@ -42,6 +55,7 @@ impl Class {
             Self::WatchOpen => "watch-open",
             Self::SignIn => "sign-in",
             Self::Anonymous => "anonymous",
+            Self::Report => "report",
         }
     }
 
@@ -52,6 +66,7 @@ impl Class {
             Self::WatchOpen => rules.watch_open,
             Self::SignIn => rules.sign_in,
             Self::Anonymous => rules.anonymous,
+            Self::Report => Self::Write.limit(rules).map(|_| REPORT_LIMIT),
         };
         limit.filter(|limit| limit.requests > 0 && limit.window_seconds > 0)
     }
@@ -64,7 +79,7 @@ mod tests {
 
     fn check(method: &Method, route: &str, class: Class) {
         let operation = operation(method, route).expect("an operation");
-        assert_eq!(Class::of(method, operation.handling), class, "{method} {route}");
+        assert_eq!(Class::of_operation(method, Some(operation)), class, "{method} {route}");
     }
 
     #[test]
@@ -76,6 +91,10 @@ mod tests {
         check(&Method::POST, "/api/v1/auth/refresh", Class::SignIn);
         check(&Method::GET, "/api/v1/auth/me", Class::Read);
         check(&Method::DELETE, "/api/v1/auth/sessions/{session}", Class::Write);
+        let instance = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}";
+        check(&Method::PUT, instance, Class::Report);
+        check(&Method::DELETE, instance, Class::Report);
+        check(&Method::GET, instance, Class::Read);
         check(&Method::HEAD, "/ready", Class::Read);
     }
 

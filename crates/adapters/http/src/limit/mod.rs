@@ -1,6 +1,9 @@
 //! Rate limits per principal and per address: one limiter per class, each with a bounded number of keys.
 //! Failed sign-ins are throttled separately, by the use cases and cluster-wide.
+//!
+//! With cluster-wide limits, each node also charges its buckets for the requests that the other members report.
 
+mod buckets;
 mod class;
 mod clock;
 mod header;
@@ -11,13 +14,15 @@ pub(crate) use header::LimitState;
 pub use rules::{LimitRules, RateLimit};
 
 use crate::problem::{Code, Problem};
+use application::fleet::{FleetTable, UsageBucket};
+use buckets::Buckets;
 use clock::TokioClock;
 use governor::clock::Clock as _;
 use governor::middleware::StateInformationMiddleware;
-use governor::state::keyed::HashMapStateStore;
 use governor::{Quota, RateLimiter};
-use std::hash::{BuildHasher as _, Hash, RandomState};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash, RandomState};
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
@@ -31,13 +36,19 @@ const PRUNE_EVERY: u32 = 16 * 1024;
 /// IPv6 addresses with the same prefix of this length share a limit, because one customer usually controls a whole such
 /// network.
 const IPV6_PREFIX_BITS: u32 = 64;
+/// The other members are told at once when a principal has used the limit divided by this number.
+const URGENT_DIVISOR: u32 = 32;
+/// Requests that the nodes together admitted above a limit delay later ones by at most this many windows.
+const DEBT_WINDOWS_MAX: u32 = 2;
 
-type KeyedLimiter = RateLimiter<u64, HashMapStateStore<u64>, TokioClock, StateInformationMiddleware>;
+type KeyedLimiter = RateLimiter<u64, Buckets, TokioClock, StateInformationMiddleware>;
 
 /// The limiters of the node.
 pub(crate) struct RateLimits {
-    limiters: [Option<Limiter>; Class::ALL.len()],
+    limiters: Arc<[Option<Limiter>; Class::ALL.len()]>,
     hasher: RandomState,
+    /// Passes usage to the other members; `None` if the limits hold for each node.
+    members: Option<Arc<FleetTable>>,
 }
 
 /// The request exceeds its limit.
@@ -60,12 +71,36 @@ impl From<LimitExcess> for Problem {
 impl RateLimits {
     pub(crate) fn new(rules: &LimitRules) -> Self {
         let limiter = |class: Class| class.limit(rules).and_then(|limit| Limiter::new(class, limit));
-        Self { limiters: Class::ALL.map(limiter), hasher: RandomState::new() }
+        Self { limiters: Arc::new(Class::ALL.map(limiter)), hasher: RandomState::new(), members: None }
+    }
+
+    /// As [`Self::new`]. If the rules say so, usage is exchanged with the other members through their tables.
+    pub(crate) fn of_member(rules: &LimitRules, table: &Arc<FleetTable>) -> Self {
+        let limits = Self::new(rules);
+        if !rules.cluster_wide {
+            return limits;
+        }
+        let limiters = limits.limiters.clone();
+        table.on_usage(move |bucket, requests| {
+            if let Some(Some(limiter)) = limiters.get(usize::from(bucket.class)) {
+                limiter.charge(bucket.principal, requests);
+            }
+        });
+        Self { members: Some(table.clone()), ..limits }
     }
 
     /// Counts a request of a principal; `None` if its class has no limit.
     pub(crate) fn principal(&self, class: Class, who: &impl Hash) -> Result<Option<LimitState>, LimitExcess> {
-        self.check(class, &(0_u8, who))
+        let members = self.members.as_ref().filter(|_| class != Class::Report);
+        let Some((members, limiter)) = members.zip(self.limiters[class as usize].as_ref()) else {
+            return self.check(class, &(0_u8, who));
+        };
+        // Without a random key, so that all members compute the same number.
+        let principal = BuildHasherDefault::<DefaultHasher>::default().hash_one(who);
+        let limit_state = limiter.check(principal)?;
+        let bucket = UsageBucket { class: class as u8, principal };
+        members.share_usage(bucket, limiter.limit.requests / URGENT_DIVISOR);
+        Ok(Some(limit_state))
     }
 
     /// Counts a request from an address; all unknown addresses count as one.
@@ -99,6 +134,9 @@ struct Limiter {
     class: Class,
     limit: RateLimit,
     keyed: KeyedLimiter,
+    /// The state of `keyed`, whose times count from `began`.
+    buckets: Buckets,
+    began: Duration,
     clock: TokioClock,
     /// Requests since the last removal of idle keys.
     unseen: AtomicU32,
@@ -111,17 +149,32 @@ impl Limiter {
         let per_one = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
         let quota = Quota::with_period(per_one)?.allow_burst(limit.requests.try_into().ok()?);
         let clock = TokioClock::new();
-        let keyed = KeyedLimiter::new(quota, HashMapStateStore::default(), clock.clone());
-        Some(Self { class, limit, keyed, clock, unseen: AtomicU32::new(0), full: AtomicBool::new(false) })
+        let (buckets, began) = (Buckets::default(), clock.now());
+        let keyed = KeyedLimiter::new(quota, buckets.clone(), clock.clone());
+        let (unseen, full) = (AtomicU32::new(0), AtomicBool::new(false));
+        Some(Self { class, limit, keyed, buckets, began, clock, unseen, full })
     }
 
-    fn check(&self, key: u64) -> Result<LimitState, LimitExcess> {
+    /// The bucket for a key. Removes idle keys from time to time.
+    fn bucket(&self, key: u64) -> u64 {
         if self.unseen.fetch_add(1, Ordering::Relaxed) >= PRUNE_EVERY {
             self.unseen.store(0, Ordering::Relaxed);
             self.keyed.retain_recent();
             self.full.store(self.keyed.len() >= KEYS_MAX - PRUNE_EVERY as usize, Ordering::Relaxed);
         }
-        let key = if self.full.load(Ordering::Relaxed) { key % SHARED_KEYS } else { key };
+        if self.full.load(Ordering::Relaxed) { key % SHARED_KEYS } else { key }
+    }
+
+    /// Counts requests that another member has admitted, even beyond the limit.
+    fn charge(&self, key: u64, requests: u32) {
+        let window = Duration::from_secs(self.limit.window_seconds.into());
+        let (now, cost) =
+            (self.clock.now().saturating_sub(self.began), window / self.limit.requests * requests);
+        self.buckets.charge(self.bucket(key), now, cost, now + window * (1 + DEBT_WINDOWS_MAX));
+    }
+
+    fn check(&self, key: u64) -> Result<LimitState, LimitExcess> {
+        let key = self.bucket(key);
         match self.keyed.check_key(&key) {
             Ok(state) => Ok(LimitState::left(self.class, self.limit, state.remaining_burst_capacity())),
             Err(refused) => {
@@ -140,6 +193,9 @@ impl Limiter {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use application::Env;
+    use application::fleet::FleetPull;
+    use application::testing::{FixedClock, SeededIds};
     use std::net::{Ipv4Addr, Ipv6Addr};
 
     fn limits(requests: u32, window_seconds: u32) -> RateLimits {
@@ -162,6 +218,41 @@ mod tests {
         limits.principal(Class::Read, &"a").expect_err("not yet");
         tokio::time::advance(Duration::from_millis(200)).await;
         limits.principal(Class::Read, &"a").expect("one request is available again");
+    }
+
+    /// The requests that three members admit in ten seconds to a principal that has a limit of 100 a second and tries
+    /// every member once a millisecond. The members exchange their usage every 20 ms.
+    async fn admitted_by_three(cluster_wide: bool) -> u32 {
+        let read = Some(RateLimit { requests: 100, window_seconds: 1 });
+        let members = [0, 1, 2].map(|id| {
+            let env = Env { clock: Arc::new(FixedClock::new(0)), ids: Arc::new(SeededIds::new(id)) };
+            let table = Arc::new(FleetTable::new(env));
+            table.set_peers(&[(id + 1) % 3, (id + 2) % 3]);
+            (
+                id,
+                RateLimits::of_member(&LimitRules { read, cluster_wide, ..LimitRules::default() }, &table),
+                table,
+            )
+        });
+        let mut admitted = 0;
+        for ms in 0..10_000 {
+            for (id, limits, table) in &members {
+                admitted += u32::from(limits.principal(Class::Read, &"a").is_ok());
+                for (peer, _, other) in members.iter().filter(|(peer, ..)| peer != id && ms % 20 == 19) {
+                    let pull = FleetPull::decode(&table.pull(*peer).expect("encoded")).expect("decoded");
+                    table.receive(*peer, &other.respond(&pull).expect("encoded")).expect("decoded");
+                }
+            }
+            tokio::time::advance(Duration::from_millis(1)).await;
+        }
+        admitted
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_limit_holds_for_the_cluster_or_for_each_node() {
+        let (together, apart) = (admitted_by_three(true).await, admitted_by_three(false).await);
+        assert!((1_080..=1_120).contains(&together), "one burst and ten seconds: {together}");
+        assert!((3_280..=3_300).contains(&apart), "{apart}");
     }
 
     #[tokio::test(start_paused = true)]

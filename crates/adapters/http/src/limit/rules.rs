@@ -22,4 +22,6 @@ pub struct LimitRules {
     pub sign_in: Option<RateLimit>,
     /// Requests without a credential or with an invalid one, per address.
     pub anonymous: Option<RateLimit>,
+    /// Whether the limits per principal also count the requests that other members have admitted.
+    pub cluster_wide: bool,
 }

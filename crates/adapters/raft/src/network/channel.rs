@@ -1,4 +1,4 @@
-//! The four connections to a peer, so that no kind of traffic delays another. Each connects on first use and
+//! The five connections to a peer, so that no kind of traffic delays another. Each connects on first use and
 //! reconnects after a failure.
 
 use std::io;
@@ -82,6 +82,8 @@ pub(super) struct PeerChannels {
     pub(super) snapshot: PeerConnection,
     /// Forwarded proposals, read barriers, status.
     pub(super) forward: PeerConnection,
+    /// The reports of instances.
+    pub(super) fleet: PeerConnection,
 }
 
 impl PeerChannels {
@@ -92,7 +94,13 @@ impl PeerChannels {
         addresses: &Arc<Addresses>,
     ) -> Result<Self, TlsError> {
         let client = || connect_lazily(sockets, tls, node_id, addresses, dial_checked);
-        Ok(Self { append: client()?, control: client()?, snapshot: client()?, forward: client()? })
+        Ok(Self {
+            append: client()?,
+            control: client()?,
+            snapshot: client()?,
+            forward: client()?,
+            fleet: client()?,
+        })
     }
 }
 

@@ -82,6 +82,17 @@ pub enum PeerError {
     },
 }
 
+/// The reason why the fleet's table of a node was not read.
+#[derive(Debug, thiserror::Error)]
+pub enum FleetFailure {
+    #[error("this node does not serve its instances yet")]
+    NotServed,
+    #[error("the message is malformed: {0}")]
+    Malformed(#[from] serde_json::Error),
+    #[error(transparent)]
+    Peer(#[from] PeerError),
+}
+
 impl PeerError {
     pub(super) fn from_status(node: NodeId, status: Status) -> Self {
         let cause = Box::new(status);

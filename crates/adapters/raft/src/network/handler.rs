@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use domain::FORMAT_VERSION_MIN;
 
-use super::{ChangeError, LostEntries, MembershipReceipt};
+use super::{ChangeError, FleetFailure, LostEntries, MembershipReceipt};
 use crate::codec::proto;
 use crate::space::Level;
 use crate::type_config::{LogId, NodeId, RaftSnapshot, Vote};
@@ -74,6 +74,11 @@ pub trait PeerHandler: Send + Sync + 'static {
 
     /// Transfers leadership from this node to `to`, or to the most up-to-date member.
     async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError>;
+
+    /// Responds to a pull of the fleet's table. Waits a few seconds for changes.
+    async fn fleet(&self, _pull: Bytes) -> Result<Bytes, FleetFailure> {
+        Err(FleetFailure::NotServed)
+    }
 
     /// The name of the member with this node id; `None` if this node does not know it.
     fn member_name(&self, node: NodeId) -> Option<String>;

@@ -30,7 +30,7 @@ mod verifier;
 use std::time::Duration;
 
 pub use self::client::PeerNetwork;
-pub use self::error::{ForwardError, PeerError};
+pub use self::error::{FleetFailure, ForwardError, PeerError};
 pub use self::handler::{NodeStatus, PeerHandler, ProposeError};
 pub use self::listener::PeerListener;
 pub use self::members::{ChangeError, MembershipReceipt};

@@ -195,6 +195,12 @@ impl Peers {
         Ok(reply.into())
     }
 
+    /// Pulls the changes to the fleet's table of a node.
+    pub async fn pull_fleet(&self, node: NodeId, pull: Bytes, deadline: Instant) -> Result<Bytes, PeerError> {
+        let mut client = self.get(node)?.channels.fleet;
+        Ok(answer(node, deadline, client.fleet(proto::FleetRequest { pull })).await?.news)
+    }
+
     /// Fails if one of the known peers responds and runs the first release. The error names the step to take.
     pub async fn refuse_first_release(&self, deadline: Instant) -> Result<(), String> {
         let known = self.known().clone();

@@ -23,8 +23,8 @@ use super::authorize::{Authorize, Sender};
 use super::forward_serve::serve_forwards;
 use super::snapshot_receive::IncomingSnapshot;
 use super::{
-    CONNECTION_WINDOW_BYTES, FORWARD_IN_FLIGHT_MAX, KEEP_ALIVE, MESSAGE_BYTES_MAX, PeerHandler, PeerListener,
-    STREAM_WINDOW_BYTES, SnapshotFile, WIRE_VERSION,
+    CONNECTION_WINDOW_BYTES, FORWARD_IN_FLIGHT_MAX, FleetFailure, KEEP_ALIVE, MESSAGE_BYTES_MAX, PeerHandler,
+    PeerListener, STREAM_WINDOW_BYTES, SnapshotFile, WIRE_VERSION,
 };
 use crate::codec::proto::peer_server::{Peer, PeerServer};
 use crate::codec::{DecodeError, proto, required};
@@ -330,6 +330,18 @@ where
         self.admit_member(Sender::of(&request)?)?;
         let to = Some(request.into_inner().to).filter(|to| *to != 0);
         Ok(Response::new(self.handler.hand_over(to).await.into()))
+    }
+
+    async fn fleet(
+        &self,
+        request: Request<proto::FleetRequest>,
+    ) -> Result<Response<proto::FleetReply>, Status> {
+        self.admit_member(Sender::of(&request)?)?;
+        let news = self.handler.fleet(request.into_inner().pull).await.map_err(|cause| match cause {
+            FleetFailure::Malformed(_) => Status::invalid_argument(cause.to_string()),
+            FleetFailure::NotServed | FleetFailure::Peer(_) => Status::unavailable(cause.to_string()),
+        })?;
+        Ok(Response::new(proto::FleetReply { news }))
     }
 }
 

@@ -7,6 +7,7 @@ mod by_name;
 mod config;
 mod failover;
 mod files;
+mod fleet;
 mod follow;
 mod identity;
 mod increment;

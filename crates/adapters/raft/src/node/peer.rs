@@ -5,7 +5,9 @@ use super::upgrade::RELEASE;
 use super::{NodeState, members};
 use crate::disk;
 use crate::log_store::OnFatal;
-use crate::network::{ChangeError, LostEntries, MembershipReceipt, NodeStatus, PeerHandler, ProposeError};
+use crate::network::{
+    ChangeError, FleetFailure, LostEntries, MembershipReceipt, NodeStatus, PeerHandler, ProposeError,
+};
 use crate::space::Level;
 use crate::store::disk_engine::STATE_FILE;
 use crate::store::snapshot;
@@ -107,6 +109,10 @@ impl PeerHandler for Handler {
 
     async fn hand_over(&self, to: Option<NodeId>) -> Result<MembershipReceipt, ChangeError> {
         members::hand_over_here(&self.0, to).await
+    }
+
+    async fn fleet(&self, pull: Bytes) -> Result<Bytes, FleetFailure> {
+        self.0.fleet.get().ok_or(FleetFailure::NotServed)?.respond(&pull).await
     }
 
     fn member_name(&self, node: NodeId) -> Option<String> {

@@ -143,7 +143,7 @@ impl RaftNode {
             machine,
             log: Box::new(reader),
             peers,
-            space: space.clone(),
+            space,
             clock: config.clock.clone(),
             observer: config.observer.clone(),
             ready: AtomicBool::new(identity.phase() == Phase::Ready),
@@ -157,6 +157,7 @@ impl RaftNode {
             missing: MissingMembers::default(),
             forwarded: TaskTracker::new(),
             jobs: application::jobs::JobBoard::default(),
+            fleet: std::sync::OnceLock::new(),
             large: LargeCommands::new(config.large_bytes_per_second),
             proposals: tokio::sync::Semaphore::new(PROPOSALS_MAX),
             heard_ms: AtomicU64::new(0),
@@ -166,30 +167,42 @@ impl RaftNode {
             started: Instant::now(),
         });
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
-        let service = PeerService::new(
-            shared.raft.clone(),
-            Arc::new(peer::Handler(shared.clone(), config.on_fatal.clone())),
-            PeerServiceConfig {
-                incoming_dir: config.data_dir.join("incoming"),
-                command_max: COMMAND_VERSION_MAX,
-                observer: config.observer.clone(),
-                space,
-                shutdown: stop.clone(),
-            },
-        )
-        .map_err(NodeError::io("the folder for incoming snapshots cannot be used"))?;
-        let on_fatal = config.on_fatal.clone();
-        tasks.spawn(async move {
-            if let Err(cause) = service.serve(listener).await {
-                on_fatal(io::Error::other(cause));
-            }
-        });
+        serve_peers(&tasks, &stop, &shared, &config, listener)?;
         purge::spawn(&tasks, &stop, &shared, &config);
         lifecycle::spawn(&tasks, &stop, &shared, identity, invited, config);
         tasks.spawn(replace_crashed_leader(shared.clone(), stop.clone(), hinted));
         let barrier = Barrier::spawn(&tasks, stop.clone(), shared.clone());
         Ok(Arc::new(Self { shared, barrier, tasks, stop }))
     }
+}
+
+/// Serves the other members until the node stops.
+fn serve_peers(
+    tasks: &TaskTracker,
+    stop: &CancellationToken,
+    shared: &Arc<NodeState>,
+    config: &NodeConfig,
+    listener: PeerListener,
+) -> Result<(), NodeError> {
+    let service = PeerService::new(
+        shared.raft.clone(),
+        Arc::new(peer::Handler(shared.clone(), config.on_fatal.clone())),
+        PeerServiceConfig {
+            incoming_dir: config.data_dir.join("incoming"),
+            command_max: COMMAND_VERSION_MAX,
+            observer: config.observer.clone(),
+            space: shared.space.clone(),
+            shutdown: stop.clone(),
+        },
+    )
+    .map_err(NodeError::io("the folder for incoming snapshots cannot be used"))?;
+    let on_fatal = config.on_fatal.clone();
+    tasks.spawn(async move {
+        if let Err(cause) = service.serve(listener).await {
+            on_fatal(io::Error::other(cause));
+        }
+    });
+    Ok(())
 }
 
 /// Starts openraft, which first applies the log entries after the last checkpoint.

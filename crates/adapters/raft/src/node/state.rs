@@ -64,6 +64,8 @@ pub(crate) struct NodeState {
     pub(super) large: LargeCommands,
     /// The background jobs of this node, which it reports to the other members.
     pub(super) jobs: application::jobs::JobBoard,
+    /// The fleet's table, once the node exchanges one.
+    pub(super) fleet: std::sync::OnceLock<super::fleet::ServedFleet>,
     /// The time at which this node last heard from a leader, in milliseconds after `started`; see
     /// `lifecycle`.
     pub(super) heard_ms: AtomicU64,

@@ -198,6 +198,11 @@ impl RaftNode {
         self.shared.store.published().state.api_keys_expiring(from, until)
     }
 
+    /// The replicated state that this node has applied, for metrics.
+    pub fn applied_state(&self) -> std::sync::Arc<domain::State> {
+        self.shared.store.published().state.clone()
+    }
+
     /// The numbers of policies, open change requests, open alerts and webhooks.
     pub fn review_counts(&self) -> ReviewCounts {
         self.shared.store.published().state.review_counts()

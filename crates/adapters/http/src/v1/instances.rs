@@ -1,0 +1,164 @@
+//! The instances of an environment: their reports, and lists of them.
+
+mod bodies;
+
+use crate::extract::{
+    Caller, EnvironmentPath, InstanceListQuery, InstancePath, PageQuery, Query, ReadQuery, ReportBytes,
+};
+use crate::openapi::{BODY, COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
+use crate::page::Listing;
+use crate::problem::{Code, Problem};
+use crate::reply::Reply;
+use crate::state::Api;
+use application::fleet::{InstancePosition, ReportRefusal};
+use application::ports::{Consistency, Freshness};
+use axum::extract::{OriginalUri, State};
+use axum::response::Response;
+use bodies::{counts_body, instance_body, instance_report};
+use domain::InstanceName;
+use guardian_api::{InstanceBody, InstanceListBody, InstanceReportBody};
+use http::{StatusCode, Uri};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::new().routes(routes!(list_instances)).routes(routes!(
+        get_instance,
+        report_instance,
+        delete_instance
+    ))
+}
+
+/// Refusals of reports and goodbyes.
+const REPORT: &[Code] = &[
+    Code::InvalidParameter,
+    Code::InvalidBody,
+    Code::UpgradeIncomplete,
+    Code::Unavailable,
+    Code::OutcomeUnknown,
+];
+
+refusals! {
+    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
+    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::InstanceNotFound];
+    ReportRefusals: COMMON, REPORT, BODY, IN_ENVIRONMENT, &[Code::QuotaExceeded];
+    GoodbyeRefusals: COMMON, REPORT, IN_ENVIRONMENT;
+}
+
+/// The fleet matters most during an outage, so a read needs no leader unless it asks for a consistency.
+fn freshness(read: &ReadQuery, uri: &Uri) -> Freshness {
+    let is_chosen = uri.query().unwrap_or_default().split('&').any(|pair| pair.starts_with("consistency="));
+    let asked = read.freshness();
+    if is_chosen { asked } else { Freshness { consistency: Consistency::LinearizableOrStale, ..asked } }
+}
+
+fn position(text: &str) -> Option<InstancePosition> {
+    let (name, credential) = text.split_once(' ')?;
+    Some((InstanceName::parse(name).ok()?, credential.to_owned()))
+}
+
+/// List instances
+///
+/// Sorted by id, without those that said goodbye. Needs the permission to read the environment or all its configs; with
+/// `key`, to read that config. Reports reach other nodes within a second. `consistency` concerns the configs that they
+/// are compared with, and defaults to `linearizable-or-stale`.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/instances", tag = "fleet",
+    params(EnvironmentPath, InstanceListQuery, PageQuery, ReadQuery),
+    responses((status = 200, description = "A page of instances", body = InstanceListBody), ListRefusals))]
+async fn list_instances(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    path: EnvironmentPath,
+    Query(query): Query<InstanceListQuery>,
+    Query(page): Query<PageQuery>,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let filter = query.filter();
+    let list = Listing::new(uri.path(), &format!("{filter:?}"));
+    let (page, freshness) = list.request(&page, freshness(&read, &uri), position)?;
+    let found = api.app.fleet.list(&ctx, &path.id(), &filter, page, freshness).await?;
+    let page = found.page;
+    let next = page.next.map(|(name, credential)| format!("{name} {credential}"));
+    let body = InstanceListBody {
+        items: page.items.iter().map(instance_body).collect(),
+        next_page_token: list.token(next.as_deref(), page.revision)?,
+        counts: counts_body(&found.counts),
+        silent_watchers: found.silent_watchers,
+        complete: found.is_complete,
+    };
+    Ok(Reply::json(StatusCode::OK, &body)?
+        .compressible()
+        .seen(page.revision, freshness, page.stale_for_ms)
+        .done())
+}
+
+/// Read an instance
+///
+/// If several credentials report with this id: the caller's own instance, or else the one that reported last.
+/// `consistency` defaults to `linearizable-or-stale`.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
+    tag = "fleet", params(InstancePath, ReadQuery),
+    responses((status = 200, description = "The instance", body = InstanceBody), ReadRefusals))]
+async fn get_instance(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    path: InstancePath,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let ((environment, name), freshness) = (path.id(), freshness(&read, &uri));
+    let found = api.app.fleet.get(&ctx, &environment, &name, freshness).await?;
+    let instance = found.item.ok_or_else(|| {
+        let detail =
+            format!("instance {name} has not reported in environment {}, or has left", environment.name);
+        Problem::new(Code::InstanceNotFound, detail)
+    })?;
+    Ok(Reply::json(StatusCode::OK, &instance_body(&instance))?
+        .seen(found.revision, freshness, found.stale_for_ms)
+        .done())
+}
+
+/// Report the state of an instance
+///
+/// Send it to any node every 15 seconds, and after each change. It replaces the previous report, is kept only in
+/// memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
+#[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
+    tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
+    responses((status = 204, description = "Stored"), ReportRefusals))]
+async fn report_instance(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: InstancePath,
+    bytes: ReportBytes,
+) -> Result<Response, Problem> {
+    let (environment, name) = path.id();
+    let report = instance_report(&ctx, name, bytes.parse().await?)?;
+    match api.app.fleet.report(&ctx, &environment, report).await {
+        Ok(()) => Ok(Reply::empty(StatusCode::NO_CONTENT).done()),
+        Err(ReportRefusal::Failed(error)) => Err(error.into()),
+        Err(refusal @ ReportRefusal::Quota(quota)) => {
+            Err(Problem::new(Code::QuotaExceeded, refusal.to_string())
+                .with("limit", quota.name)
+                .with("max", quota.max))
+        }
+    }
+}
+
+/// Say goodbye, or forget an instance
+///
+/// An instance sends this on a clean stop, so that it counts neither as lost nor as restarted. A caller with
+/// `project:enrolment:write` and no instance of this id forgets the instances of all credentials. Their next report
+/// brings them back. An unknown id is no error.
+#[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
+    tag = "fleet", params(InstancePath),
+    responses((status = 204, description = "The instance has left"), GoodbyeRefusals))]
+async fn delete_instance(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: InstancePath,
+) -> Result<Response, Problem> {
+    let (environment, name) = path.id();
+    api.app.fleet.remove(&ctx, &environment, &name).await?;
+    Ok(Reply::empty(StatusCode::NO_CONTENT).done())
+}

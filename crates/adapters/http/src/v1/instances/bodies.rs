@@ -1,0 +1,162 @@
+//! Conversions of reports and instances.
+
+use crate::problem::{Code, Problem};
+use crate::times::rfc3339;
+use application::fleet::{
+    CandidateVerdict, InstanceCounts, InstanceReport, InstanceState, ListedInstance, RunningVersion,
+};
+use application::{KeyFilter, RequestContext};
+use domain::limits::LABELS_MAX;
+use domain::{ConfigKey, ConsumerName, InstanceName, LabelName, LabelValue, Labels, Revision};
+use guardian_api::{
+    CandidateReportBody, CandidateStateBody, InstanceBody, InstanceCountsBody, InstanceReportBody,
+    RejectedKeyBody, RunningVersionBody,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+
+const BOOT_ID_CHARS_MAX: usize = 64;
+/// Maximum length of a reason, in bytes. A longer one of at most as many characters is cut.
+const REASON_BYTES_MAX: usize = 500;
+/// Maximum number of rejected keys, of candidates, and of consumers.
+const ITEMS_MAX: usize = 16;
+/// Maximum number of keys, and of prefixes.
+const KEYS_MAX: usize = 100;
+const NUMBER_MAX: u64 = i64::MAX as u64;
+
+fn invalid(field: &str, rule: impl Display) -> Problem {
+    Problem::new(Code::InvalidBody, format!("{field}: {rule}")).with("field", field)
+}
+
+/// Checks a report, and converts it.
+pub(super) fn instance_report(
+    ctx: &RequestContext,
+    name: InstanceName,
+    body: InstanceReportBody,
+) -> Result<InstanceReport, Problem> {
+    for (field, count, max) in [
+        ("labels", body.labels.len(), LABELS_MAX),
+        ("rejected", body.rejected.len(), ITEMS_MAX),
+        ("changes", body.changes.len(), ITEMS_MAX),
+        ("consumers", body.consumers.len(), ITEMS_MAX),
+        ("keys", body.keys.len(), KEYS_MAX),
+        ("prefixes", body.prefixes.len(), KEYS_MAX),
+    ] {
+        if count > max {
+            return Err(
+                invalid(field, format!("has {count} items, at most {max} are allowed")).with("limit", max)
+            );
+        }
+    }
+    if !(1..=BOOT_ID_CHARS_MAX).contains(&body.boot_id.chars().count()) {
+        return Err(invalid("boot_id", format!("must have 1 to {BOOT_ID_CHARS_MAX} characters")));
+    }
+    if body.applied_revision > NUMBER_MAX {
+        return Err(invalid("applied_revision", format!("must be at most {NUMBER_MAX}")));
+    }
+    if !body.prefixes.iter().all(|prefix| ConfigKey::is_prefix(prefix)) {
+        let (max, pattern) = (ConfigKey::BYTES_MAX, ConfigKey::PREFIX_PATTERN);
+        return Err(invalid("prefixes", format!("a prefix must be at most {max} bytes and match {pattern}")));
+    }
+    let mut labels = Labels::new();
+    for (name, value) in &body.labels {
+        let name = LabelName::parse(name).map_err(|error| invalid("labels", error))?;
+        labels.insert(name, LabelValue::parse(value).map_err(|error| invalid("labels", error))?);
+    }
+    let rejected = body.rejected.into_iter().map(|one| {
+        let key = ConfigKey::parse(&one.key).map_err(|error| invalid("rejected", error))?;
+        Ok((key, reason("rejected", one.reason)?))
+    });
+    let keys: Result<BTreeSet<_>, _> = body.keys.iter().map(|key| ConfigKey::parse(key)).collect();
+    let consumers: Result<_, _> = body.consumers.iter().map(|name| ConsumerName::parse(name)).collect();
+    Ok(InstanceReport {
+        identity: ctx.identity(name, labels)?,
+        boot_id: body.boot_id,
+        applied: Revision(body.applied_revision),
+        reads: KeyFilter::new(
+            keys.map_err(|error| invalid("keys", error))?,
+            body.prefixes.into_iter().collect(),
+        ),
+        rejected: rejected.collect::<Result<_, Problem>>()?,
+        changes: verdicts(body.changes)?,
+        consumers: consumers.map_err(|error| invalid("consumers", error))?,
+    })
+}
+
+fn verdicts(changes: Vec<CandidateReportBody>) -> Result<BTreeMap<u64, CandidateVerdict>, Problem> {
+    let mut verdicts = BTreeMap::new();
+    for change in changes {
+        if !(1..=NUMBER_MAX).contains(&change.id) {
+            return Err(invalid("changes", format!("an id must be 1 to {NUMBER_MAX}")));
+        }
+        let reason = reason("changes", change.reason.unwrap_or_default())?;
+        let is_applied = change.state == CandidateStateBody::Applied;
+        let verdict = if is_applied { CandidateVerdict::Applied } else { CandidateVerdict::Rejected(reason) };
+        if verdicts.insert(change.id, verdict).is_some() {
+            return Err(invalid("changes", format!("change request {} is listed twice", change.id)));
+        }
+    }
+    Ok(verdicts)
+}
+
+/// A reason with spaces for its control characters. It is often the output of a program, and a rejection must not be
+/// refused for its wording.
+fn reason(field: &str, mut text: String) -> Result<String, Problem> {
+    if text.chars().count() > REASON_BYTES_MAX {
+        let rule = format!("a reason must be at most {REASON_BYTES_MAX} bytes");
+        return Err(invalid(field, rule).with("limit_bytes", REASON_BYTES_MAX));
+    }
+    text.truncate(text.floor_char_boundary(REASON_BYTES_MAX));
+    Ok(text.replace(|one: char| one.is_control() && one != '\n', " "))
+}
+
+pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
+    let (sighting, report) = (&listed.sighting, &listed.sighting.report);
+    let labels = report.identity.labels.iter();
+    let rejected =
+        report.rejected.iter().map(|(key, reason)| RejectedKeyBody::new(key.to_string(), reason.clone()));
+    InstanceBody {
+        id: report.identity.name.to_string(),
+        credential: sighting.credential.to_string(),
+        labels: labels.map(|(name, value)| (name.as_str().to_owned(), value.as_str().to_owned())).collect(),
+        state: listed.state.name().to_owned(),
+        enrolled: report.identity.is_enrolled,
+        duplicate: sighting.is_duplicate,
+        boot_id: report.boot_id.clone(),
+        applied_revision: report.applied.0,
+        rejected: rejected.collect(),
+        changes: report.changes.iter().map(|(id, verdict)| candidate_body(*id, verdict)).collect(),
+        keys: report.reads.keys().iter().map(ToString::to_string).collect(),
+        prefixes: report.reads.prefixes().iter().cloned().collect(),
+        last_contact_at: rfc3339(listed.last_contact),
+        silent_ms: u64::try_from(sighting.silent.as_millis()).unwrap_or(u64::MAX),
+        restarts: sighting.restarts,
+        runs: listed.runs.map(running_body),
+    }
+}
+
+fn candidate_body(id: u64, verdict: &CandidateVerdict) -> CandidateReportBody {
+    let CandidateVerdict::Rejected(reason) = verdict else {
+        return CandidateReportBody::new(id, CandidateStateBody::Applied);
+    };
+    let mut body = CandidateReportBody::new(id, CandidateStateBody::Rejected);
+    body.reason = Some(reason.clone()).filter(|reason| !reason.is_empty());
+    body
+}
+
+fn running_body(runs: RunningVersion) -> RunningVersionBody {
+    RunningVersionBody {
+        version: runs.stable.map(|(version, _)| version.0),
+        revision: runs.stable.map(|(_, revision)| revision.0),
+        change_request: runs.change_request,
+    }
+}
+
+pub(super) fn counts_body(counts: &InstanceCounts) -> InstanceCountsBody {
+    InstanceCountsBody {
+        current: counts.of(InstanceState::Current),
+        behind: counts.of(InstanceState::Behind),
+        rejected: counts.of(InstanceState::Rejected),
+        lost: counts.of(InstanceState::Lost),
+    }
+}

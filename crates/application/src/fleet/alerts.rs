@@ -1,0 +1,170 @@
+//! The leader's job that opens and resolves the alerts on rejecting, lost and lagging instances. A message names
+//! instances, but no key and no reason, because more people read alerts than configs.
+
+use super::instances::Fleet;
+use super::report::LOST_AFTER;
+use super::standing::InstanceJudge;
+use crate::RequestContext;
+use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::ports::Freshness;
+use async_trait::async_trait;
+use domain::{Actor, AlertCommand, AlertKind, Command, EnvironmentId, InstanceName, Revision, State};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+const INTERVAL: Duration = Duration::from_secs(2);
+/// An instance lags once it has missed a change for this long.
+const LAGGING_AFTER: Duration = Duration::from_mins(1);
+/// An alert resolves once its cause has been absent for this long.
+const RESOLVED_AFTER: Duration = Duration::from_secs(10);
+/// The interval of the search for alerts in environments without instances.
+const SEARCH_INTERVAL: Duration = Duration::from_mins(1);
+/// Maximum number of instances that a message names.
+const NAMED_MAX: usize = 3;
+const KINDS: [AlertKind; 3] =
+    [AlertKind::InstancesRejecting, AlertKind::InstancesLost, AlertKind::InstancesBehind];
+
+/// For each instance that is behind: the revision that it misses, and the uptime since which it does.
+type MissedChanges = BTreeMap<(InstanceName, Actor), (Revision, Duration)>;
+
+/// What the job knows in one term of its node. All times are uptimes.
+#[derive(Default)]
+struct FleetAlertMemory {
+    term: Option<u64>,
+    began: Duration,
+    searched: Option<Duration>,
+    /// For each environment with an alert: when the cause of each of [`KINDS`] was last seen.
+    seen: BTreeMap<EnvironmentId, [Option<Duration>; 3]>,
+    behind: BTreeMap<EnvironmentId, MissedChanges>,
+}
+
+struct FleetAlertJob {
+    fleet: Fleet,
+    memory: FleetAlertMemory,
+}
+
+impl Fleet {
+    pub fn job(&self) -> Box<dyn Job> {
+        Box::new(FleetAlertJob { fleet: self.clone(), memory: FleetAlertMemory::default() })
+    }
+}
+
+impl FleetAlertJob {
+    /// The instances that give cause for each of [`KINDS`].
+    fn causes(
+        &mut self,
+        state: &State,
+        environment: &EnvironmentId,
+        now: Duration,
+    ) -> [Vec<InstanceName>; 3] {
+        let [mut rejecting, mut lost, mut lagging] = [const { Vec::new() }; 3];
+        let (mut judge, mut behind) = (InstanceJudge::new(state, environment), MissedChanges::new());
+        let before = self.memory.behind.remove(environment).unwrap_or_default();
+        for one in self.fleet.table().sightings(state, environment).into_iter().filter(|one| !one.has_left) {
+            let name = one.report.identity.name.clone();
+            if one.silent >= LOST_AFTER {
+                // During an election, reports may not have reached this node.
+                lost.extend((now >= self.memory.began + LOST_AFTER).then_some(name));
+            } else if !one.report.rejected.is_empty() {
+                rejecting.push(name);
+            } else if let Some(missing) = judge.missing(&one.report) {
+                let key = (name, one.credential);
+                // An instance that keeps up with frequent changes misses a new one each time.
+                let still = before.get(&key).copied().filter(|(revision, _)| *revision > one.report.applied);
+                let (revision, since) = still.unwrap_or((missing, now));
+                lagging.extend((now >= since + LAGGING_AFTER).then(|| key.0.clone()));
+                behind.insert(key, (revision, since));
+            }
+        }
+        if !behind.is_empty() {
+            self.memory.behind.insert(environment.clone(), behind);
+        }
+        [rejecting, lost, lagging]
+    }
+
+    /// The commands that bring the alerts of an environment up to date.
+    fn observe(&mut self, state: &State, environment: &EnvironmentId, now: Duration) -> Vec<AlertCommand> {
+        // Before these times, this leader cannot know that a cause is absent.
+        let heard_all = (now + LOST_AFTER).saturating_sub(self.fleet.table().uptime());
+        let certain = [heard_all, self.memory.began + LOST_AFTER, self.memory.began + LAGGING_AFTER];
+        let mut seen = self.memory.seen.remove(environment).unwrap_or_default();
+        let (mut commands, mut is_alerted) = (Vec::new(), false);
+        for (at, names) in self.causes(state, environment, now).iter().enumerate() {
+            let (kind, is_open) = (KINDS[at], state.unresolved_alert(environment, KINDS[at]).is_some());
+            let observe = |message| AlertCommand::Observe { environment: environment.clone(), kind, message };
+            is_alerted |= is_open || !names.is_empty();
+            if !names.is_empty() {
+                seen[at] = Some(now);
+                commands.extend((!is_open).then(|| observe(Some(message(at, names)))));
+            } else if is_open && now >= *seen[at].get_or_insert(certain[at].max(now)) + RESOLVED_AFTER {
+                commands.push(observe(None));
+            }
+        }
+        if is_alerted {
+            self.memory.seen.insert(environment.clone(), seen);
+        }
+        commands
+    }
+}
+
+/// The message of the alert `KINDS[at]`.
+fn message(at: usize, names: &[InstanceName]) -> String {
+    let (one, several) = [
+        ("rejects a config", "reject a config"),
+        ("is lost", "are lost"),
+        ("has been behind for over a minute", "have been behind for over a minute"),
+    ][at];
+    let first = names.iter().take(NAMED_MAX).map(InstanceName::as_str).collect::<Vec<_>>().join(", ");
+    match names.len() {
+        1 => format!("1 instance {one}: {first}"),
+        count if count <= NAMED_MAX => format!("{count} instances {several}: {first}"),
+        count => format!("{count} instances {several}: {first} and {} more", count - NAMED_MAX),
+    }
+}
+
+fn alerted_environments(state: &State) -> impl Iterator<Item = &EnvironmentId> {
+    let all = state.projects_after(None).flat_map(|project| state.environments(&project.name));
+    all.map(|one| &one.id).filter(|id| KINDS.iter().any(|kind| state.unresolved_alert(id, *kind).is_some()))
+}
+
+#[async_trait]
+impl Job for FleetAlertJob {
+    fn plan(&self) -> JobPlan {
+        let failure = "alerts on instances not updated";
+        JobPlan { name: "fleet-alerts", failure, is_of_leader: true, interval: INTERVAL }
+    }
+
+    async fn due(&self, time: JobTime) -> Option<Duration> {
+        let memory = &self.memory;
+        let is_busy = memory.term != time.term
+            || !memory.seen.is_empty()
+            || !self.fleet.table().environments().is_empty();
+        Some(memory.searched.filter(|_| !is_busy).map_or(Duration::ZERO, |at| time.left(at, SEARCH_INTERVAL)))
+    }
+
+    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
+        if self.memory.term != time.term {
+            self.memory =
+                FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
+        }
+        let core = self.fleet.core.clone();
+        let state = core.state.view(Freshness::STALE).await?.state;
+        let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
+        environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
+        if self.memory.searched.is_none_or(|at| time.left(at, SEARCH_INTERVAL).is_zero()) {
+            self.memory.searched = Some(time.uptime);
+            environments.extend(alerted_environments(&state).cloned());
+        }
+        let mut commands: Vec<_> =
+            environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
+        commands.retain(|_| !state.header().read_only);
+        let (count, mut failure) = (commands.len(), None);
+        for command in commands {
+            let system = RequestContext::new(Actor::System, core.env.ids.request_id());
+            // One project that fails must not hold up the others.
+            failure = core.commit(&system, Command::Alert(command)).await.err().or(failure);
+        }
+        let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
+        failure.map_or(Ok(done), |error| Err(error.into()))
+    }
+}

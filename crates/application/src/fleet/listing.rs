@@ -1,0 +1,270 @@
+//! Reads of the fleet. Keys and reasons in a report are shown only to a caller who may read those configs.
+
+use super::instances::Fleet;
+use super::report::{CandidateVerdict, InstanceReport, Sighting};
+use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
+use crate::commit::core::require_environment;
+use crate::configs::history::Instant;
+use crate::layers::past;
+use crate::ports::{Freshness, View};
+use crate::{AtRevision, Error, KeyFilter, Page, PageRequest, RequestContext};
+use domain::{
+    ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, Labels, NumberedId, Permission,
+    Resource, Revision, State, Timestamp, Version,
+};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The instances that a list selects.
+#[derive(Clone, Debug, Default)]
+pub struct InstanceFilter {
+    pub state: Option<InstanceState>,
+    /// Labels that an instance must all have.
+    pub labels: Labels,
+    /// A key that an instance must read.
+    pub key: Option<ConfigKey>,
+}
+
+/// The place of an instance in a list: its id, and its credential as text.
+pub type InstancePosition = (InstanceName, String);
+
+#[derive(Clone, Debug)]
+pub struct ListedInstance {
+    /// Without what the caller may not read.
+    pub sighting: Sighting,
+    pub state: InstanceState,
+    /// The time of its last report, on the wall clock of this node.
+    pub last_contact: Timestamp,
+    /// What it runs of the key in the filter.
+    pub runs: Option<RunningVersion>,
+}
+
+/// What an instance runs of one config.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub struct RunningVersion {
+    /// `None` if the config did not exist, its history is pruned, or the instance rejects it.
+    pub stable: Option<(Version, Revision)>,
+    /// The change request whose candidate it runs instead.
+    pub change_request: Option<u64>,
+}
+
+#[derive(Clone, Debug)]
+pub struct InstanceList {
+    pub page: Page<ListedInstance, InstancePosition>,
+    /// The instances on all pages, whatever state the filter selects.
+    pub counts: InstanceCounts,
+    pub silent_watchers: u64,
+    /// Whether this node hears all other members.
+    pub is_complete: bool,
+}
+
+impl Fleet {
+    /// The instances that have not left, sorted by id. Needs the permission to read the environment or all its
+    /// configs; with a key in the filter, to read that config.
+    pub async fn list(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        filter: &InstanceFilter,
+        page: PageRequest<InstancePosition>,
+        freshness: Freshness,
+    ) -> Result<InstanceList, Error> {
+        let config = filter.key.as_ref().map(|key| environment.config(key));
+        let view = self.readable(ctx, environment, config.as_ref(), freshness).await?;
+        let is_complete = self.table().is_complete();
+        let (mut found, counts) = self.select(&view.state, environment, filter);
+        found.retain(|(one, _)| {
+            let name = &one.report.identity.name;
+            page.after
+                .as_ref()
+                .is_none_or(|after| *name > after.0 || (*name == after.0 && position(one) > *after))
+        });
+        let reader = FleetReader { ctx, view: &view, environment, now: self.core.env.clock.now() };
+        let selected = Page::take(found.into_iter(), page.size, &view, |(one, _)| position(one));
+        let mut runs = Vec::new();
+        if let Some(id) = &config {
+            let mut versions = BTreeMap::new();
+            for (one, _) in &selected.items {
+                runs.push(running_version(&view, id, &one.report, &mut versions).await?);
+            }
+        }
+        let mut runs = runs.into_iter();
+        let page = selected.map(|(sighting, state)| reader.listed(sighting, state, runs.next()));
+        Ok(InstanceList {
+            page,
+            counts,
+            silent_watchers: self.table().silent_watchers(environment),
+            is_complete,
+        })
+    }
+
+    /// The instance with this id; `None` if there is none, or it has left. Of the instances of several credentials, the
+    /// caller's own is returned, or else the one that reported last.
+    pub async fn get(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        name: &InstanceName,
+        freshness: Freshness,
+    ) -> Result<AtRevision<Option<ListedInstance>>, Error> {
+        let view = self.readable(ctx, environment, None, freshness).await?;
+        let all = self.table().sightings(&view.state, environment).into_iter();
+        let named = all.filter(|one| !one.has_left && one.report.identity.name == *name);
+        let reader = FleetReader { ctx, view: &view, environment, now: self.core.env.clock.now() };
+        let found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent)).map(|sighting| {
+            let state = InstanceJudge::new(&view.state, environment).state_of(&sighting);
+            reader.listed(sighting, state, None)
+        });
+        Ok(AtRevision::new(found, &view))
+    }
+
+    /// The instances of all environments, for metrics.
+    pub fn counts(&self, state: &State) -> InstanceCounts {
+        let mut counts = InstanceCounts::default();
+        for environment in self.table().environments() {
+            let mut judge = InstanceJudge::new(state, &environment);
+            for sighting in self.table().sightings(state, &environment).iter().filter(|one| !one.has_left) {
+                counts.add(judge.state_of(sighting));
+            }
+        }
+        counts
+    }
+
+    /// A view in which the caller may see the readers of the config, or all instances.
+    async fn readable(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        config: Option<&ConfigId>,
+        freshness: Freshness,
+    ) -> Result<View, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let configs = config.map_or(Resource::Configs(environment, ""), Resource::Config);
+        match ctx.require(&view, Permission::DocumentRead, configs, now) {
+            Err(Error::Forbidden(_)) if config.is_none() => {
+                ctx.require(&view, Permission::EnvironmentRead, Resource::Environment(environment), now)?;
+            }
+            checked => checked?,
+        }
+        require_environment(&view, environment)?;
+        Ok(view)
+    }
+
+    fn select(
+        &self,
+        state: &State,
+        environment: &EnvironmentId,
+        filter: &InstanceFilter,
+    ) -> (Vec<(Sighting, InstanceState)>, InstanceCounts) {
+        let mut all = self.table().sightings(state, environment);
+        all.retain(|Sighting { report, has_left, .. }| {
+            !has_left
+                && filter.labels.iter().all(|(name, value)| report.identity.labels.get(name) == Some(value))
+                && filter.key.as_ref().is_none_or(|key| report.reads.covers(key))
+        });
+        all.sort_by(|a, b| {
+            a.report.identity.name.cmp(&b.report.identity.name).then_with(|| position(a).cmp(&position(b)))
+        });
+        let (mut judge, mut counts) = (InstanceJudge::new(state, environment), InstanceCounts::default());
+        let found = all.into_iter().filter_map(|sighting| {
+            let state = judge.state_of(&sighting);
+            counts.add(state);
+            filter.state.is_none_or(|wanted| wanted == state).then_some((sighting, state))
+        });
+        (found.collect(), counts)
+    }
+}
+
+fn position(sighting: &Sighting) -> InstancePosition {
+    (sighting.report.identity.name.clone(), sighting.credential.to_string())
+}
+
+/// The configs that a change request changes; `None` if the request is unknown.
+fn changed_configs<'a>(
+    state: &'a State,
+    environment: &EnvironmentId,
+    number: u64,
+) -> Option<impl Iterator<Item = &'a ConfigId> + use<'a>> {
+    let request = state.change(&NumberedId { project: environment.project.clone(), number })?;
+    Some(
+        request.targets.iter().filter(|target| !target.is_check()).filter_map(|target| {
+            if let ChangeSubject::Config(id) = &target.subject { Some(id) } else { None }
+        }),
+    )
+}
+
+/// `versions` caches the stable version by revision.
+async fn running_version(
+    view: &View,
+    id: &ConfigId,
+    report: &InstanceReport,
+    versions: &mut BTreeMap<Revision, Option<(Version, Revision)>>,
+) -> Result<RunningVersion, Error> {
+    let environment = id.environment_id();
+    let applied = report.changes.iter().filter(|(_, verdict)| **verdict == CandidateVerdict::Applied);
+    let change_request = applied.map(|(number, _)| *number).rfind(|number| {
+        changed_configs(&view.state, &environment, *number)
+            .is_some_and(|mut all| all.any(|one| one.key == id.key))
+    });
+    if report.rejected.iter().any(|(key, _)| *key == id.key) {
+        return Ok(RunningVersion { stable: None, change_request });
+    }
+    let revision = report.applied.min(view.state.stack(id).revision);
+    if let Some(stable) = versions.get(&revision) {
+        return Ok(RunningVersion { stable: *stable, change_request });
+    }
+    let stable = match past(view, id, Instant { revision, time: None }, None, &mut 0).await {
+        Ok(found) => found.map(|found| (found.version, found.revision)),
+        Err(Error::HistoryPruned { .. } | Error::HistoryPurged { .. } | Error::BaseDeleted { .. }) => None,
+        Err(error) => return Err(error),
+    };
+    versions.insert(revision, stable);
+    Ok(RunningVersion { stable, change_request })
+}
+
+/// The caller of a read.
+struct FleetReader<'a> {
+    ctx: &'a RequestContext,
+    view: &'a View,
+    environment: &'a EnvironmentId,
+    now: Timestamp,
+}
+
+impl FleetReader<'_> {
+    fn listed(
+        &self,
+        mut sighting: Sighting,
+        state: InstanceState,
+        runs: Option<RunningVersion>,
+    ) -> ListedInstance {
+        if !self.may_read(Resource::Configs(self.environment, "")) {
+            self.withhold(Arc::make_mut(&mut sighting.report));
+        }
+        let silent_ms = i64::try_from(sighting.silent.as_millis()).unwrap_or(i64::MAX);
+        ListedInstance {
+            sighting,
+            state,
+            last_contact: Timestamp(self.now.0.saturating_sub(silent_ms)),
+            runs,
+        }
+    }
+
+    fn may_read(&self, resource: Resource<'_>) -> bool {
+        self.ctx.require(self.view, Permission::DocumentRead, resource, self.now).is_ok()
+    }
+
+    fn withhold(&self, report: &mut InstanceReport) {
+        let has_key = |key: &ConfigKey| self.may_read(Resource::Config(&self.environment.config(key)));
+        let has_prefix = |prefix: &&String| self.may_read(Resource::Configs(self.environment, prefix));
+        report.reads = KeyFilter::new(
+            report.reads.keys().iter().filter(|key| has_key(key)).cloned().collect(),
+            report.reads.prefixes().iter().filter(has_prefix).cloned().collect(),
+        );
+        report.rejected.retain(|(key, _)| has_key(key));
+        report.changes.retain(|number, _| {
+            let configs = changed_configs(&self.view.state, self.environment, *number).into_iter().flatten();
+            let mut configs = configs.peekable();
+            configs.peek().is_some() && configs.all(|id| has_key(&id.key))
+        });
+    }
+}

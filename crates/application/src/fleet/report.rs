@@ -1,0 +1,77 @@
+//! What an instance reports, and what a node knows about an instance.
+
+use crate::{InstanceIdentity, KeyFilter};
+use domain::{Actor, ConfigKey, ConsumerName, Revision};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// An instance that is silent for this long is lost.
+pub const LOST_AFTER: Duration = Duration::from_secs(45);
+/// What each text of a report counts for besides its length, in bytes.
+const TEXT_OVERHEAD_BYTES: usize = 64;
+
+/// The whole state of an instance. It replaces the previous report.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct InstanceReport {
+    pub identity: InstanceIdentity,
+    /// Differs at each start of the process.
+    pub boot_id: String,
+    /// The instance has processed all changes up to this revision.
+    pub applied: Revision,
+    pub reads: KeyFilter,
+    /// The stable configs that it refuses, with the reasons.
+    pub rejected: Vec<(ConfigKey, String)>,
+    /// What it did with candidates, by change request.
+    pub changes: BTreeMap<u64, CandidateVerdict>,
+    /// The consumers whose contracts it relies on; empty for all contracts of its keys.
+    pub consumers: BTreeSet<ConsumerName>,
+}
+
+/// What an instance did with a candidate.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CandidateVerdict {
+    Applied,
+    /// With the reason, which may be empty.
+    Rejected(String),
+}
+
+/// What a node knows about an instance at one moment.
+#[derive(Clone, Debug)]
+pub struct Sighting {
+    pub credential: Actor,
+    pub report: Arc<InstanceReport>,
+    /// The time since its last report or goodbye.
+    pub silent: Duration,
+    /// Whether it said goodbye, was forgotten by an administrator, or has lost its credential.
+    pub has_left: bool,
+    /// The age of its last restart without a goodbye.
+    pub restarted: Option<Duration>,
+    /// The number of such restarts.
+    pub restarts: u32,
+    /// Whether two processes report with its id.
+    pub is_duplicate: bool,
+}
+
+impl InstanceReport {
+    /// An estimate of the memory that its texts need, in bytes.
+    pub(super) fn bytes(&self) -> usize {
+        let labels = self.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
+        let verdicts = self.changes.values().map(|verdict| match verdict {
+            CandidateVerdict::Applied => "",
+            CandidateVerdict::Rejected(reason) => reason.as_str(),
+        });
+        [self.identity.name.as_str(), self.boot_id.as_str()]
+            .into_iter()
+            .chain(labels)
+            .chain(self.reads.keys().iter().map(ConfigKey::as_str))
+            .chain(self.reads.prefixes().iter().map(String::as_str))
+            .chain(self.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
+            .chain(verdicts)
+            .chain(self.consumers.iter().map(ConsumerName::as_str))
+            .map(|text| text.len() + TEXT_OVERHEAD_BYTES)
+            .sum()
+    }
+}

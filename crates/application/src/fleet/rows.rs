@@ -1,0 +1,220 @@
+//! The rows of the fleet's table, and the log that orders them by their last change. A peer needs only its position in
+//! this log, so there is no queue for each peer.
+
+use super::quota::{FleetLoads, FleetQuota, QuotaScope};
+use super::record::{Arrival, InstanceRecord, Micros, RecordChange, age};
+use domain::{Actor, EnvironmentId, InstanceName, NumberedId, ProjectName};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// An instance that is silent for this long is removed.
+pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_hours(1);
+/// A note is dropped this long after it was last published.
+pub(super) const NOTE_LIFETIME: Duration = Duration::from_secs(10);
+/// An instance that is silent for this long makes room for others when a quota is reached.
+const EVICTABLE_AFTER: Duration = Duration::from_mins(5);
+const SWEEP_INTERVAL: Duration = Duration::from_mins(1);
+/// The pause after a search for room that found nothing.
+const EVICTION_PAUSE: Duration = Duration::from_secs(1);
+
+/// Identifies an instance.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub(super) struct InstanceKey(pub(super) EnvironmentId, pub(super) (InstanceName, Actor));
+
+#[derive(Debug)]
+pub(super) struct InstanceRow {
+    pub(super) record: InstanceRecord,
+    pub(super) bytes: usize,
+    /// Its position in the log.
+    position: u64,
+    /// The position that it got when more than its last contact changed.
+    pub(super) changed: u64,
+}
+
+#[derive(Debug)]
+pub(super) struct NoteRow {
+    pub(super) text: Arc<str>,
+    pub(super) published: Micros,
+    /// When it got its position in the log.
+    pub(super) logged: Micros,
+    position: u64,
+    /// The process that published it; `None` for this one.
+    origin: Option<u64>,
+}
+
+#[derive(Debug)]
+pub(super) enum LoggedRow {
+    Instance(InstanceKey),
+    Note(NumberedId),
+}
+
+#[derive(Debug, Default)]
+pub(super) struct FleetRows {
+    pub(super) instances: BTreeMap<EnvironmentId, BTreeMap<(InstanceName, Actor), InstanceRow>>,
+    pub(super) notes: BTreeMap<NumberedId, NoteRow>,
+    /// The watchers of this node that do not report.
+    pub(super) watchers: BTreeMap<EnvironmentId, u64>,
+    /// The position of the last change to `watchers`.
+    pub(super) watchers_changed: u64,
+    /// Every instance and every own note, once.
+    pub(super) log: BTreeMap<u64, LoggedRow>,
+    /// The last position that was given out.
+    pub(super) position: u64,
+    /// The last position that peers should learn at once.
+    pub(super) urgent: u64,
+    loads: FleetLoads,
+    swept: Option<Micros>,
+    /// When a search for room last found nothing for a project, unless an instance of it has left since.
+    searched: BTreeMap<ProjectName, Micros>,
+}
+
+impl FleetRows {
+    pub(super) fn row(&self, key: &InstanceKey) -> Option<&InstanceRow> {
+        self.instances.get(&key.0)?.get(&key.1)
+    }
+
+    fn row_mut(&mut self, key: &InstanceKey) -> Option<&mut InstanceRow> {
+        self.instances.get_mut(&key.0)?.get_mut(&key.1)
+    }
+
+    pub(super) fn next_position(&mut self) -> u64 {
+        self.position += 1;
+        self.position
+    }
+
+    /// An arrival at this node. It is later than all that the node knows of the instance.
+    pub(super) fn arrival(&mut self, key: &InstanceKey, origin: u64, now: Micros) -> Arrival {
+        let elsewhere =
+            self.row(key).and_then(|row| row.record.newest()).filter(|known| known.origin != origin);
+        let at = elsewhere.map_or(now, |known| now.max(known.at.saturating_add(1)));
+        Arrival { origin, sequence: self.next_position(), at }
+    }
+
+    /// Records that the last report of a known instance arrived again.
+    pub(super) fn repeat(&mut self, key: InstanceKey, arrival: Arrival) {
+        let change = self.row_mut(&key).map_or(RecordChange::None, |row| row.record.repeat(arrival));
+        self.append(key, change);
+    }
+
+    /// Merges a record into the table. `is_of_peer`: another node has admitted the instance.
+    pub(super) fn merge(
+        &mut self,
+        key: InstanceKey,
+        record: InstanceRecord,
+        is_of_peer: bool,
+        now: Micros,
+    ) -> Result<(), FleetQuota> {
+        self.sweep(now);
+        if let Err(quota) = self.check(&key, &record, is_of_peer) {
+            self.evict(&key, quota.scope, now);
+            self.check(&key, &record, is_of_peer)?;
+        }
+        let rows = self.instances.entry(key.0.clone()).or_default();
+        let (old, change, row) = if let Some(row) = rows.get_mut(&key.1) {
+            ([1, row.bytes], row.record.merge(record), row)
+        } else {
+            let row = InstanceRow { record, bytes: 0, position: 0, changed: 0 };
+            ([0, 0], RecordChange::Content, rows.entry(key.1.clone()).or_insert(row))
+        };
+        row.bytes = row.record.bytes();
+        self.loads.replace(&key.0.project, &key.1.1, old, [1, row.bytes]);
+        if row.record.has_left() && old[0] > 0 {
+            self.searched.remove(&key.0.project);
+        }
+        self.append(key, change);
+        Ok(())
+    }
+
+    fn check(&self, key: &InstanceKey, record: &InstanceRecord, is_of_peer: bool) -> Result<(), FleetQuota> {
+        let (row, bytes) = (self.row(key), record.bytes());
+        let more = row.map_or([1, bytes], |row| [0, bytes.saturating_sub(row.bytes)]);
+        self.loads.exceeded(&key.0.project, &key.1.1, more, is_of_peer || row.is_some()).map_or(Ok(()), Err)
+    }
+
+    /// Moves a changed row to the end of the log.
+    fn append(&mut self, key: InstanceKey, change: RecordChange) {
+        if change == RecordChange::None {
+            return;
+        }
+        let position = self.next_position();
+        let Some(row) = self.row_mut(&key) else { return };
+        let before = std::mem::replace(&mut row.position, position);
+        if change == RecordChange::Content {
+            row.changed = position;
+            self.urgent = position;
+        }
+        self.log.remove(&before);
+        self.log.insert(position, LoggedRow::Instance(key));
+    }
+
+    /// Stores a note, and returns its new position in the log.
+    pub(super) fn put_note(&mut self, id: &NumberedId, text: Arc<str>, published: Micros) -> u64 {
+        let position = self.next_position();
+        let note = NoteRow { text, published, logged: published, position, origin: None };
+        if let Some(old) = self.notes.insert(id.clone(), note) {
+            self.log.remove(&old.position);
+        }
+        self.log.insert(position, LoggedRow::Note(id.clone()));
+        position
+    }
+
+    /// Stores the note of a peer if it is newer. It stays out of the log: only its publisher sends a note.
+    pub(super) fn merge_note(&mut self, id: &NumberedId, text: Arc<str>, published: Micros, origin: u64) {
+        if self.notes.get(id).is_none_or(|known| known.origin == Some(origin) || known.published <= published)
+        {
+            let note = NoteRow { text, published, logged: published, position: 0, origin: Some(origin) };
+            if let Some(old) = self.notes.insert(id.clone(), note) {
+                self.log.remove(&old.position);
+            }
+        }
+    }
+
+    /// Removes expired rows, at most once in [`SWEEP_INTERVAL`].
+    pub(super) fn sweep(&mut self, now: Micros) {
+        if self.swept.is_some_and(|swept| age(swept, now) < SWEEP_INTERVAL) {
+            return;
+        }
+        self.swept = Some(now);
+        self.searched.clear();
+        self.remove(|_| true, |_, record| record.silent(now) >= FORGOTTEN_AFTER);
+        for (_, note) in self.notes.extract_if(.., |_, note| age(note.published, now) >= NOTE_LIFETIME) {
+            self.log.remove(&note.position);
+        }
+    }
+
+    /// Removes the instances in the scope of a quota that have left or are long lost.
+    fn evict(&mut self, key: &InstanceKey, scope: QuotaScope, now: Micros) {
+        if self.searched.get(&key.0.project).is_some_and(|searched| age(*searched, now) < EVICTION_PAUSE) {
+            return;
+        }
+        let rows_before = self.log.len();
+        self.remove(
+            |environment| scope == QuotaScope::Node || environment.project == key.0.project,
+            |credential, record| {
+                (scope != QuotaScope::Credential || *credential == key.1.1)
+                    && (record.has_left() || record.silent(now) >= EVICTABLE_AFTER)
+            },
+        );
+        if self.log.len() == rows_before {
+            self.searched.insert(key.0.project.clone(), now);
+        }
+    }
+
+    fn remove(
+        &mut self,
+        is_searched: impl Fn(&EnvironmentId) -> bool,
+        is_removed: impl Fn(&Actor, &InstanceRecord) -> bool,
+    ) {
+        for (environment, rows) in
+            self.instances.iter_mut().filter(|(environment, _)| is_searched(environment))
+        {
+            for ((_, credential), row) in rows.extract_if(.., |key, row| is_removed(&key.1, &row.record)) {
+                self.log.remove(&row.position);
+                self.loads.replace(&environment.project, &credential, [1, row.bytes], [0, 0]);
+            }
+        }
+        self.instances.retain(|_, rows| !rows.is_empty());
+    }
+}

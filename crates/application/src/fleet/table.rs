@@ -1,0 +1,282 @@
+//! The table of instances on one node. It also holds the leader's progress notes and the number of silent watchers. All
+//! ages are measured on the steady clock.
+
+use super::peers::FleetPeer;
+use super::quota::FleetQuota;
+use super::record::{InstanceRecord, LastReport, Micros, age, micros};
+use super::report::{InstanceReport, Sighting};
+use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, NOTE_LIFETIME};
+use super::usage::{UsageBucket, UsageLog};
+use crate::Env;
+use crate::debug::debug_by_name;
+use domain::{Actor, EnrolledId, EnvironmentId, InstanceName, NumberedId, Revision, State, Timestamp};
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+
+/// After this time, a node no longer waits for the tables of its peers.
+const WARM_AFTER: Duration = Duration::from_secs(3);
+/// Maximum size of a note, in bytes.
+const NOTE_BYTES_MAX: usize = 16 * 1024;
+/// An unchanged note is sent again after this time, so that it does not expire on other nodes.
+const NOTE_REFRESH: Duration = Duration::from_secs(1);
+
+type UsageListener = Box<dyn Fn(UsageBucket, u32) + Send + Sync>;
+
+/// The instances of all environments, as far as this node knows them.
+pub struct FleetTable {
+    env: Env,
+    started: Duration,
+    origin: OnceLock<u64>,
+    pub(super) rows: Mutex<FleetRows>,
+    /// The other members, by node id.
+    pub(super) peers: Mutex<BTreeMap<u64, FleetPeer>>,
+    pub(super) has_peers: AtomicBool,
+    pub(super) usage: Mutex<UsageLog>,
+    pub(super) usage_listener: OnceLock<UsageListener>,
+    pub(super) urgency_listener: OnceLock<Box<dyn Fn() + Send + Sync>>,
+    reports: Mutex<ReportCounts>,
+}
+
+debug_by_name!(FleetTable);
+
+/// The numbers of reports that this node has received from instances since its start.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub struct ReportCounts {
+    pub changed: u64,
+    pub repeated: u64,
+    /// Refused because of a quota.
+    pub refused: u64,
+}
+
+/// Counts a watcher that does not report, until it is dropped.
+#[derive(Debug)]
+pub struct WatcherMark {
+    table: Arc<FleetTable>,
+    environment: EnvironmentId,
+}
+
+pub(super) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl FleetTable {
+    pub fn new(env: Env) -> Self {
+        Self {
+            started: env.clock.steady(),
+            env,
+            origin: OnceLock::new(),
+            rows: Mutex::default(),
+            peers: Mutex::default(),
+            has_peers: AtomicBool::new(false),
+            usage: Mutex::default(),
+            usage_listener: OnceLock::new(),
+            urgency_listener: OnceLock::new(),
+            reports: Mutex::default(),
+        }
+    }
+
+    /// The instances of the environment, sorted by id, with those that left in the last hour. An instance whose API key
+    /// or enrolment is no longer valid counts as left.
+    pub fn sightings(&self, state: &State, environment: &EnvironmentId) -> Vec<Sighting> {
+        let Some(created) = state.environment(environment).map(|found| found.revision) else {
+            return Vec::new();
+        };
+        let (now, time, rows) = (self.now(), self.env.clock.now(), locked(&self.rows));
+        let found = rows.instances.get(environment).into_iter().flatten().filter_map(|(key, row)| {
+            let mut sighting = row.record.sighting(&key.1, now)?;
+            sighting.has_left |= !is_admitted(state, key, row.record.last.as_ref()?.enrolment, time);
+            (row.record.created == created && sighting.silent < FORGOTTEN_AFTER).then_some(sighting)
+        });
+        found.collect()
+    }
+
+    /// The time since the table was created.
+    pub fn uptime(&self) -> Duration {
+        self.env.clock.steady().saturating_sub(self.started)
+    }
+
+    /// Whether the node has the tables of its peers, or has waited long enough for them.
+    pub fn is_warm(&self) -> bool {
+        self.uptime() >= WARM_AFTER || self.is_complete()
+    }
+
+    /// Whether the node has the tables of all other members, and still hears from them.
+    pub fn is_complete(&self) -> bool {
+        locked(&self.peers).values().all(|peer| peer.is_heard)
+    }
+
+    /// Counts a watch without an instance.
+    pub fn watching(self: &Arc<Self>, environment: &EnvironmentId) -> WatcherMark {
+        let mut rows = locked(&self.rows);
+        *rows.watchers.entry(environment.clone()).or_default() += 1;
+        rows.watchers_changed = rows.next_position();
+        WatcherMark { table: self.clone(), environment: environment.clone() }
+    }
+
+    /// The watches without an instance, on this node and on the members that it hears.
+    pub fn silent_watchers(&self, environment: &EnvironmentId) -> u64 {
+        let own = locked(&self.rows).watchers.get(environment).copied().unwrap_or_default();
+        let peers = locked(&self.peers);
+        let heard = peers.values().filter(|peer| peer.is_heard);
+        own + heard.filter_map(|peer| peer.watchers.get(environment)).sum::<u64>()
+    }
+
+    /// Publishes the leader's note on the progress of a rollout. It is dropped after 10 seconds, unless it is published
+    /// again. A note of more than 16 KiB is ignored.
+    pub fn publish(&self, id: &NumberedId, note: Arc<str>) {
+        if note.len() > NOTE_BYTES_MAX {
+            tracing::warn!(bytes = note.len(), "the progress of a rollout is too large to publish");
+            return;
+        }
+        let (now, mut rows) = (self.now(), locked(&self.rows));
+        rows.sweep(now);
+        match rows.notes.get_mut(id).filter(|known| known.text == note) {
+            Some(known) if age(known.logged, now) < NOTE_REFRESH => known.published = now,
+            Some(_) => _ = rows.put_note(id, note, now),
+            None => {
+                rows.urgent = rows.put_note(id, note, now);
+                drop(rows);
+                self.wake();
+            }
+        }
+    }
+
+    /// The newest note on a rollout that any node has published.
+    pub fn note(&self, id: &NumberedId) -> Option<Arc<str>> {
+        let (now, rows) = (self.now(), locked(&self.rows));
+        rows.notes
+            .get(id)
+            .filter(|note| age(note.published, now) < NOTE_LIFETIME)
+            .map(|note| note.text.clone())
+    }
+
+    pub fn report_counts(&self) -> ReportCounts {
+        *locked(&self.reports)
+    }
+
+    /// Tells the other members of one request under a rate limit: within a second, or at once when the bucket has
+    /// `urgent_at` requests that they do not know.
+    pub fn share_usage(&self, bucket: UsageBucket, urgent_at: u32) {
+        if self.has_peers.load(Ordering::Relaxed)
+            && locked(&self.usage).count(bucket, urgent_at, || self.now())
+        {
+            self.wake();
+        }
+    }
+
+    /// Sets the function that receives the numbers of requests that other members have admitted. Only the first call
+    /// has an effect.
+    pub fn on_usage(&self, listener: impl Fn(UsageBucket, u32) + Send + Sync + 'static) {
+        self.usage_listener.get_or_init(|| Box::new(listener));
+    }
+
+    /// The environments that have instances.
+    pub(super) fn environments(&self) -> Vec<EnvironmentId> {
+        let mut rows = locked(&self.rows);
+        rows.sweep(self.now());
+        rows.instances.keys().cloned().collect()
+    }
+
+    /// Stores a report. `created` is the revision that created the environment.
+    pub(super) fn accept(
+        &self,
+        key: InstanceKey,
+        created: Revision,
+        report: InstanceReport,
+        enrolment: Option<Revision>,
+    ) -> Result<(), FleetQuota> {
+        let (origin, mut rows) = (self.origin(), locked(&self.rows));
+        let (now, urgent) = (self.now(), rows.urgent);
+        let arrival = rows.arrival(&key, origin, now);
+        let known = rows.row(&key).filter(|row| row.record.created == created);
+        let last = known.and_then(|row| row.record.last.as_ref());
+        let is_repeated = last.is_some_and(|last| *last.report == report && last.enrolment == enrolment);
+        let stored = if is_repeated {
+            rows.repeat(key, arrival);
+            Ok(())
+        } else {
+            let last = LastReport { report: Arc::new(report), enrolment, edition: arrival.id(), arrival };
+            rows.merge(key, InstanceRecord::of_report(created, last), false, now)
+        };
+        let is_urgent = rows.urgent != urgent;
+        drop(rows);
+        if is_urgent {
+            self.wake();
+        }
+        let mut counts = locked(&self.reports);
+        match stored {
+            Ok(()) if is_repeated => counts.repeated += 1,
+            Ok(()) => counts.changed += 1,
+            Err(_) => counts.refused += 1,
+        }
+        stored
+    }
+
+    /// Records a goodbye, even of an unknown instance: its report may be on the way from another node.
+    pub(super) fn leave(&self, key: InstanceKey, created: Revision) {
+        let (origin, mut rows) = (self.origin(), locked(&self.rows));
+        let now = self.now();
+        let record = InstanceRecord::of_goodbye(created, rows.arrival(&key, origin, now));
+        // At a quota, the goodbye of an unknown instance is dropped.
+        _ = rows.merge(key, record, false, now);
+        drop(rows);
+        self.wake();
+    }
+
+    /// The credentials that have reported with this id.
+    pub(super) fn credentials(&self, environment: &EnvironmentId, name: &InstanceName) -> Vec<Actor> {
+        let rows = locked(&self.rows);
+        let Some(rows) = rows.instances.get(environment) else { return Vec::new() };
+        let named = rows.range((name.clone(), Actor::System)..).take_while(|(key, _)| key.0 == *name);
+        named.filter(|(_, row)| row.record.last.is_some()).map(|(key, _)| key.1.clone()).collect()
+    }
+
+    pub(super) fn now(&self) -> Micros {
+        micros(self.uptime())
+    }
+
+    /// Identifies this process among all that ever were members. Never 0.
+    pub(super) fn origin(&self) -> u64 {
+        *self.origin.get_or_init(|| {
+            let mut hasher = DefaultHasher::new();
+            (self.env.ids.request_id(), self.env.clock.now().0, self.started).hash(&mut hasher);
+            hasher.finish().max(1)
+        })
+    }
+
+    pub(super) fn wake(&self) {
+        if let Some(listener) = self.urgency_listener.get() {
+            listener();
+        }
+    }
+}
+
+/// Whether the credential and the enrolment of an instance are still valid.
+fn is_admitted(
+    state: &State,
+    key: &(InstanceName, Actor),
+    enrolment: Option<Revision>,
+    now: Timestamp,
+) -> bool {
+    let (name, Actor::ApiKey(credential)) = key else { return true };
+    let is_current = |revision| {
+        let found = state.enrolled(&EnrolledId { key: credential.clone(), name: name.clone() });
+        found.is_some_and(|found| found.revision == revision)
+    };
+    state.api_key(credential).is_some_and(|found| found.expires_at.is_none_or(|expiry| now < expiry))
+        && enrolment.is_none_or(is_current)
+}
+
+impl Drop for WatcherMark {
+    fn drop(&mut self) {
+        let mut rows = locked(&self.table.rows);
+        match rows.watchers.get_mut(&self.environment) {
+            Some(count) if *count > 1 => *count -= 1,
+            _ => _ = rows.watchers.remove(&self.environment),
+        }
+        rows.watchers_changed = rows.next_position();
+    }
+}

@@ -1,0 +1,114 @@
+//! The leader's alerts on rejecting, lost and lagging instances.
+
+use crate::members::{A, FleetMembers, environment, key, report};
+use application::fleet::InstanceReport;
+use application::jobs::{Job, JobBoard, JobTime};
+use domain::{AlertKind, Timestamp};
+use std::time::Duration;
+
+/// The job of a leader, which runs once a second.
+struct AlertingLeader<'a> {
+    members: &'a FleetMembers,
+    job: Box<dyn Job>,
+    term: u64,
+    uptime: Duration,
+}
+
+impl<'a> AlertingLeader<'a> {
+    fn new(members: &'a FleetMembers) -> Self {
+        Self { members, job: members.app(A).fleet.job(), term: 1, uptime: Duration::ZERO }
+    }
+
+    /// Lets seconds pass, in each of which the instance sends its report.
+    async fn pass(&mut self, seconds: u64, report: Option<&InstanceReport>) {
+        for _ in 0..seconds {
+            self.members.advance(1_000);
+            self.uptime += Duration::from_secs(1);
+            if let Some(report) = report {
+                self.members.report(A, report.clone()).await;
+            }
+            let time = JobTime {
+                now: Timestamp(0),
+                uptime: self.uptime,
+                rested: Duration::ZERO,
+                term: Some(self.term),
+            };
+            if self.job.due(time).await == Some(Duration::ZERO) {
+                self.job.run(time, &JobBoard::default().add("fleet-alerts")).await.expect("the job succeeds");
+            }
+        }
+    }
+
+    fn message(&self, kind: AlertKind) -> Option<String> {
+        let state = self.members.test.node.state();
+        state.unresolved_alert(&environment("default"), kind).map(|alert| alert.cause.message.clone())
+    }
+}
+
+#[tokio::test]
+async fn a_rejection_that_comes_and_goes_has_one_alert_without_the_reason() {
+    let members = FleetMembers::new().await;
+    let (mut leader, healthy) = (AlertingLeader::new(&members), report("web", "1"));
+    let rejecting = InstanceReport { rejected: vec![(key("k"), "private".to_owned())], ..healthy.clone() };
+    let before = members.test.node.proposals();
+    for _ in 0..3 {
+        leader.pass(1, Some(&rejecting)).await;
+        leader.pass(9, Some(&healthy)).await;
+        assert_eq!(
+            leader.message(AlertKind::InstancesRejecting).as_deref(),
+            Some("1 instance rejects a config: web")
+        );
+    }
+    leader.pass(1, Some(&healthy)).await;
+    assert_eq!(
+        (leader.message(AlertKind::InstancesRejecting), members.test.node.proposals()),
+        (None, before + 2)
+    );
+}
+
+#[tokio::test]
+async fn a_new_leader_neither_counts_nor_resolves_losses_at_first() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    members.advance(60_000);
+    let mut leader = AlertingLeader::new(&members);
+    leader.pass(45, None).await;
+    assert_eq!(leader.message(AlertKind::InstancesLost), None);
+    leader.pass(1, None).await;
+    assert_eq!(leader.message(AlertKind::InstancesLost).as_deref(), Some("1 instance is lost: web"));
+    leader.term += 1;
+    let before = members.test.node.proposals();
+    leader.pass(70, None).await;
+    assert_eq!(members.test.node.proposals(), before, "the alert stays open");
+    members.goodbye(&members.test.admin, A, "web").await;
+    leader.pass(10, None).await;
+    assert_eq!(leader.message(AlertKind::InstancesLost), None);
+}
+
+#[tokio::test]
+async fn an_instance_lags_only_if_it_misses_one_change_for_a_minute() {
+    let members = FleetMembers::new().await;
+    let (mut leader, mut follower) = (AlertingLeader::new(&members), report("web", "1"));
+    for _ in 0..8 {
+        follower.applied = members.test.node.state().revision();
+        members.put("default", "k").await;
+        leader.pass(10, Some(&follower)).await;
+    }
+    leader.pass(50, Some(&follower)).await;
+    assert_eq!(leader.message(AlertKind::InstancesBehind), None);
+    leader.pass(1, Some(&follower)).await;
+    assert!(leader.message(AlertKind::InstancesBehind).is_some());
+}
+
+#[tokio::test]
+async fn an_alert_without_instances_is_resolved_after_a_restart() {
+    let mut members = FleetMembers::new().await;
+    let rejecting = InstanceReport { rejected: vec![(key("k"), String::new())], ..report("web", "1") };
+    AlertingLeader::new(&members).pass(1, Some(&rejecting)).await;
+    members.restart(A);
+    let mut leader = AlertingLeader::new(&members);
+    leader.pass(45, None).await;
+    assert!(leader.message(AlertKind::InstancesRejecting).is_some(), "the instance may still report");
+    leader.pass(10, None).await;
+    assert_eq!(leader.message(AlertKind::InstancesRejecting), None);
+}

@@ -1,0 +1,168 @@
+//! The exchange between members: what arrives, when, and in which order.
+
+use crate::members::{A, B, C, FleetMembers, environment, key, report};
+use application::fleet::{InstanceReport, PullReadiness, UsageBucket};
+use domain::{NumberedId, Revision};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+#[tokio::test]
+async fn changes_are_urgent_and_repetitions_are_small() {
+    let members = FleetMembers::new().await;
+    assert_eq!(members.readiness(B, A), PullReadiness::Idle);
+    let large = InstanceReport { rejected: vec![(key("k"), "x".repeat(2000))], ..report("web", "1") };
+    members.report(A, large.clone()).await;
+    assert_eq!(members.readiness(B, A), PullReadiness::Now);
+    members.advance(700);
+    members.sync();
+    assert_eq!(
+        (members.sighting(B).silent, &*members.sighting(B).report),
+        (Duration::from_millis(700), &large)
+    );
+    assert_eq!([members.readiness(B, A), members.readiness(A, B)], [PullReadiness::Idle; 2], "no echo");
+    members.advance(15_000);
+    members.report(A, large).await;
+    assert_eq!(members.readiness(B, A), PullReadiness::Soon);
+    let sizes = members.pull(B, A);
+    assert!(sizes.iter().sum::<usize>() < 1000, "{sizes:?}");
+    assert_eq!(members.sighting(B).silent, Duration::ZERO);
+}
+
+#[tokio::test]
+async fn a_restarted_member_gets_the_whole_table_in_bounded_messages() {
+    let mut members = FleetMembers::new().await;
+    for id in 0..2_000 {
+        members.report(A, report(&id.to_string(), "1")).await;
+    }
+    members.pull(B, A);
+    members.advance(50_000);
+    members.restart(A);
+    assert!(!members.table(A).is_warm());
+    let sizes = members.pull(A, B);
+    assert!(sizes.len() > 1 && sizes.iter().all(|size| *size < 1024 * 1024), "{sizes:?}");
+    members.pull(A, C);
+    assert!(members.table(A).is_warm());
+    let silent: Vec<_> = members.sightings(A).iter().map(|one| one.silent.as_secs()).collect();
+    assert_eq!(silent, [50; 2_000]);
+    members.report(A, report("new", "1")).await;
+    members.pull(B, A);
+    assert_eq!(members.sightings(B).len(), 2_001, "the cursor of the earlier process is not used");
+}
+
+#[tokio::test]
+async fn a_delayed_message_does_not_undo_a_newer_report() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    let delayed = members.response(B, A);
+    members.advance(1_000);
+    members.report(B, InstanceReport { applied: Revision(9), ..report("web", "1") }).await;
+    members.advance(3_000);
+    members.table(B).receive(A as u64, &delayed).expect("decoded");
+    assert_eq!(members.sighting(B).report.applied, Revision(9));
+}
+
+#[tokio::test]
+async fn a_goodbye_at_another_member_prevents_a_restart() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    members.advance(5);
+    members.goodbye(&members.test.admin, B, "web").await;
+    members.advance(5);
+    members.report(C, report("web", "2")).await;
+    members.pull(C, A);
+    members.advance(1_900);
+    assert_eq!(members.sighting(C).restarted, None);
+    members.sync();
+    members.advance(10_000);
+    for found in [A, B, C].map(|node| members.sighting(node)) {
+        assert_eq!((found.restarts, found.has_left, found.report.boot_id.as_str()), (0, false, "2"));
+    }
+    members.report(A, report("web", "3")).await;
+    members.sync();
+    members.advance(2_000);
+    assert_eq!([A, B, C].map(|node| members.sighting(node).restarts), [1; 3]);
+}
+
+#[tokio::test]
+async fn two_hosts_with_one_id_are_duplicates_until_one_stops() {
+    let members = FleetMembers::new().await;
+    for (node, boot) in [(A, "1"), (B, "2")].repeat(3) {
+        members.advance(7_000);
+        members.report(node, report("web", boot)).await;
+        members.sync();
+    }
+    assert_eq!(
+        [A, B, C].map(|node| members.sighting(node)).map(|one| (one.is_duplicate, one.restarts)),
+        [(true, 0); 3]
+    );
+    members.advance(38_000);
+    assert!(!members.sighting(C).is_duplicate);
+}
+
+#[tokio::test]
+async fn a_member_that_misses_a_peer_learns_contacts_through_another() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    members.table(C).pull_failed(A as u64);
+    assert!(!members.table(C).is_complete());
+    for _ in 0..2 {
+        members.pull(B, A);
+        members.pull(C, B);
+        assert_eq!(members.sighting(C).silent, Duration::ZERO);
+        members.advance(15_000);
+        members.report(A, report("web", "1")).await;
+    }
+}
+
+#[tokio::test]
+async fn a_report_that_two_members_received_first_stays_fresh_on_both() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    members.advance(10);
+    members.report(B, report("web", "1")).await;
+    members.pull(B, A);
+    members.advance(15_000);
+    members.report(A, report("web", "1")).await;
+    members.pull(B, A);
+    members.pull(B, A);
+    assert_eq!(members.sighting(B).silent, Duration::ZERO);
+}
+
+#[tokio::test]
+async fn notes_and_watchers_reach_the_peers_and_end() {
+    let members = FleetMembers::new().await;
+    let within = environment("default");
+    let id = NumberedId { project: within.project.clone(), number: 7 };
+    let marks = [A, A, B].map(|node| members.table(node).watching(&within));
+    for _ in 0..12 {
+        members.advance(1_000);
+        members.table(A).publish(&id, "baking".into());
+        members.sync();
+        assert_eq!(members.table(C).note(&id).as_deref(), Some("baking"));
+    }
+    assert_eq!(members.table(C).silent_watchers(&within), 3);
+    drop(marks);
+    members.advance(10_000);
+    members.sync();
+    assert_eq!((members.table(C).note(&id), members.table(C).silent_watchers(&within)), (None, 0));
+}
+
+#[tokio::test]
+async fn usage_arrives_once_or_not_at_all() {
+    let members = FleetMembers::new().await;
+    let (bucket, heard) = (UsageBucket { class: 0, principal: 1 }, Arc::new(AtomicU32::new(0)));
+    let counter = heard.clone();
+    members.table(B).on_usage(move |_, requests| _ = counter.fetch_add(requests, Ordering::Relaxed));
+    members.table(A).share_usage(bucket, 2);
+    assert_eq!(members.readiness(B, A), PullReadiness::Soon);
+    members.table(A).share_usage(bucket, 2);
+    assert_eq!(members.readiness(B, A), PullReadiness::Now);
+    drop(members.response(B, A));
+    members.sync();
+    assert_eq!(heard.load(Ordering::Relaxed), 2, "a lost response is sent again");
+    members.table(A).share_usage(bucket, 2);
+    members.advance(3_000);
+    members.sync();
+    assert_eq!(heard.load(Ordering::Relaxed), 2, "old usage is dropped");
+}

@@ -1,0 +1,7 @@
+//! Tests of the fleet on several members with fake clocks. The members share one replicated state, and exchange their
+//! tables only when a test says so.
+
+mod alerts;
+mod exchange;
+mod members;
+mod reports;
