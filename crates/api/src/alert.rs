@@ -13,7 +13,8 @@ use utoipa::ToSchema;
 pub struct AlertBody {
     /// The number within the project.
     pub id: u64,
-    /// `emergency_change` or `webhook_disabled`. Later releases may add kinds.
+    /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
+    /// `instances_rejecting`, `instances_lost` or `instances_behind`. Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.
     pub state: String,
@@ -23,7 +24,10 @@ pub struct AlertBody {
     /// The id of the webhook that it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub webhook: Option<u64>,
-    /// The reason of the last emergency change, or why the webhook was disabled.
+    /// The id of the change request that it concerns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
+    /// What happened, such as the reason of the last emergency change.
     pub message: String,
     /// The actor that caused it.
     pub actor: String,

@@ -44,6 +44,9 @@ pub const PERMISSIONS: &[&str] = &[
     "project:policy:write",
     "project:alert:acknowledge",
     "project:webhook:write",
+    "fleet:instance:report",
+    "config:contract:write",
+    "project:enrolment:write",
 ];
 /// The pattern of a prefix of config keys in the scope of a role or an API key.
 pub const KEY_PREFIX_PATTERN: &str = "^[A-Za-z0-9._:@+~/-]{1,255}$";

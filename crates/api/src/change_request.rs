@@ -32,6 +32,13 @@ pub struct NewChangeRequestBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 9_223_372_036_854_775_807_i64))]
     pub replaces: Option<u64>,
+    /// The plan of a rollout, which `apply` starts. Default: the `min_plan` of the policy, or none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<crate::RolloutPlanBody>,
+    /// The consumers whose contracts the change may break.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 50))]
+    pub waive: Vec<String>,
 }
 
 /// An approval of a change request.
@@ -71,13 +78,13 @@ pub struct ChangeRequestBody {
     pub id: u64,
     /// The project.
     pub project: String,
-    /// `open`, `applied`, `rejected`, `withdrawn` or `expired`. Later releases may add states.
+    /// `open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.
     pub state: String,
     /// Whether the request is open and what it changes has changed since the submission. It can then never be applied.
     pub stale: bool,
     /// Whether approvals, freezes and the window allow it to be applied now.
     pub ready: bool,
-    /// SHA-256 of the content and the window. An approval names it.
+    /// SHA-256 of the content, the window, the plan and the waivers. An approval names it.
     pub digest: String,
     /// The reason for the change.
     pub message: String,
@@ -127,6 +134,18 @@ pub struct ChangeRequestBody {
     pub console_path: String,
     /// Names of actors such as `user:<id>`, as far as the caller may see them.
     pub names: BTreeMap<String, String>,
+    /// The plan of its rollout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<crate::RolloutPlanBody>,
+    /// The consumers whose contracts it may break.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub waive: Vec<String>,
+    /// The present or last stage of its rollout, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<u32>,
+    /// The progress, once its rollout has started. Absent in lists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollout: Option<Box<crate::RolloutBody>>,
     /// The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
     /// otherwise those of the layers that it writes. A policy or a setting appears as a document.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -137,7 +156,8 @@ pub struct ChangeRequestBody {
     /// What must hold for an open request to be applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<ChangeCheckBody>>,
-    /// What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`.
+    /// What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`, `pause`, `resume`, `advance`,
+    /// `abort`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<String>>,
 }
@@ -183,7 +203,7 @@ pub struct CommentBody {
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct ChangeCheckBody {
-    /// `current`, `valid`, `approvals`, `freeze` or `window`. Later releases may add checks.
+    /// `current`, `valid`, `approvals`, `freeze`, `window` or `plan`. Later releases may add checks.
     pub name: String,
     /// Whether the condition holds now.
     pub passed: bool,

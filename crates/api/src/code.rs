@@ -175,7 +175,7 @@ codes! {
     ApprovalRequired = 409 "approval_required" "Approval required"
         "The change reaches the protected environment in `environment`, and lacks `approvals_needed` approvals. Nothing was changed. Repeat the request with `propose=true` (`--propose`) to submit it as a change request, and apply that once it is approved.",
     ChangeClosed = 409 "change_closed" "Change request has ended"
-        "The request was applied, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
+        "The request was applied, aborted, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
     ChangeNotDue = 409 "change_not_due" "Window has not begun"
         "The request may not be applied before `not_before`. The cluster applies it then, if it is approved.",
     ChangeStale = 409 "change_stale" "Change request is stale"
@@ -184,6 +184,30 @@ codes! {
         "The digest is not that of this change request. Read the request again, review it, and send its `digest`.",
     Frozen = 409 "frozen" "Environment is frozen"
         "The change reaches `environment`, whose policy has a freeze that ends at `until`. Nothing was changed. Propose the change with `not_before` (`--at`), or make an emergency change.",
+    RolloutInProgress = 409 "rollout_in_progress" "Rollout in progress"
+        "The rollout of `change_request` locks its keys, and the bases and schemas that they depend on. Nothing was changed. Wait for its end or abort it. An emergency change aborts it.",
+    RolloutState = 409 "rollout_state" "Rollout cannot take this step"
+        "The request is not rolling, its stage is not manual, or the bake time of the stage has not passed. `detail` says which.",
+    PlanTooLoose = 422 "plan_too_loose" "Plan is looser than the policy"
+        "The plan is less careful than the `min_plan` in the policy of `environment`. Leave it out to get that plan.",
+    ContractViolated = 422 "contract_violated" "A consumer cannot read the document"
+        "The document of `key` in `environment` would break the contract of `consumer`. Nothing was changed. Correct the document, update the consumer first, or propose the change with `waive`.",
+    ContractNotFound = 404 "contract_not_found" "Contract not found"
+        "The config has no contract of this consumer.",
+    InstanceNotFound = 404 "instance_not_found" "Instance not found"
+        "No instance with this id has reported in the environment.",
+    JoinTokenNotFound = 404 "join_token_not_found" "Join token not found"
+        "The project has no join token with this id. A token that is spent or expired is removed once it has no enrolled instances.",
+    JoinTokenSpent = 409 "join_token_spent" "Join token is spent"
+        "All uses of the join token went to other keys, and an alert is open. If you did not expect that, somebody else may have the token: check its enrolled instances. Create a new token.",
+    InstanceEnrolled = 409 "instance_enrolled" "Instance is already enrolled"
+        "An instance with this id is enrolled in the project, with another key or by another join token. Deregister it, or choose another id.",
+    TrustRuleNotFound = 404 "trust_rule_not_found" "Trust rule not found"
+        "The project has no trust rule of this name.",
+    TrustRuleExists = 409 "trust_rule_exists" "Trust rule already exists"
+        "The project has a trust rule of this name. Delete it first, or choose another name.",
+    EnrolmentUnavailable = 409 "enrolment_unavailable" "Enrolment is not set up"
+        "The node lacks the secrets of its cluster, or does not issue client certificates. `detail` names the setting that an operator must change.",
     AddressNotAllowed = 422 "address_not_allowed" "Address not allowed"
         "The URL leads to an address that is not public. An operator can allow it with the setting `egress.allow`.",
 }

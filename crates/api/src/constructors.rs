@@ -4,16 +4,18 @@
 
 use crate::{
     AccessRolePut, AuditRetentionChange, BindingBody, BindingField, BindingsBody, BootstrapBody,
-    CodeLoginBody, ConfigPut, Document, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
-    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, InvitationRole, KeyChallengeRequestBody,
-    KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, NamedEnvironmentChange,
-    NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody,
-    NewMemberBody, NewProject, NewSchema, NewSecurityKeyBody, NewUserBody, NewWebhookBody, OrganisationPut,
-    PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut, ProjectChange,
-    PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody,
-    RegisterBody, RetentionChange, RollbackBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody,
-    Secret, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
-    UserChangeBody, WebhookChangeBody,
+    CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut, Document, EnrolBody,
+    EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion,
+    FreezeBody, GroupPut, InstanceAssertionBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody,
+    KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody,
+    NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody,
+    NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject, NewSchema,
+    NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody,
+    PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut, ProjectChange, PromotionBody,
+    PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
+    RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, SchemaChange, SecondFactorBody,
+    SecondFactorCodeBody, Secret, StageBody, TokenExchangeBody, TransactionBody, TransactionOperationBody,
+    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -46,10 +48,13 @@ constructors! {
     BootstrapBody(token: Secret, email: String, name: String, password: Secret;)
     CodeLoginBody(code: Secret; device)
     ConfigPut(content: Document; mode, schema, inherit_schema, message)
+    ContractPut(schema: Document; permanent)
+    EnrolBody(token: Secret, instance: String, public_key: String;)
     EnrolmentRequestBody(; password)
     EnvironmentChange(; base, is_abstract, description)
     FreezeBody(from: String, until: String, reason: String;)
     GroupPut(display_name: String; parent)
+    InstanceAssertionBody(assertion: Secret;)
     InvitationRole(role: String; project, organisation)
     KeyChallengeRequestBody(challenge: Secret;)
     KeyResponseBody(challenge: Secret, credential: Document;)
@@ -57,17 +62,20 @@ constructors! {
     LoginBody(email: String, password: Secret; device)
     MemberChange(; peer_addr, api_url)
     MemberPut(role: String; environments, key_prefixes)
+    MetricCheckBody(name: String, server: String, query: String; max, min, interval_seconds)
     NamedEnvironmentChange(name: String, change: EnvironmentChange;)
     NewApiKeyBody(name: String, permissions: Vec<String>; environments, key_prefixes, expires_at)
     NewApprovalBody(digest: String;)
-    NewChangeRequestBody(operations: Vec<TransactionOperationBody>; message, not_before, not_after, replaces)
+    NewChangeRequestBody(operations: Vec<TransactionOperationBody>; message, not_before, not_after, replaces, plan, waive)
     NewCommentBody(text: String;)
     NewEnvironment(name: String; base, is_abstract, description)
     NewInvitationBody(email: String; role)
+    NewJoinTokenBody(name: String; permissions, environments, key_prefixes, labels, uses, expires_at, access_ends_at)
     NewMemberBody(id: String, name: String, peer_addr: String, api_url: String; learner, replaces)
     NewProject(name: String; display_name)
     NewSchema(name: String, schema: Document; mode)
     NewSecurityKeyBody(name: String, credential: Document;)
+    NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; keys, environments, key_prefixes, labels, access_ends_at)
     NewUserBody(email: String, name: String; password, second_factor_required)
     NewWebhookBody(url: String; events, environments, format)
     OrganisationPut(display_name: String; second_factor_required)
@@ -87,10 +95,13 @@ constructors! {
     RedeliveryBody(event_id: String;)
     RefreshBody(; refresh_token)
     RegisterBody(email: String, name: String, password: Secret; invitation)
+    RejectedKeyBody(key: String, reason: String;)
     RetentionChange(; versions, age_days)
+    RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only)
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
     SecondFactorCodeBody(code: Secret;)
+    TokenExchangeBody(project: String, rule: String, token: Secret;)
     TransactionBody(operations: Vec<TransactionOperationBody>; message)
     TransactionOperationBody(op: TransactionOperationKind, environment: String, key: String,
         expected_version: ExpectedVersion; expected_etag, content, schema, mode, inherit_schema)
@@ -125,6 +136,36 @@ impl RollbackBody {
 impl PolicyPut {
     /// A body with the required field. The other fields are not set.
     pub fn new(approvals: u32) -> Self {
-        Self { approvals, approvers: None, freezes: Vec::new() }
+        Self { approvals, approvers: None, freezes: Vec::new(), min_plan: None }
+    }
+}
+
+impl StageBody {
+    /// A body with the required field. The other fields are not set.
+    pub fn new(bake_seconds: u32) -> Self {
+        Self { percent: None, selector: std::collections::BTreeMap::new(), bake_seconds, manual: None }
+    }
+}
+
+impl CandidateReportBody {
+    /// A body with the required fields. The other fields are not set.
+    pub fn new(id: u64, state: CandidateStateBody) -> Self {
+        Self { id, state, reason: None }
+    }
+}
+
+impl InstanceReportBody {
+    /// A body with the required fields. The other fields are not set.
+    pub fn new(boot_id: impl Into<String>, applied_revision: u64) -> Self {
+        Self {
+            labels: std::collections::BTreeMap::new(),
+            boot_id: boot_id.into(),
+            applied_revision,
+            rejected: Vec::new(),
+            changes: Vec::new(),
+            keys: Vec::new(),
+            prefixes: Vec::new(),
+            consumers: Vec::new(),
+        }
     }
 }

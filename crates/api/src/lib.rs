@@ -20,13 +20,16 @@ mod cluster;
 mod code;
 mod config;
 mod constructors;
+mod contract;
 mod document;
 mod dry_run;
 mod environment;
 mod group;
 mod health;
 mod history;
+mod instance;
 mod job;
+mod join_token;
 mod list;
 mod member;
 mod members;
@@ -39,6 +42,7 @@ mod project;
 mod promotion;
 mod purge;
 mod role;
+mod rollout;
 mod schema;
 mod schema_warning;
 mod secret;
@@ -75,6 +79,7 @@ pub use config::{
     BindingBody, BindingField, BindingsBody, BoundConfigBody, ConfigBody, ConfigItem, ConfigMeta, ConfigPut,
     RollbackBody, SchemaRefBody,
 };
+pub use contract::{ContractBody, ContractPut, ContractResultBody};
 pub use document::Document;
 pub use dry_run::{ConfigNameBody, DryRunAnswer, DryRunBody, EffectBody, NoBody, UnboundAnswer};
 pub use environment::{
@@ -83,7 +88,16 @@ pub use environment::{
 pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, OrganisationPut, OwnedProjectBody};
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};
+pub use instance::{
+    CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, INSTANCE_HEADER, InstanceBody,
+    InstanceCountsBody, InstanceListBody, InstanceReportBody, RejectedKeyBody, RunningVersionBody,
+};
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
+pub use join_token::{
+    CreatedJoinTokenBody, EnrolBody, EnrolledInstanceBody, EntryAccessBody, InstanceAssertionBody,
+    InstanceCertificateBody, JOIN_TOKEN_PREFIX, JoinTokenBody, NewJoinTokenBody, NewTrustRuleBody,
+    SHORT_LIVED_TOKEN_PREFIX, ShortLivedTokenBody, TokenExchangeBody, TrustRuleBody,
+};
 pub use list::List;
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{
@@ -104,6 +118,10 @@ pub use promotion::{
 };
 pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
 pub use role::{AccessRoleBody, AccessRolePut};
+pub use rollout::{
+    CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, ReadersBody, ResetCandidates,
+    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged,
+};
 pub use schema::{
     FailureListBody, NewSchema, SchemaChange, SchemaItem, SchemaModeBody, SchemaUseBody, SchemaVersionBody,
     UpdatedSchemaBody,

@@ -11,7 +11,7 @@ use utoipa::ToSchema;
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct PolicyPut {
-    /// How many users must approve a change. With 0, changes need no request, and only freezes apply.
+    /// How many users must approve a change. With 0 and no `min_plan`, changes need no request.
     #[cfg_attr(feature = "openapi", schema(maximum = 10))]
     pub approvals: u32,
     /// The ids of the only users whose approvals count. Default: every user with the permission to approve.
@@ -22,6 +22,9 @@ pub struct PolicyPut {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(max_items = 50))]
     pub freezes: Vec<FreezeBody>,
+    /// Changes to documents need a rollout whose plan is at least as careful as this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_plan: Option<crate::RolloutPlanBody>,
 }
 
 /// A time in which an environment accepts only emergency changes.
@@ -64,6 +67,9 @@ pub struct PolicyBody {
     pub updated_by: String,
     /// Names of actors such as `user:<id>`, as far as the caller may see them.
     pub names: BTreeMap<String, String>,
+    /// Changes to documents need a rollout whose plan is at least as careful as this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_plan: Option<crate::RolloutPlanBody>,
 }
 
 /// What a change reaches, and what the policies there demand.
@@ -76,6 +82,9 @@ pub struct ImpactBody {
     pub approvals_needed: u32,
     /// The policies of these environments.
     pub policies: Vec<PolicyDemandBody>,
+    /// For a change to documents: who reads them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub readers: Option<crate::ReadersBody>,
 }
 
 /// What one policy demands of a change.
@@ -94,6 +103,9 @@ pub struct PolicyDemandBody {
     /// The freeze that is in force.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub freeze: Option<FreezeBody>,
+    /// Changes to documents need a rollout whose plan is at least as careful as this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_plan: Option<crate::RolloutPlanBody>,
 }
 
 /// The response of a dry run with the impact of the change.

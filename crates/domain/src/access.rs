@@ -134,6 +134,12 @@ permissions! {
     AlertAcknowledge = "project:alert:acknowledge" since 3,
     /// Read and manage webhooks.
     WebhookWrite = "project:webhook:write" since 3,
+    /// Report as an instance, and so take part in rollouts.
+    InstanceReport = "fleet:instance:report" since 3,
+    /// Register and delete contracts.
+    ContractWrite = "config:contract:write" since 3,
+    /// Manage join tokens, trust rules and enrolled instances.
+    EnrolmentWrite = "project:enrolment:write" since 3,
     /// Stands for any new permission of editors.
     #[cfg(test)]
     Newer = "test:newer:write" since 3,
@@ -213,9 +219,11 @@ impl Permission {
             Self::DocumentRead | Self::SchemaRead | Self::EnvironmentRead | Self::ProjectRead => {
                 BuiltInRole::Viewer
             }
-            Self::DocumentWrite | Self::DocumentDelete | Self::SchemaWrite | Self::ChangePropose => {
-                BuiltInRole::Editor
-            }
+            Self::DocumentWrite
+            | Self::DocumentDelete
+            | Self::SchemaWrite
+            | Self::ChangePropose
+            | Self::InstanceReport => BuiltInRole::Editor,
             #[cfg(test)]
             Self::Newer => BuiltInRole::Editor,
             Self::SchemaDelete
@@ -231,6 +239,8 @@ impl Permission {
             | Self::PolicyWrite
             | Self::AlertAcknowledge
             | Self::WebhookWrite
+            | Self::ContractWrite
+            | Self::EnrolmentWrite
             | Self::ProjectWrite => BuiltInRole::Admin,
             Self::ClusterRead
             | Self::ClusterWrite

@@ -99,3 +99,10 @@ pub struct SchemaRevision {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uses: Vec<SchemaUse>,
 }
+
+impl ConfigRevision {
+    /// The number of the change request, if this is a candidate and no version.
+    pub fn candidate(&self) -> Option<u64> {
+        if let crate::Passage::Candidate { number } = self.passage.as_deref()? { Some(*number) } else { None }
+    }
+}

@@ -139,7 +139,9 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
         Resource::Platform => scope.project.is_none() && (whole_project || permission.reads_project()),
         Resource::Project(project) => owns(project) && (whole_project || permission.reads_project()),
         Resource::Environment(environment) => {
-            in_environment(environment) && (whole_environment || permission.reads_project())
+            // An instance reports about the keys that it may read.
+            let needs_no_keys = permission.reads_project() || permission == Permission::InstanceReport;
+            in_environment(environment) && (whole_environment || needs_no_keys)
         }
         Resource::Configs(environment, prefix) => in_environment(environment) && has_prefix(prefix),
         Resource::Config(id) => in_environment(&id.environment_id()) && has_prefix(id.key.as_str()),

@@ -55,13 +55,17 @@ pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget};
 pub use entities::change::{
     Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
-    ChangeWindow, Ending, Passage, Submission,
+    ChangeWindow, Ending, Passage, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
 };
 pub use entities::config::{Binding, Config, DeletedConfig, LayerForm};
+pub use entities::contract::commands::{ContractCommand, ContractRegistration};
+pub use entities::contract::events::ContractEvent;
+pub use entities::contract::row::{Contract, ContractId, ContractVerdicts};
+pub use entities::enrolment::*;
 pub use entities::environment::{BaseLink, Environment, EnvironmentDefinition, NewEnvironmentVersion};
 pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest, PurgeTarget, PurgedConfig};
 pub use entities::member::{
@@ -70,6 +74,13 @@ pub use entities::member::{
 pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyRules};
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
 pub use entities::receipt::NewReceipt;
+pub use entities::rollout::commands::{CohortPlacement, RolloutAction, RolloutCommand};
+pub use entities::rollout::events::{RolloutEvent, RolloutStep};
+pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan};
+pub use entities::rollout::progress::{
+    CohortCounts, CohortMember, CohortStanding, MetricResult, MetricVerdict, Rollout, StageFindings,
+    StageStart,
+};
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };
@@ -90,15 +101,18 @@ pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
 pub use log_position::LogPosition;
 pub use name::{
-    ApiKeyId, ClusterId, ConfigKey, Email, EnvironmentName, GroupName, MemberAddress, MemberName, NameError,
-    OrganisationName, ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
+    ApiKeyId, CheckName, ClusterId, ConfigKey, ConsumerName, Email, EnvironmentName, GroupName, InstanceName,
+    LabelName, LabelValue, Labels, MemberAddress, MemberName, MetricServerName, NameError, OrganisationName,
+    ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
 };
 pub use number::{Epoch, Revision, RightsVersion, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
+pub use planted::{is_cohort_ignored, is_silence_success};
 pub use proposal::{Proposal, Provenance};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
-pub use state::gate::{Impact, PolicyDemand, ReviewCounts};
+pub use state::gate::ReviewCounts;
+pub use state::impact::{ContractResult, Impact, PolicyDemand, Readers};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -177,3 +177,27 @@ pub const COMMENT_BYTES_MAX: usize = 4000;
 pub const ALERTS_PER_PROJECT_MAX: usize = 1000;
 /// Maximum number of webhooks in one project.
 pub const WEBHOOKS_PER_PROJECT_MAX: usize = 20;
+/// Maximum number of labels of an instance, and of a selector.
+pub const LABELS_MAX: usize = 16;
+/// Maximum number of stages in a rollout plan, with the last one for everyone.
+pub const STAGES_PER_PLAN_MAX: usize = 11;
+/// Maximum bake time of a stage, in seconds: 7 days.
+pub const BAKE_SECONDS_MAX: u32 = 7 * 24 * 60 * 60;
+/// Maximum time for which a stage may wait, in seconds: a day.
+pub const STAGE_TIMEOUT_SECONDS_MAX: u32 = 24 * 60 * 60;
+/// Maximum number of failed instances after which a plan aborts.
+pub const FAILURES_TOLERATED_MAX: u32 = 10_000;
+/// Maximum number of metric checks in a plan.
+pub const CHECKS_PER_PLAN_MAX: usize = 5;
+/// Maximum length of the query of a metric check, in bytes.
+pub const CHECK_QUERY_BYTES_MAX: usize = 2000;
+/// Maximum interval of a metric check, in seconds.
+pub const CHECK_INTERVAL_SECONDS_MAX: u32 = 3600;
+/// Maximum number of rollouts in progress that reach one environment.
+pub const ROLLOUTS_PER_ENVIRONMENT_MAX: usize = 8;
+/// Maximum number of contracts of one config, and of consumers that a change request waives.
+pub const CONTRACTS_PER_CONFIG_MAX: usize = 50;
+/// Maximum number of contracts in one project.
+pub const CONTRACTS_PER_PROJECT_MAX: usize = 1000;
+/// Maximum size of the schema of a contract, in bytes.
+pub const CONTRACT_BYTES_MAX: usize = 64 * 1024;

@@ -169,6 +169,10 @@ label_types! {
     ProviderName = "provider name";
     /// The name of a member, shown to operators.
     MemberName = "member name";
+    /// The name of a metric check in a rollout plan.
+    CheckName = "check name";
+    /// The name of a server of metrics, in the settings of the nodes.
+    MetricServerName = "server";
 }
 
 name_type!(
@@ -188,6 +192,46 @@ name_type!(
     "^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$",
     |text| is_label(text, SCHEMA_NAME_BYTES_MAX, b"._-")
 );
+name_type!(
+    /// The name of a consumer that has a contract, usually with its release.
+    ConsumerName,
+    "consumer",
+    SCHEMA_NAME_BYTES_MAX,
+    "^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$",
+    |text| is_label(text, SCHEMA_NAME_BYTES_MAX, b"._-")
+);
+name_type!(
+    /// The id of an instance; unique for one credential.
+    InstanceName,
+    "instance id",
+    128,
+    "^[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}$",
+    |text| text.len() <= 128
+        && text.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._:@-".contains(&byte))
+);
+name_type!(
+    /// The name of a label of an instance; a key as in RFC 8941.
+    LabelName,
+    "label name",
+    NAME_BYTES_MAX,
+    "^[a-z][a-z0-9._-]{0,62}$",
+    |text| text.len() <= NAME_BYTES_MAX
+        && text.starts_with(|first: char| first.is_ascii_lowercase())
+        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-".contains(&byte))
+);
+name_type!(
+    /// The value of a label of an instance.
+    LabelValue,
+    "label value",
+    128,
+    "^[ -~]{1,128}$",
+    |text| (1..=128).contains(&text.len()) && text.bytes().all(|byte| (b' '..=b'~').contains(&byte))
+);
+
+/// The labels of an instance, or those that a stage selects.
+pub type Labels = std::collections::BTreeMap<LabelName, LabelValue>;
+
 name_type!(
     /// The e-mail address of a user in canonical form: lower case, one `@`, no blanks (a subset of RFC 5321).
     Email,

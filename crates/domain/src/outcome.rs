@@ -67,6 +67,8 @@ pub enum Receipt {
     ChangeRequest(crate::NumberedId),
     /// A new webhook.
     Webhook(crate::NumberedId),
+    /// A contract that was registered.
+    Contract(Box<crate::Contract>),
 }
 
 /// The result of one write of a transaction.

@@ -11,3 +11,15 @@ macro_rules! planted {
     }};
 }
 pub(crate) use planted;
+
+/// Whether the simulation has planted the fault that serves candidates outside their cohort.
+#[doc(hidden)]
+pub fn is_cohort_ignored() -> bool {
+    planted!(CandidateOutsideCohort)
+}
+
+/// Whether the simulation has planted the fault that takes silence for success.
+#[doc(hidden)]
+pub fn is_silence_success() -> bool {
+    planted!(SilencePasses)
+}

@@ -199,9 +199,12 @@ pub enum Rejection {
     /// caller waits and retries.
     #[error("another request is changing a layer of {0}")]
     KeyHeld(ConfigId),
-    /// A refusal that concerns a policy, a change request, an alert or a webhook.
+    /// A refusal that concerns a policy, a change request, a rollout, a contract, an alert or a webhook.
     #[error("{0}")]
     Review(Box<crate::ReviewRefusal>),
+    /// A refusal that concerns a join token, a trust rule or an enrolled instance.
+    #[error("{0}")]
+    Enrolment(Box<crate::EnrolmentRefusal>),
 }
 
 fn missing_schema(id: &SchemaId, version: Option<SchemaVersion>) -> String {

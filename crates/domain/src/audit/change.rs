@@ -59,6 +59,9 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) resource: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schema: Option<String>,
+    /// The stage of a rollout, from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) stage: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) version: Option<u64>,
 }
@@ -91,6 +94,7 @@ impl AuditChange<'_> {
             references: None,
             resource: resource.to_string(),
             schema: None,
+            stage: None,
             version: None,
         }
     }

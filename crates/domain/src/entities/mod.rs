@@ -12,7 +12,9 @@ mod audit_chain;
 pub mod change;
 pub mod cluster;
 pub mod config;
+pub mod contract;
 mod declare;
+pub mod enrolment;
 pub mod environment;
 pub mod history;
 pub mod member;
@@ -20,6 +22,7 @@ mod numbered;
 pub mod policy;
 pub mod project;
 pub mod receipt;
+pub mod rollout;
 pub mod rules;
 pub mod schema;
 mod user;
@@ -44,7 +47,10 @@ entity_enum! {
     nested {
         Alert(alert::AlertCommand),
         Change(change::ChangeCommand),
+        Contract(contract::commands::ContractCommand),
+        Enrolment(enrolment::EnrolmentCommand),
         Policy(policy::PolicyCommand),
+        Rollout(rollout::commands::RolloutCommand),
         Webhook(webhook::WebhookCommand),
     }
     ApiKeyCommands {
@@ -161,7 +167,10 @@ entity_enum! {
     nested {
         Alert(alert::AlertEvent),
         Change(change::ChangeEvent),
+        Contract(contract::events::ContractEvent),
+        Enrolment(enrolment::EnrolmentEvent),
         Policy(policy::PolicyEvent),
+        Rollout(Box<rollout::events::RolloutEvent>),
         Webhook(webhook::WebhookEvent),
     }
     ApiKeyEvents {
@@ -273,6 +282,7 @@ change_actions! {
     AuditAnchor = "audit.anchor",
     AuditPrune = "audit.prune",
     AuditRetention = "audit.retention",
+    ChangeAbort = "change.abort",
     ChangeApply = "change.apply",
     ChangeApprove = "change.approve",
     ChangeComment = "change.comment",
@@ -290,9 +300,17 @@ change_actions! {
     ConfigPrune = "config.prune",
     ConfigPurge = "config.purge",
     ConfigPut = "config.put",
+    ContractDelete = "contract.delete",
+    ContractRegister = "contract.register",
+    ContractResume = "contract.resume",
+    ContractSuspend = "contract.suspend",
     EnvironmentCreate = "environment.create",
     EnvironmentDelete = "environment.delete",
     EnvironmentUpdate = "environment.update",
+    InstanceDeregister = "instance.deregister",
+    InstanceEnrol = "instance.enrol",
+    JoinTokenCreate = "join_token.create",
+    JoinTokenDelete = "join_token.delete",
     LayersHold = "layers.hold",
     LayersRelease = "layers.release",
     MemberAdmit = "member.admit",
@@ -306,10 +324,17 @@ change_actions! {
     ProjectPurgePolicy = "project.purge_policy",
     ProjectUpdate = "project.update",
     RightsVersion = "rights.version",
+    RolloutPause = "rollout.pause",
+    RolloutRelease = "rollout.release",
+    RolloutResume = "rollout.resume",
+    RolloutStage = "rollout.stage",
+    RolloutStart = "rollout.start",
     SchemaDelete = "schema.delete",
     SchemaHold = "schema.hold",
     SchemaRegister = "schema.register",
     SchemaRelease = "schema.release",
+    TrustRuleCreate = "trust_rule.create",
+    TrustRuleDelete = "trust_rule.delete",
     UserEpoch = "user.epoch",
     WebhookCreate = "webhook.create",
     WebhookDelete = "webhook.delete",
@@ -322,10 +347,13 @@ resource_kinds! {
     ApiKey = "api_key" "API key",
     ChangeRequest = "change_request" "change request",
     Config = "config" "config",
+    Contract = "contract" "contract",
     Environment = "environment" "environment",
     Group = "group" "group",
     IdentityProvider = "identity_provider" "identity provider",
+    Instance = "instance" "instance",
     Invitation = "invitation" "invitation",
+    JoinToken = "join_token" "join token",
     /// A member of the cluster, or a subject with a role.
     Member = "member" "member",
     Organisation = "organisation" "organisation",
@@ -336,6 +364,7 @@ resource_kinds! {
     SchemaVersion = "schema_version" "schema version",
     SecondFactor = "second_factor" "second factor",
     Session = "session" "session",
+    TrustRule = "trust_rule" "trust rule",
     User = "user" "user",
     /// A version of a config.
     Version = "version" "version",

@@ -68,6 +68,20 @@ pub enum Limit {
     Comments,
     /// Webhooks of a project.
     Webhooks,
+    /// Rollouts in progress per environment.
+    Rollouts,
+    /// Contracts per project.
+    Contracts,
+    /// Contracts per config.
+    ContractsPerConfig,
+    /// Waived consumers per change request.
+    Waivers,
+    /// Join tokens per project.
+    JoinTokens,
+    /// Trust rules per project.
+    TrustRules,
+    /// Enrolled instances per project.
+    EnrolledInstances,
 }
 
 impl Limit {
@@ -105,6 +119,13 @@ impl Limit {
             Self::ChangeBytes => "change_bytes",
             Self::Comments => "comments",
             Self::Webhooks => "webhooks",
+            Self::Rollouts => "rollouts",
+            Self::Contracts => "contracts",
+            Self::ContractsPerConfig => "contracts_per_config",
+            Self::Waivers => "waivers",
+            Self::JoinTokens => "join_tokens",
+            Self::TrustRules => "trust_rules",
+            Self::EnrolledInstances => "enrolled_instances",
         }
     }
 }
@@ -143,6 +164,13 @@ impl std::fmt::Display for Limit {
             Self::ChangeBytes => "bytes of change requests",
             Self::Comments => "comments per change request",
             Self::Webhooks => "webhooks per project",
+            Self::Rollouts => "rollouts in progress per environment",
+            Self::Contracts => "contracts per project",
+            Self::ContractsPerConfig => "contracts per config",
+            Self::Waivers => "waived consumers per change request",
+            Self::JoinTokens => "join tokens per project",
+            Self::TrustRules => "trust rules per project",
+            Self::EnrolledInstances => "enrolled instances per project",
         })
     }
 }

@@ -22,13 +22,17 @@ pub(super) fn decide_as(
 ) -> Result<Vec<Event>, Rejection> {
     let authority = preview.unwrap_or(Authority::Own);
     let decision = Decision { state, proposal, authority, checked: None, overwrites: None };
-    let events = decision.events(&proposal.command)?;
+    let mut events = decision.events(&proposal.command)?;
     let is_request = matches!(passage(&events), Some((_, Passage::Request { .. })));
     if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {
         state.may_rebind(proposal, &events)?;
     }
     if preview.is_none() || is_request {
         state.gate(proposal, &events)?;
+    }
+    if preview.is_none() {
+        state.require_unlocked(&events)?;
+        state.keep_contracts(proposal, &mut events)?;
     }
     // This check comes last, so that unauthorised callers do not learn that the cluster is read-only.
     if state.header.read_only && proposal.command.properties().weight != CommandWeight::Upkeep {

@@ -4,32 +4,10 @@
 use crate::entities::change::passage;
 use crate::planted::planted;
 use crate::{
-    Actor, Approval, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, EnvironmentName, Event,
-    Freeze, Passage, Project, ProjectBounds, Proposal, Rejection, ReviewRefusal, SchemaId, State, Timestamp,
-    UserId,
+    Actor, Approval, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Passage,
+    PolicyDemand, Project, ProjectBounds, Proposal, Rejection, SchemaId, State, Timestamp,
 };
 use std::collections::BTreeSet;
-
-/// What a change reaches, and what the policies there demand.
-#[derive(Clone, Debug, Default, Eq, PartialEq)]
-pub struct Impact {
-    pub environments: BTreeSet<EnvironmentName>,
-    pub demands: Vec<PolicyDemand>,
-    /// The fewest approvals that are missing.
-    pub approvals_needed: u32,
-}
-
-/// What one policy demands of a change.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct PolicyDemand {
-    pub environment: EnvironmentId,
-    pub required: u32,
-    /// The approvals that count.
-    pub given: u32,
-    pub approvers: Option<BTreeSet<UserId>>,
-    /// The freeze that is in force.
-    pub freeze: Option<Freeze>,
-}
 
 /// The numbers that the metrics show.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
@@ -45,83 +23,80 @@ pub struct ReviewCounts {
     pub webhooks_disabled: u64,
 }
 
-impl PolicyDemand {
-    pub fn missing(&self) -> u32 {
-        self.required.saturating_sub(self.given)
-    }
-}
-
-impl Impact {
-    /// Why the policies refuse the change; `None` if they accept it.
-    pub fn refusal(&self, has_request: bool) -> Option<ReviewRefusal> {
-        let frozen = self.demands.iter().find_map(|demand| {
-            Some(ReviewRefusal::Frozen {
-                freeze: demand.freeze.clone()?,
-                environment: demand.environment.clone(),
-            })
-        });
-        frozen.or_else(|| {
-            let demand =
-                self.demands.iter().filter(|one| one.missing() > 0).max_by_key(|one| one.missing())?;
-            let (environment, missing) = (demand.environment.clone(), demand.missing());
-            Some(if has_request {
-                ReviewRefusal::ApprovalsMissing { environment, missing }
-            } else {
-                ReviewRefusal::RequestRequired { environment, missing }
-            })
-        })
-    }
-}
-
 impl State {
     /// Refuses events that a policy does not allow. `self` is the state before the events.
     pub(super) fn gate(&self, proposal: &Proposal<Command>, events: &[Event]) -> Result<(), Rejection> {
         if self.policies.is_empty() {
             return Ok(());
         }
-        let approvals = match passage(events) {
-            Some((_, Passage::Emergency { .. })) => return Ok(()),
-            Some((id, Passage::Request { .. })) => self.change(id).map(|request| &request.approvals[..]),
-            None => None,
+        let request = match (passage(events), events.first()) {
+            (Some((_, Passage::Emergency { .. })), _) => return Ok(()),
+            (Some((id, _)), _) => self.change(id),
+            (None, Some(Event::Rollout(step))) if step.spreads() => {
+                let impact =
+                    self.change(&step.label.id).map(|request| self.impact_of_change(request, proposal.at));
+                return impact
+                    .and_then(|impact| impact.refusal(true))
+                    .map_or(Ok(()), |refusal| Err(refusal.into()));
+            }
+            (None, _) => None,
         };
         let guarded = events.iter().filter_map(|event| self.guarded(proposal, event));
         let guarded: Vec<_> = guarded.filter(|one| self.policies(one.project()).next().is_some()).collect();
-        let impact = self.impact_on(self.reach(&guarded), approvals.unwrap_or_default(), proposal.at);
-        impact.refusal(approvals.is_some()).map_or(Ok(()), |refusal| Err(refusal.into()))
+        let impact = self.impact_on(&guarded, request, proposal.at);
+        impact.refusal(request.is_some()).map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
     /// The impact of these events as a plain change. `self` is the state before them.
     pub fn impact(&self, proposal: &Proposal<Command>, events: &[Event]) -> Impact {
         let guarded: Vec<_> = events.iter().filter_map(|event| self.guarded(proposal, event)).collect();
-        self.impact_on(self.reach(&guarded), &[], proposal.at)
+        self.impact_on(&guarded, None, proposal.at)
     }
 
     /// The impact of a plain change to these subjects at the time `at`.
     pub fn impact_of(&self, subjects: &BTreeSet<ChangeSubject>, at: Timestamp) -> Impact {
-        self.impact_on(self.reach(subjects), &[], at)
+        self.impact_on(subjects, None, at)
     }
 
     /// The impact of an open request at the time `at`.
     pub fn impact_of_change(&self, request: &ChangeRequest, at: Timestamp) -> Impact {
-        let impact = self.impact_on(self.reach_of_change(request), &request.approvals, at);
+        let guarded = request.targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject);
+        let impact = self.impact_on(guarded, Some(request), at);
         Impact { approvals_needed: impact.approvals_needed.max(request.lacks_writer().into()), ..impact }
     }
 
-    fn impact_on(&self, reached: BTreeSet<EnvironmentId>, approvals: &[Approval], at: Timestamp) -> Impact {
+    fn impact_on<'a>(
+        &self,
+        subjects: impl IntoIterator<Item = &'a ChangeSubject, IntoIter: Clone>,
+        request: Option<&ChangeRequest>,
+        at: Timestamp,
+    ) -> Impact {
+        let subjects = subjects.into_iter();
+        // The subjects of a command are all of one kind. A schema changes no document, and only documents have a plan.
+        let is_of_documents = subjects.clone().any(|one| matches!(one, ChangeSubject::Config(_)));
+        let is_of_schema = subjects.clone().all(|one| matches!(one, ChangeSubject::Schema(_)));
+        let (approvals, plan) =
+            request.map_or((&[][..], None), |one| (&one.approvals[..], one.plan.as_deref()));
         let demand = |id: &EnvironmentId| {
             let rules = &self.policy(id)?.rules;
             let counts = |one: &&Approval| one.environments.contains(&id.name) && rules.counts(&one.user);
+            let min_plan = rules.min_plan.clone().filter(|_| !is_of_schema);
+            let is_too_loose = |min| plan.is_none_or(|plan| !plan.is_as_careful_as(min));
             Some(PolicyDemand {
                 environment: id.clone(),
                 required: rules.approvals,
                 given: u32::try_from(approvals.iter().filter(counts).count()).unwrap_or(u32::MAX),
                 approvers: rules.approvers.clone(),
                 freeze: rules.freeze_at(at).cloned(),
+                lacks_plan: is_of_documents && min_plan.as_ref().is_some_and(is_too_loose),
+                min_plan,
             })
         };
+        let reached = self.reach(subjects);
         let demands: Vec<PolicyDemand> = reached.iter().filter_map(demand).collect();
         let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
-        Impact { environments: reached.into_iter().map(|id| id.name).collect(), demands, approvals_needed }
+        let environments = reached.into_iter().map(|id| id.name).collect();
+        Impact { environments, demands, approvals_needed, readers: None }
     }
 
     /// The subject of an event that policies apply to. A new event does not compile until it has an arm here.
@@ -162,6 +137,8 @@ impl State {
             | Event::ClusterNamed { .. }
             | Event::ClusterRestored { .. }
             | Event::ConfigUnchanged { .. }
+            | Event::Contract(_)
+            | Event::Enrolment(_)
             | Event::EnvironmentCreated { .. }
             | Event::EpochRaised { .. }
             | Event::HistoryPruned(_)
@@ -176,6 +153,8 @@ impl State {
             | Event::ReceiptExpired { .. }
             | Event::ReceiptStored(_)
             | Event::RightsChanged { .. }
+            // The gate examines the request of a rollout instead.
+            | Event::Rollout(_)
             // No config is bound to a schema that is deleted.
             | Event::SchemaDeleted { .. }
             | Event::SchemaHeld { .. }

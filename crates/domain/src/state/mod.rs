@@ -10,6 +10,7 @@ mod evolve;
 mod first_release;
 pub(crate) mod gate;
 mod header;
+pub(crate) mod impact;
 mod restore;
 pub(crate) mod table;
 #[cfg(test)]
@@ -46,6 +47,9 @@ state_tables! {
         changes: 13 ChangeRequest(NumberedId => ChangeRequest) in Arc<ChangeRequest>, by id with State::insert_change;
         alerts: 14 Alert(NumberedId => Alert) in Alert, by id;
         webhooks: 15 Webhook(NumberedId => Webhook) in Webhook, by id;
+        contracts: 17 Contract(crate::ContractId => crate::Contract) in crate::Contract, by id;
+        entry_rules: 19 EntryRule(KeyRef => crate::EntryRule) in crate::EntryRule, by key;
+        enrolled: 20 Enrolled(crate::EnrolledId => crate::EnrolledInstance) in crate::EnrolledInstance, by id;
     }
     pairs {
         /// Deleted configs.
@@ -62,12 +66,16 @@ state_tables! {
         purge_marks: 11 PurgeMark(EnvironmentId => PurgeMark) with State::set_purge_mark;
         /// The last numbers of the change requests, alerts and webhooks of each project.
         numbers: 16 LastNumbers(ProjectName => LastNumbers);
+        /// The last revision at which a rollout in each environment started, grew or ended.
+        rollout_marks: 18 RolloutMark(EnvironmentId => Revision);
         /// The version of the newest change to the rights of each user.
         rights_versions: 40 RightsVersion(UserId => RightsVersion);
     }
     derived {
         /// The change requests whose end is not recorded.
         open_changes: OrdSet<NumberedId>,
+        /// The change requests that are rolling.
+        rolling: OrdSet<NumberedId>,
         /// API keys by the digest of their secrets.
         keys_by_hash: OrdMap<Digest, KeyRef>,
         /// For each base, the environments that inherit from it directly.

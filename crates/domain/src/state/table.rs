@@ -68,6 +68,7 @@ macro_rules! table_keys {
 
 table_keys! {
     ConfigId: |id| [&id.project, &id.environment, &id.key],
+    crate::ContractId: |id| [&id.config.project, &id.config.environment, &id.config.key, &id.consumer],
     Digest: |digest| [digest],
     EnvironmentId: |id| [&id.project, &id.name],
     KeyRef: |key| [&key.project.as_ref().map_or("", ProjectName::as_str), &key.id],

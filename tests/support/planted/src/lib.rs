@@ -126,6 +126,16 @@ faults! {
     BaseUnchecked = "base-unchecked",
     /// Some changes to a base are not sent to watchers of the environments above it.
     InheritedEventMissing = "inherited-event-missing",
+    /// A candidate is also served to instances outside its cohort.
+    CandidateOutsideCohort = "candidate-outside-cohort",
+    /// A write is applied even if a contract was registered after the document was checked.
+    StaleContract = "stale-contract",
+    /// The keys of a rollout, and their schemas, stay writable.
+    RolloutWithoutLock = "rollout-without-lock",
+    /// The end of a rollout does not reset the watches of its instances.
+    AbortWithoutReset = "abort-without-reset",
+    /// An instance that has not answered counts as having applied the candidate.
+    SilencePasses = "silence-passes",
 }
 
 /// Whether the fault is active in this process.

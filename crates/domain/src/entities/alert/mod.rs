@@ -31,6 +31,9 @@ pub struct AlertCause {
     pub environment: Option<EnvironmentName>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub webhook: Option<u64>,
+    /// The number of a change request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change: Option<u64>,
     pub message: String,
     /// The users who may not acknowledge it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -42,6 +45,12 @@ pub struct AlertCause {
 pub enum AlertKind {
     EmergencyChange,
     WebhookDisabled,
+    RolloutAborted,
+    ContractSuspended,
+    JoinTokenReused,
+    InstancesRejecting,
+    InstancesLost,
+    InstancesBehind,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -52,12 +61,42 @@ pub enum AlertState {
     Resolved,
 }
 
+impl AlertCause {
+    pub fn new(kind: AlertKind, environment: Option<EnvironmentName>, message: impl Into<String>) -> Self {
+        Self {
+            kind,
+            environment,
+            webhook: None,
+            change: None,
+            message: message.into(),
+            excluded: BTreeSet::new(),
+        }
+    }
+}
+
 impl AlertKind {
+    pub const ALL: [Self; 8] = [
+        Self::EmergencyChange,
+        Self::WebhookDisabled,
+        Self::RolloutAborted,
+        Self::ContractSuspended,
+        Self::JoinTokenReused,
+        Self::InstancesRejecting,
+        Self::InstancesLost,
+        Self::InstancesBehind,
+    ];
+
     /// The name in the API.
     pub fn name(self) -> &'static str {
         match self {
             Self::EmergencyChange => "emergency_change",
             Self::WebhookDisabled => "webhook_disabled",
+            Self::RolloutAborted => "rollout_aborted",
+            Self::ContractSuspended => "contract_suspended",
+            Self::JoinTokenReused => "join_token_reused",
+            Self::InstancesRejecting => "instances_rejecting",
+            Self::InstancesLost => "instances_lost",
+            Self::InstancesBehind => "instances_behind",
         }
     }
 }
@@ -83,7 +122,15 @@ impl Alert {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AlertCommand {
-    Acknowledge { id: NumberedId },
+    Acknowledge {
+        id: NumberedId,
+    },
+    /// Opens the alert of this kind about an environment, or resolves it if there is no message. System actor only.
+    Observe {
+        environment: EnvironmentId,
+        kind: AlertKind,
+        message: Option<String>,
+    },
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]

@@ -1,22 +1,37 @@
 //! The command and the events of alerts, and their table.
 
-use super::{Alert, AlertCause, AlertCommand, AlertEvent, AlertState};
+use super::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
 use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION};
 use crate::{
-    Actor, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, Event, EventEffect,
-    NumberedId, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, ReviewRefusal, State,
+    Actor, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, Event,
+    EventEffect, NumberedId, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
+    ReviewRefusal, State,
 };
 
 impl<'a> EntityCommand<'a> for &'a AlertCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        let AlertCommand::Acknowledge { id } = *self;
-        CommandProperties::new(Some(&id.project), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION)
+        let project = match *self {
+            AlertCommand::Acknowledge { id } => &id.project,
+            AlertCommand::Observe { environment, .. } => &environment.project,
+        };
+        CommandProperties::new(Some(project), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
-        let AlertCommand::Acknowledge { id } = *self;
+        let id = match *self {
+            AlertCommand::Acknowledge { id } => id,
+            AlertCommand::Observe { environment, kind, message } => {
+                decision.require_system()?;
+                let Some(message) = message else {
+                    return Ok(decision.state.resolve_alerts_in(environment, *kind));
+                };
+                decision.existing_environment(environment)?;
+                let cause = AlertCause::new(*kind, Some(environment.name.clone()), message);
+                return Ok(decision.state.raise_alerts(&environment.project, &Actor::System, vec![cause]));
+            }
+        };
         let alert = decision.state.alert(id);
         let environment = alert.and_then(Alert::environment);
         let resource = environment.as_ref().map_or(Resource::Project(&id.project), Resource::Environment);
@@ -112,14 +127,37 @@ impl State {
         actor: &Actor,
         causes: Vec<AlertCause>,
     ) -> Vec<Event> {
+        let mut events = Vec::new();
+        self.add_alerts(&mut events, project, actor, causes);
+        events
+    }
+
+    /// As [`Self::raise_alerts`], after events that may open alerts themselves.
+    pub(crate) fn add_alerts(
+        &self,
+        events: &mut Vec<Event>,
+        project: &ProjectName,
+        actor: &Actor,
+        causes: Vec<AlertCause>,
+    ) {
+        if causes.is_empty() {
+            return;
+        }
         let (mut last, mut count) = (self.last_numbers(project).alert, self.alerts(project).count());
+        for event in events.iter() {
+            if let Event::Alert(AlertEvent::Raised { id, .. }) = event
+                && id.number > last
+            {
+                (last, count) = (id.number, count + 1);
+            }
+        }
         let mut raised = Vec::new();
         for cause in causes {
             let is_same = |alert: &&Alert| {
                 let own = &alert.cause;
                 (alert.state, &alert.actor) == (AlertState::Open, actor)
-                    && (own.kind, &own.environment, own.webhook)
-                        == (cause.kind, &cause.environment, cause.webhook)
+                    && (own.kind, &own.environment, own.webhook, own.change)
+                        == (cause.kind, &cause.environment, cause.webhook, cause.change)
             };
             let id = if let Some(open) = self.alerts(project).find(is_same) {
                 open.id.clone()
@@ -136,7 +174,39 @@ impl State {
         old.truncate(count.saturating_sub(ALERTS_PER_PROJECT_MAX));
         let removed = old.into_iter().map(|alert| AlertEvent::Removed { id: alert.id.clone() });
         let raised = raised.into_iter().map(|(id, cause)| AlertEvent::Raised { id, cause });
-        removed.chain(raised).map(Event::Alert).collect()
+        events.extend(removed.chain(raised).map(Event::Alert));
+    }
+
+    fn unresolved_alerts(
+        &self,
+        environment: &EnvironmentId,
+        kind: AlertKind,
+    ) -> impl Iterator<Item = &Alert> + use<'_> {
+        let name = Some(environment.name.clone());
+        self.alerts(&environment.project).filter(move |alert| {
+            alert.cause.kind == kind && alert.cause.environment == name && alert.state != AlertState::Resolved
+        })
+    }
+
+    /// An open or acknowledged alert of this kind about the environment.
+    pub fn unresolved_alert(&self, environment: &EnvironmentId, kind: AlertKind) -> Option<&Alert> {
+        self.unresolved_alerts(environment, kind).next()
+    }
+
+    /// The events that resolve the alerts of this kind about the environment.
+    pub(crate) fn resolve_alerts_in(&self, environment: &EnvironmentId, kind: AlertKind) -> Vec<Event> {
+        let resolved =
+            |alert: &Alert| AlertEvent::Resolved { id: alert.id.clone(), cause: alert.cause.clone() };
+        self.unresolved_alerts(environment, kind).map(resolved).map(Event::Alert).collect()
+    }
+
+    /// The open alerts of the cluster, for each kind.
+    pub fn open_alert_counts(&self) -> Vec<(AlertKind, u64)> {
+        let count = |kind| {
+            self.alerts.values().filter(|one| (one.state, one.cause.kind) == (AlertState::Open, kind)).count()
+                as u64
+        };
+        AlertKind::ALL.into_iter().map(|kind| (kind, count(kind))).collect()
     }
 
     /// The events that resolve the alerts about a webhook.

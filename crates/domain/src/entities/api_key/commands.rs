@@ -5,8 +5,8 @@ use crate::entities::ApiKeyCommands;
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
 use crate::{
-    Actor, ApiKey, CommandProperties, CommandWeight, Event, KeyRef, KeyRotation, Limit, NewApiKey,
-    NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp, UserId,
+    Actor, ApiKey, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyRef, KeyRotation, Limit,
+    NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp, UserId,
 };
 
 /// Maximum number of keys that the search for the origin of a new key follows. Only keys of format version 1 need more
@@ -53,7 +53,7 @@ impl Decision<'_> {
     }
 
     fn room_for_api_key(&self, project: Option<&ProjectName>) -> Result<(), Rejection> {
-        let used = self.state.api_keys(project).count() as u64;
+        let used = self.state.plain_api_keys(project).count() as u64;
         let Some(project) = project.and_then(|name| self.state.project(name)) else {
             let (limit, max) = (Limit::ApiKeys, API_KEYS_PER_PROJECT_DEFAULT);
             return if used < max { Ok(()) } else { Err(Rejection::LimitReached { limit, max }) };
@@ -91,6 +91,9 @@ impl Decision<'_> {
             self.existing_project(name)?;
         }
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
+        if self.state.entry_rule(key).is_some() {
+            return Err(EnrolmentRefusal::NoSecret.into());
+        }
         if self.state.api_key_by_hash(&hash).is_some() {
             return Err(Rejection::ApiKeyExists(key.id.clone()));
         }
@@ -105,7 +108,7 @@ impl Decision<'_> {
         Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
     }
 
-    fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
+    pub(crate) fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
         let (state, who, at) = (self.state, self.proposal.principal(), self.proposal.at);
         // The first administrator key grows like a built-in role. Whoever could revoke or rotate it still can.
         let may = if key.is_first_administrator() && key.expires_at.is_none() {

@@ -14,7 +14,10 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
         match *self {
             Self::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
-            Self::ApiKeyRevoked { key } => drop(state.remove_api_key(key)),
+            Self::ApiKeyRevoked { key } => {
+                state.remove_api_key(key);
+                state.remove_entry_rule(key);
+            }
             Self::ApiKeyRotated(secret) => rotate_api_key(state, committed, secret),
             Self::ApiKeyNarrowed { key, environment } => state.narrow_api_key(key, environment),
         }

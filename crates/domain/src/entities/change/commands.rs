@@ -10,6 +10,7 @@ use crate::{
     ReviewRefusal, State, Timestamp, UserId, UserRights,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -24,9 +25,15 @@ pub enum ChangeCommand {
         id: NumberedId,
         text: CommentText,
     },
-    /// Applies a request. `command` is its command, checked again: `decide` cannot read the archive.
+    /// Applies a request, or starts its rollout. `command` is its command, checked again: `decide` cannot read the archive.
     Apply {
         id: NumberedId,
+        command: Box<Command>,
+    },
+    /// Applies a request after the last stage of its rollout. `after` is the revision of the last step. System actor only.
+    Finish {
+        id: NumberedId,
+        after: crate::Revision,
         command: Box<Command>,
     },
     Reject {
@@ -63,6 +70,11 @@ pub struct Submission {
     /// An earlier request of the same author.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces: Option<u64>,
+    /// `None` for the plan that the policies demand, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<Box<crate::RolloutPlan>>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub waive: BTreeSet<crate::ConsumerName>,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -77,7 +89,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
                 return CommandProperties { weight, ..inner };
             }
-            ChangeCommand::Apply { command, .. } | ChangeCommand::Emergency { command, .. } => {
+            ChangeCommand::Apply { command, .. }
+            | ChangeCommand::Finish { command, .. }
+            | ChangeCommand::Emergency { command, .. } => {
                 return wrapped(command);
             }
             ChangeCommand::Approve { id, .. } => (&id.project, CommandWeight::Steady),
@@ -98,7 +112,8 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Submit(submission) => decision.submit(submission),
             ChangeCommand::Approve { id, digest } => decision.approve(id, *digest),
             ChangeCommand::Comment { id, text } => decision.comment(id, text),
-            ChangeCommand::Apply { id, command } => decision.apply_change(id, command),
+            ChangeCommand::Apply { id, command } => decision.apply_change(id, command, None),
+            ChangeCommand::Finish { id, after, command } => decision.apply_change(id, command, Some(*after)),
             ChangeCommand::Reject { id, reason } => {
                 let request = state.visible_change(who, id, at)?;
                 state.may_reject(who, request, at)?;
@@ -129,7 +144,12 @@ impl Decision<'_> {
     }
 
     /// The gate then checks approvals and freezes against the policies of this moment.
-    fn apply_change(&self, id: &NumberedId, command: &Command) -> Result<Vec<Event>, Rejection> {
+    fn apply_change(
+        &self,
+        id: &NumberedId,
+        command: &Command,
+        finishes: Option<crate::Revision>,
+    ) -> Result<Vec<Event>, Rejection> {
         let (who, at) = (self.proposal.principal(), self.proposal.at);
         let request = self.state.visible_change(who, id, at)?;
         self.state.may_apply(who, request, at)?;
@@ -137,10 +157,25 @@ impl Decision<'_> {
         if !is_again {
             self.state.require_applicable(request, at)?;
         }
-        if intent::digest(command, &request.message, request.window) != request.digest {
+        if let Some(after) = finishes {
+            self.require_system()?;
+            request.require_stage_ended(after, at)?;
+            if request
+                .require_rolling(at)
+                .is_ok_and(|(plan, rollout)| rollout.stages.len() < plan.stages.len())
+            {
+                return Err(ReviewRefusal::StepOutdated.into());
+            }
+        } else if request.is_rolling() {
+            return Err(ReviewRefusal::RolloutInProgress(id.number).into());
+        }
+        if intent::digest(command, request) != request.digest {
             return Err(ReviewRefusal::DigestMismatch(id.number).into());
         }
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
+        if request.plan.is_some() && request.rollout.is_none() {
+            return self.start_rollout(request, &events);
+        }
         let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
         let passage = Passage::Request { number: id.number, author: request.author.clone(), approvers };
         events.push(Event::Change(ChangeEvent::Passed { label: request.label(), passage }));
@@ -155,7 +190,9 @@ impl Decision<'_> {
             self.require(Permission::EmergencyWrite, subject.resource())?;
         }
         let mut events = self.events(command)?;
-        if events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. })) {
+        let overlapped = self.state.overlapped(&project, &events);
+        if overlapped.is_empty() && events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. }))
+        {
             return Ok(events);
         }
         let impact = self.state.impact(self.proposal, &events);
@@ -179,11 +216,19 @@ impl Decision<'_> {
             kind: AlertKind::EmergencyChange,
             environment,
             webhook: None,
+            change: None,
             message: reason.as_str().to_owned(),
             excluded: self.state.users_behind(&self.proposal.actor),
         };
         let causes = places.into_iter().map(cause).collect();
         events.extend(self.state.raise_alerts(&project, &self.proposal.actor, causes));
+        for request in overlapped {
+            self.abort(
+                request,
+                Message::parse("an emergency change overlaps it").expect("the reason is plain text"),
+                &mut events,
+            );
+        }
         let id = NumberedId { project, number: 0 };
         let label = ChangeLabel { id, message: Message::default(), environments: impact.environments };
         let passage = Passage::Emergency { reason: reason.clone() };
@@ -209,13 +254,14 @@ impl ChangeRequest {
             .map_or(Ok(self), |ending| Err(ReviewRefusal::Closed { number: self.id.number, ending }))
     }
 
-    pub(super) fn closed(&self, ending: Ending, reason: Message) -> Event {
+    pub(crate) fn closed(&self, ending: Ending, reason: Message) -> Event {
         Event::Change(ChangeEvent::Closed { label: self.label(), ending, reason })
     }
 
-    /// The event with which the cluster itself withdraws the request.
+    /// The event with which the cluster itself withdraws the request, or aborts its rollout.
     pub(super) fn withdrawn(&self, reason: &str) -> Event {
-        self.closed(Ending::Withdrawn, Message::parse(reason).expect("the reasons are plain text"))
+        let ending = if self.is_rolling() { Ending::Aborted } else { Ending::Withdrawn };
+        self.closed(ending, Message::parse(reason).expect("the reasons are plain text"))
     }
 }
 
@@ -235,7 +281,7 @@ impl State {
     /// The events of [`ChangeCommand::Tidy`].
     pub fn tidying(&self, project: &ProjectName, at: Timestamp) -> Vec<Event> {
         let tidied = |request: &ChangeRequest| match &request.end {
-            None => (request.expires_at() <= at).then(|| request.closed(Ending::Expired, Message::default())),
+            None => request.ending_at(at).map(|expired| request.closed(expired, Message::default())),
             Some(end) => (end.at.0.saturating_add(CHANGE_RETENTION_MS) <= at.0).then(|| request.removed()),
         };
         self.changes(project).filter_map(tidied).collect()
@@ -252,6 +298,6 @@ impl State {
     pub(crate) fn after_loss(&self) -> Vec<Event> {
         let closed =
             self.open_changes().map(|one| one.withdrawn("the cluster was restored to an earlier state"));
-        closed.chain(self.pause_webhooks()).collect()
+        closed.chain(self.pause_webhooks()).chain(self.void_join_tokens()).collect()
     }
 }

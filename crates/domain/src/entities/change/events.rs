@@ -48,7 +48,7 @@ pub enum ChangeEvent {
     },
 }
 
-/// The command of a request, as the archive stores it.
+/// The command of a request, or the registration of a contract, as the archive stores it.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeBody {
     pub id: NumberedId,
@@ -66,7 +66,7 @@ pub struct ChangeLabel {
 }
 
 impl ChangeLabel {
-    fn audited(&self, action: ChangeAction) -> AuditChange<'_> {
+    pub(crate) fn audited(&self, action: ChangeAction) -> AuditChange<'_> {
         AuditChange {
             environments: Some(&self.environments),
             message: Some(self.message.as_str()),
@@ -102,15 +102,18 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 state.edit_change(&label.id, |request| request.comments.push(comment.clone()));
             }
             ChangeEvent::Closed { label, ending, reason } => {
+                state.mark_abort(&label.id, committed.revision);
                 state.edit_change(&label.id, |request| request.end = end(*ending, reason.clone()));
             }
             ChangeEvent::Passed { label, .. } => {
+                state.mark_rollout(&label.id, committed.revision);
                 state
                     .edit_change(&label.id, |request| request.end = end(Ending::Applied, Message::default()));
             }
             ChangeEvent::Removed { id } => {
                 state.changes.remove(id);
                 state.open_changes.remove(id);
+                state.rolling.remove(id);
             }
         }
     }
@@ -134,6 +137,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
             ChangeEvent::Closed { label, ending, reason } => {
                 let action = match ending {
                     Ending::Applied => ChangeAction::ChangeApply,
+                    Ending::Aborted => ChangeAction::ChangeAbort,
                     Ending::Rejected => ChangeAction::ChangeReject,
                     Ending::Withdrawn => ChangeAction::ChangeWithdraw,
                     Ending::Expired => ChangeAction::ChangeExpire,
@@ -155,7 +159,9 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 reason: Some(reason.as_str()),
                 ..AuditChange::new(ChangeAction::ChangeEmergency, &label.id.project)
             },
-            ChangeEvent::Removed { .. } => return None,
+            ChangeEvent::Passed { passage: Passage::Candidate { .. }, .. } | ChangeEvent::Removed { .. } => {
+                return None;
+            }
         })
     }
 
@@ -207,7 +213,7 @@ impl Commit {
     pub fn author(&self) -> &Actor {
         match passage(&self.events) {
             Some((_, Passage::Request { author, .. })) => author,
-            Some((_, Passage::Emergency { .. })) | None => &self.actor,
+            Some((_, Passage::Emergency { .. } | Passage::Candidate { .. })) | None => &self.actor,
         }
     }
 
@@ -218,7 +224,8 @@ impl Commit {
     /// The bodies that these events add to the archive.
     pub fn change_bodies(&self) -> impl Iterator<Item = &ChangeBody> {
         self.events.iter().filter_map(|event| match event {
-            Event::Change(ChangeEvent::Submitted { body, .. }) => Some(&**body),
+            Event::Change(ChangeEvent::Submitted { body, .. })
+            | Event::Contract(crate::ContractEvent::Registered { body, .. }) => Some(&**body),
             _ => None,
         })
     }
@@ -226,7 +233,9 @@ impl Commit {
     /// The bodies that these events remove from the archive.
     pub fn change_bodies_gone(&self) -> impl Iterator<Item = &NumberedId> {
         self.events.iter().filter_map(|event| match event {
-            Event::Change(ChangeEvent::Removed { id }) => Some(id),
+            Event::Change(ChangeEvent::Removed { id })
+            | Event::Contract(crate::ContractEvent::Deleted { body: id, .. }) => Some(id),
+            Event::Contract(crate::ContractEvent::Registered { replaced, .. }) => replaced.as_ref(),
             _ => None,
         })
     }

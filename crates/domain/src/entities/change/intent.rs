@@ -1,10 +1,11 @@
 //! The digest of a change request: what approvers saw, without the traces of the checks that led to the command.
 
-use super::ChangeWindow;
-use crate::{Command, Content, Digest, Message, Revision};
+use super::ChangeRequest;
+use crate::{Command, Content, Digest, Revision};
 
-/// The digest of keys, modes, bindings, preconditions, content digests, messages and the window.
-pub(super) fn digest(command: &Command, message: &Message, window: ChangeWindow) -> Digest {
+/// The digest of keys, modes, bindings, preconditions, content digests, messages, the window, the plan and the
+/// waivers. The request need not have its own digest yet.
+pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     let mut intent = command.unlayered().clone();
     for write in intent.writes_mut() {
         write.digest = Some(write.digest.unwrap_or_else(|| write.content.digest()));
@@ -13,6 +14,13 @@ pub(super) fn digest(command: &Command, message: &Message, window: ChangeWindow)
     if let Command::UpdateSchema(update) = &mut intent {
         update.checked = Revision(0);
     }
-    let text = serde_json::to_vec(&(intent, message, window)).expect("commands always serialise");
-    Digest::of(&[b"change request\0", &text])
+    let text =
+        serde_json::to_vec(&(intent, &request.message, request.window)).expect("commands always serialise");
+    let has_terms = request.plan.is_some() || !request.waive.is_empty();
+    let terms = if has_terms {
+        serde_json::to_vec(&(&request.plan, &request.waive)).expect("plans always serialise")
+    } else {
+        Vec::new()
+    };
+    Digest::of(&[b"change request\0", &text, &terms])
 }

@@ -17,7 +17,8 @@ pub use events::{ChangeBody, ChangeEvent, ChangeLabel};
 
 use crate::limits::CHANGE_LIFETIME_MS;
 use crate::{
-    Actor, CommentText, Digest, EnvironmentName, Message, NumberedId, Reason, Revision, Timestamp, UserId,
+    Actor, CommentText, ConfigId, ConsumerName, Digest, EnvironmentName, InstanceName, Labels, Message,
+    NumberedId, Reason, Revision, Rollout, RolloutPlan, Timestamp, UserId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -26,7 +27,7 @@ use target::ChangeTarget;
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeRequest {
     pub id: NumberedId,
-    /// The digest of the command and the window.
+    /// The digest of the command, the window, the plan and the waivers.
     pub digest: Digest,
     pub message: Message,
     pub author: Actor,
@@ -45,11 +46,31 @@ pub struct ChangeRequest {
     pub comments: Vec<ChangeComment>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces: Option<u64>,
+    /// With a plan, applying the request starts a rollout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub plan: Option<Box<RolloutPlan>>,
+    /// The consumers whose contracts it may break.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub waive: BTreeSet<ConsumerName>,
+    /// `None` until its rollout starts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollout: Option<Box<Rollout>>,
     /// `None` while it is open.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end: Option<ChangeEnd>,
     /// What the command and the targets count for in the quota, in bytes.
     pub body_bytes: u64,
+}
+
+/// What the author of a request chooses beside the change itself.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct RequestTerms {
+    pub window: ChangeWindow,
+    /// An earlier request of the same author.
+    pub replaces: Option<u64>,
+    /// `None` for the plan that the policies demand, if any.
+    pub plan: Option<RolloutPlan>,
+    pub waive: BTreeSet<ConsumerName>,
 }
 
 /// When a request may be applied.
@@ -94,6 +115,7 @@ pub struct ChangeEnd {
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
     Applied,
+    Aborted,
     Rejected,
     Withdrawn,
     Expired,
@@ -104,6 +126,7 @@ impl Ending {
     pub fn name(self) -> &'static str {
         match self {
             Self::Applied => "applied",
+            Self::Aborted => "aborted",
             Self::Rejected => "rejected",
             Self::Withdrawn => "withdrawn",
             Self::Expired => "expired",
@@ -115,8 +138,18 @@ impl Ending {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Passage {
-    Request { number: u64, author: Actor, approvers: Vec<UserId> },
-    Emergency { reason: Reason },
+    Request {
+        number: u64,
+        author: Actor,
+        approvers: Vec<UserId>,
+    },
+    Emergency {
+        reason: Reason,
+    },
+    /// Marks a document that a rollout serves before it is a version. Never stored.
+    Candidate {
+        number: u64,
+    },
 }
 
 impl ChangeRequest {
@@ -128,7 +161,28 @@ impl ChangeRequest {
     /// How it has ended by the time `at`, even if the leader has not recorded its expiry yet; `None` if it is open.
     pub fn ending_at(&self, at: Timestamp) -> Option<Ending> {
         let recorded = self.end.as_ref().map(|end| end.ending);
-        recorded.or_else(|| (self.expires_at() <= at).then_some(Ending::Expired))
+        recorded.or_else(|| (self.rollout.is_none() && self.expires_at() <= at).then_some(Ending::Expired))
+    }
+
+    /// Whether its rollout has started and not ended. It then neither expires nor becomes stale.
+    pub fn is_rolling(&self) -> bool {
+        self.rollout.is_some() && self.end.is_none()
+    }
+
+    /// Whether the instance is in the cohort of its rollout.
+    pub fn covers(&self, name: &InstanceName, labels: &Labels, is_enrolled: bool) -> bool {
+        let begun = self.plan.as_ref().zip(self.rollout.as_ref());
+        begun.is_some_and(|(plan, rollout)| rollout.stage_of(plan, name, labels, is_enrolled).is_some())
+    }
+
+    /// The layers that it writes or deletes.
+    pub fn layers(&self) -> impl Iterator<Item = &ConfigId> {
+        self.targets.iter().filter(|target| !target.is_check()).filter_map(ChangeTarget::layer)
+    }
+
+    /// Those of [`Self::layers`] that differ from what they were.
+    pub fn changed_layers(&self) -> impl Iterator<Item = &ConfigId> {
+        self.targets.iter().filter(|target| target.is_guarded).filter_map(ChangeTarget::layer)
     }
 
     /// Whether it lacks the approval that an author without the right to write needs.
@@ -138,6 +192,9 @@ impl ChangeRequest {
 
     /// What it counts for in the quota, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.body_bytes + self.comments.iter().map(|one| one.text.as_str().len() as u64).sum::<u64>()
+        let findings = self.rollout.as_ref().and_then(|rollout| rollout.findings.as_ref());
+        self.body_bytes
+            + findings.map_or(0, |one| one.bytes() as u64)
+            + self.comments.iter().map(|one| one.text.as_str().len() as u64).sum::<u64>()
     }
 }

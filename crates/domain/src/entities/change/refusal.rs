@@ -1,4 +1,4 @@
-//! The refusals of policies, change requests, alerts and webhooks. Variants are only added.
+//! The refusals of policies, change requests, rollouts, contracts, alerts and webhooks. Variants are only added.
 
 use crate::limits::WINDOW_DAYS_MAX;
 use crate::{Ending, EnvironmentId, EnvironmentName, Freeze, Rejection, Timestamp};
@@ -60,6 +60,34 @@ pub enum ReviewRefusal {
     NoAlert(u64),
     #[error("webhook {0} does not exist")]
     NoWebhook(u64),
+    #[error("environment {} is protected by a rollout plan: a change needs a change request", .0.name)]
+    RolloutRequired(EnvironmentId),
+    #[error("the plan is less careful than the min_plan of environment {}", .0.name)]
+    PlanTooLoose(EnvironmentId),
+    #[error("{0}")]
+    InvalidPlan(String),
+    #[error("only a change to documents can have a rollout plan")]
+    NotOfDocuments,
+    #[error("change request {0} is rolling, and locks its keys with their bases and schemas")]
+    RolloutInProgress(u64),
+    #[error("change request {0} is not rolling")]
+    NotRolling(u64),
+    #[error("the stage is not manual: it ends by itself")]
+    NotManual,
+    #[error("the stage has no instances, and an empty cohort never passes")]
+    EmptyCohort,
+    #[error("the stage bakes until at least {0}")]
+    Baking(Timestamp),
+    #[error("the rollout is paused, or waits for somebody to advance it")]
+    StageHeld,
+    /// The leader looks at the rollout again.
+    #[error("the rollout has taken another step meanwhile")]
+    StepOutdated,
+    #[error("the config has no contract of {0}")]
+    NoContract(crate::ConsumerName),
+    /// The caller checks again and retries.
+    #[error("a contract or a document that it concerns changed during the check")]
+    ContractsOutdated,
 }
 
 fn approvals(count: u32) -> String {

@@ -188,6 +188,16 @@ impl State {
         }
     }
 
+    /// Whoever may apply or reject a request may pause, resume, advance and abort its rollout.
+    pub fn may_steer(
+        &self,
+        who: Principal<'_>,
+        request: &ChangeRequest,
+        at: Timestamp,
+    ) -> Result<(), Rejection> {
+        self.may_apply(who, request, at).or_else(|denied| self.may_reject(who, request, at).or(Err(denied)))
+    }
+
     /// The events of [`ChangeCommand::Reassess`](super::ChangeCommand::Reassess). The epoch plays no part, because
     /// signing out raises it too.
     pub fn reassessment(

@@ -10,6 +10,11 @@ impl Command {
         if let Self::Layered { command, .. } = self { command.unlayered() } else { self }
     }
 
+    /// Whether the command writes or deletes documents, so that it can have a rollout.
+    pub fn writes_documents(&self) -> bool {
+        matches!(self.unlayered(), Self::PutConfig { .. } | Self::DeleteConfig(_) | Self::Transact { .. })
+    }
+
     /// Whether the command can be a change request or an emergency change.
     pub fn is_reviewable(&self) -> bool {
         !self.subjects().is_empty()

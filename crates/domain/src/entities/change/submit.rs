@@ -5,12 +5,12 @@ use super::target::ChangeTarget;
 use super::{ChangeBody, ChangeComment, ChangeEvent, ChangeRequest, ChangeWindow, Submission, intent};
 use crate::entities::rules::{Decision, within};
 use crate::limits::{
-    CHANGE_BYTES_PER_PROJECT_MAX, CHANGES_PER_PROJECT_MAX, COMMENTS_PER_CHANGE_MAX, HISTORY_ROW_BYTES,
-    OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
+    CHANGE_BYTES_PER_PROJECT_MAX, CHANGES_PER_PROJECT_MAX, COMMENTS_PER_CHANGE_MAX, CONTRACTS_PER_CONFIG_MAX,
+    HISTORY_ROW_BYTES, OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
 };
 use crate::{
-    Authority, Command, CommentText, Event, Limit, NumberedId, Permission, ProjectName, Rejection,
-    ReviewRefusal, Timestamp,
+    Authority, Command, CommentText, Digest, Event, Limit, NumberedId, Permission, ProjectName, Rejection,
+    ReviewRefusal, RolloutPlan, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 impl Decision<'_> {
     pub(super) fn submit(&self, submission: &Submission) -> Result<Vec<Event>, Rejection> {
-        let Submission { command, message, window, replaces } = submission;
+        let Submission { command, message, window, replaces, plan, waive } = submission;
         let (state, at) = (self.state, self.proposal.at);
         let (project, subjects) = reviewable(command)?;
         for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
@@ -27,6 +27,8 @@ impl Decision<'_> {
         let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
         state.may_rebind(self.proposal, &planned)?;
         check_window(*window, at)?;
+        within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
+        let plan = self.plan_of(command, &planned, plan.as_deref())?;
         let replaced =
             replaces.map(|number| self.own_change(&NumberedId { project: project.clone(), number }));
         let replaced = replaced.transpose()?;
@@ -47,9 +49,11 @@ impl Decision<'_> {
         let targets: Vec<ChangeTarget> = subjects.into_iter().map(target).collect();
         let rows =
             if let Command::PurgeDeleted(purge) = &**command { purge.configs.len() } else { targets.len() };
-        let request = ChangeRequest {
+        let plan_bytes =
+            plan.iter().flat_map(|plan| &plan.checks).map(|check| check.query.len()).sum::<usize>();
+        let mut request = ChangeRequest {
             id: state.numbered_after(&project, state.last_numbers(&project).change),
-            digest: intent::digest(command, message, *window),
+            digest: Digest::default(),
             message: message.clone(),
             author: self.proposal.actor.clone(),
             excluded: state.users_behind(&self.proposal.actor),
@@ -58,13 +62,18 @@ impl Decision<'_> {
             revision: state.revision().next(),
             window: *window,
             environments: state.reach(&guarded).into_iter().map(|id| id.name).collect(),
-            body_bytes: command.properties().content_bytes() as u64 + (rows as u64 + 1) * HISTORY_ROW_BYTES,
+            body_bytes: (command.properties().content_bytes() + plan_bytes) as u64
+                + (rows as u64 + 1) * HISTORY_ROW_BYTES,
             targets,
             approvals: Vec::new(),
             comments: replaced.map(|old| old.comments.clone()).unwrap_or_default(),
             replaces: *replaces,
+            plan: plan.map(Box::new),
+            waive: waive.clone(),
+            rollout: None,
             end: None,
         };
+        request.digest = intent::digest(command, &request);
 
         let withdrawn = replaced.filter(|old| old.end.is_none());
         let open = state.changes(&project).filter(|one| one.end.is_none()).count();
@@ -75,6 +84,28 @@ impl Decision<'_> {
         let body = ChangeBody { id: request.id.clone(), command: command.unlayered().clone() };
         let submitted = ChangeEvent::Submitted { request: Box::new(request), body: Box::new(body) };
         Ok([Event::Change(submitted)].into_iter().chain(withdrawn).chain(removed).collect())
+    }
+
+    /// The plan of a new request: the one asked for, or a minimum plan that meets all policies.
+    fn plan_of(
+        &self,
+        command: &Command,
+        planned: &[Event],
+        asked: Option<&RolloutPlan>,
+    ) -> Result<Option<RolloutPlan>, ReviewRefusal> {
+        if !command.writes_documents() {
+            return asked.map_or(Ok(None), |_| Err(ReviewRefusal::NotOfDocuments));
+        }
+        if let Some(fault) = asked.and_then(RolloutPlan::fault) {
+            return Err(ReviewRefusal::InvalidPlan(fault));
+        }
+        let demands = self.state.impact(self.proposal, planned).demands;
+        let minima =
+            || demands.iter().filter_map(|demand| Some((&demand.environment, demand.min_plan.as_ref()?)));
+        let unmet = |plan: &RolloutPlan| minima().find(|(_, min)| !plan.is_as_careful_as(min));
+        let strictest = minima().map(|(_, min)| min).min_by_key(|min| unmet(min).is_some());
+        let Some(plan) = asked.or(strictest) else { return Ok(None) };
+        unmet(plan).map_or(Ok(Some(plan.clone())), |(id, _)| Err(ReviewRefusal::PlanTooLoose(id.clone())))
     }
 
     /// A request that has ended can still be discussed.

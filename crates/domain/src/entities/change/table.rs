@@ -33,7 +33,7 @@ impl State {
 
     /// Whether something that the request changes, or a layer or base near it, has changed since its submission.
     pub fn is_stale(&self, request: &ChangeRequest) -> bool {
-        !planted!(ApplyStaleRequest) && self.stale_cause(request).is_some()
+        request.rollout.is_none() && !planted!(ApplyStaleRequest) && self.stale_cause(request).is_some()
     }
 
     /// The first thing whose change makes the request [stale](Self::is_stale).
@@ -70,11 +70,16 @@ impl State {
         } else {
             self.open_changes.remove(&request.id);
         }
+        if request.is_rolling() {
+            self.rolling.insert(request.id.clone());
+        } else if self.has_rollouts() {
+            self.rolling.remove(&request.id);
+        }
         self.changes.insert(request.id.clone(), Arc::new(request));
     }
 
     /// Does nothing if there is no such request: it may have deleted its own project.
-    pub(super) fn edit_change(&mut self, id: &NumberedId, edit: impl FnOnce(&mut ChangeRequest)) {
+    pub(crate) fn edit_change(&mut self, id: &NumberedId, edit: impl FnOnce(&mut ChangeRequest)) {
         if let Some(mut request) = self.change(id).cloned() {
             edit(&mut request);
             self.insert_change(request);

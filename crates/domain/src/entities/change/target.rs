@@ -59,6 +59,10 @@ impl ChangeSubject {
 }
 
 impl ChangeTarget {
+    pub(super) fn layer(&self) -> Option<&ConfigId> {
+        if let ChangeSubject::Config(id) = &self.subject { Some(id) } else { None }
+    }
+
     /// Whether the request only has a precondition on the subject.
     pub fn is_check(&self) -> bool {
         self.permission == Permission::DocumentRead

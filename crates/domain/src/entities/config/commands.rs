@@ -94,8 +94,10 @@ impl Command {
             | Self::Change(
                 ChangeCommand::Submit(Submission { command, .. })
                 | ChangeCommand::Apply { command, .. }
+                | ChangeCommand::Finish { command, .. }
                 | ChangeCommand::Emergency { command, .. },
-            ) => command.writes_mut(),
+            )
+            | Self::Contract(crate::ContractCommand::Checked { command, .. }) => command.writes_mut(),
             _ => Vec::new(),
         }
     }
@@ -139,7 +141,11 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    fn operation(&self, operation: &Operation, message: &Message) -> Result<Option<Event>, Rejection> {
+    pub(crate) fn operation(
+        &self,
+        operation: &Operation,
+        message: &Message,
+    ) -> Result<Option<Event>, Rejection> {
         match operation {
             Operation::Check { id, expected } => {
                 self.require(Permission::DocumentRead, Resource::Config(id))?;

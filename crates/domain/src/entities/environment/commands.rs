@@ -158,7 +158,8 @@ impl Decision<'_> {
         let named = keys.filter(|key| key.environments.as_ref().is_some_and(|all| all.contains(&id.name)));
         let narrowed =
             named.map(|key| Event::ApiKeyNarrowed { key: key.key.clone(), environment: id.name.clone() });
-        Ok(narrowed.chain([Event::EnvironmentDeleted { id: id.clone() }]).collect())
+        let contracts = self.state.contracts_in(id).map(crate::Contract::deleted);
+        Ok(narrowed.chain(contracts).chain([Event::EnvironmentDeleted { id: id.clone() }]).collect())
     }
 
     pub(crate) fn existing_environment(&self, id: &EnvironmentId) -> Result<&Environment, Rejection> {

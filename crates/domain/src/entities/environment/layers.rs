@@ -225,6 +225,7 @@ impl State {
         self.abstracts.remove(id);
         self.environments.remove(id);
         self.policies.remove(id);
+        self.rollout_marks.remove(id);
     }
 
     fn relink(&mut self, id: &EnvironmentId, base: Option<&EnvironmentName>) {

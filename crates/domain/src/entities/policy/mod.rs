@@ -21,13 +21,16 @@ pub struct Policy {
 /// The demands of a policy. The audit chain records them, so the fields are in alphabetical order.
 #[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct PolicyRules {
-    /// With 0, changes need no request.
+    /// With 0 and no `min_plan`, changes need no request.
     pub approvals: u32,
     /// The only users whose approvals count; `None` for all who have the permission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<BTreeSet<UserId>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub freezes: Vec<Freeze>,
+    /// Changes to documents need a rollout whose plan is at least as careful.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_plan: Option<crate::RolloutPlan>,
 }
 
 /// A time in which only emergency changes are accepted. The fields are in alphabetical order.
@@ -61,7 +64,14 @@ impl PolicyRules {
                 std::iter::successors(Some(freeze.from.max(at)), |at| Some(self.freeze_at(*at)?.until));
             ends.last() >= Some(freeze.until)
         };
-        self.approvals >= old.approvals && has_no_new_approver && old.freezes.iter().all(stays_frozen)
+        let keeps_plan = old
+            .min_plan
+            .as_ref()
+            .is_none_or(|old| self.min_plan.as_ref().is_some_and(|new| new.is_as_careful_as(old)));
+        self.approvals >= old.approvals
+            && keeps_plan
+            && has_no_new_approver
+            && old.freezes.iter().all(stays_frozen)
     }
 }
 

@@ -27,7 +27,8 @@ impl PolicyRules {
         if self.freezes.iter().any(|freeze| freeze.until <= freeze.from) {
             return Err(ReviewRefusal::EmptyFreeze.into());
         }
-        Ok(())
+        let fault = self.min_plan.as_ref().and_then(crate::RolloutPlan::fault);
+        fault.map_or(Ok(()), |fault| Err(ReviewRefusal::InvalidPlan(fault).into()))
     }
 }
 

@@ -100,6 +100,7 @@ impl Decision<'_> {
         let last = std::iter::once(Event::ProjectDeleted { name: name.clone() });
         Ok(keys
             .chain(schemas)
+            .chain(self.state.project_contracts(name).map(crate::Contract::deleted))
             .chain(environments)
             .chain(changes)
             .chain(alerts)

@@ -230,6 +230,7 @@ impl State {
                 kind: AlertKind::WebhookDisabled,
                 environment: None,
                 webhook: Some(webhook.id.number),
+                change: None,
                 message: format!("webhook {} is disabled: {}", webhook.id.number, pause.reason()),
                 excluded: BTreeSet::new(),
             });

@@ -71,7 +71,7 @@ proptest! {
                 }
                 _ => {
                     let (message, window) = (Message::default(), ChangeWindow::default());
-                    Command::Change(ChangeCommand::Submit(Submission { command: Box::new(plain.clone()), message, window, replaces: None }))
+                    Command::Change(ChangeCommand::Submit(Submission { command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
             let before = protected(&state);
@@ -114,6 +114,7 @@ proptest! {
 fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     let rules = |approvals, approvers: Option<&[&str]>, freezes: &[(i64, i64)]| PolicyRules {
         approvals,
+        min_plan: None,
         approvers: approvers.map(|all| all.iter().map(|id| UserId::parse(id).expect("an id")).collect()),
         freezes: freezes
             .iter()

@@ -1,0 +1,179 @@
+//! Bodies of the fleet: the reports of instances, and what a node knows about them.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+#[cfg(feature = "openapi")]
+use utoipa::ToSchema;
+
+/// The header with which an instance takes part in rollouts: `"web-1";zone="a"`.
+pub const INSTANCE_HEADER: &str = "guardian-instance";
+/// The response header that lists the change requests whose candidates a read includes: `7, 9`.
+pub const CHANGE_REQUESTS_HEADER: &str = "guardian-change-requests";
+
+/// The whole state of an instance. It replaces the previous report.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"labels": {"zone": "a"}, "boot_id": "7f3a9c", "applied_revision": 1042})))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct InstanceReportBody {
+    /// The same labels as in `Guardian-Instance`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
+    /// Differs at each start of the process.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 64))]
+    pub boot_id: String,
+    /// The instance has processed all changes up to this revision, and runs those that it does not list as rejected.
+    #[cfg_attr(feature = "openapi", schema(maximum = 9_223_372_036_854_775_807_i64))]
+    pub applied_revision: u64,
+    /// The stable configs that it refuses at present.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub rejected: Vec<RejectedKeyBody>,
+    /// What it did with the candidates that it has.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub changes: Vec<CandidateReportBody>,
+    /// The keys that it reads. Without `keys` and `prefixes`: all that its credential may read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub keys: Vec<String>,
+    /// The prefixes of the keys that it reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub prefixes: Vec<String>,
+    /// The consumers whose contracts it relies on. Default: all contracts of its keys.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub consumers: Vec<String>,
+}
+
+/// A config that an instance refuses.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct RejectedKeyBody {
+    /// The config key.
+    pub key: String,
+    /// Why, in at most 500 bytes.
+    #[cfg_attr(feature = "openapi", schema(max_length = 500))]
+    pub reason: String,
+}
+
+/// What an instance did with the candidate of a change request.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct CandidateReportBody {
+    /// The id of the change request.
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 9_223_372_036_854_775_807_i64))]
+    pub id: u64,
+    /// An `applied` may later become `rejected`.
+    pub state: CandidateStateBody,
+    /// Why it was rejected, in at most 500 bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_length = 500))]
+    pub reason: Option<String>,
+}
+
+/// Whether an instance runs a candidate.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(rename_all = "snake_case")]
+pub enum CandidateStateBody {
+    /// It runs the candidate.
+    Applied,
+    /// It has refused the candidate, or returned to stable.
+    Rejected,
+}
+
+/// A process that reads configs and reports.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"id": "web-1", "credential": "api-key:0198c0de", "labels": {"zone": "a"}, "state": "current", "enrolled": false, "duplicate": false, "boot_id": "7f3a9c", "applied_revision": 1042, "last_contact_at": "2026-11-21T09:30:00.125Z", "silent_ms": 1200, "restarts": 0})))]
+pub struct InstanceBody {
+    /// The id. It is unique for one credential.
+    pub id: String,
+    /// The actor that reports it.
+    pub credential: String,
+    /// Its labels. They are only claims, unless it is enrolled.
+    pub labels: BTreeMap<String, String>,
+    /// `current`, `behind`, `rejected` or `lost`. Later releases may add states.
+    pub state: String,
+    /// Whether a join token or a trust rule fixed its id and labels.
+    pub enrolled: bool,
+    /// Whether two processes report with this id.
+    pub duplicate: bool,
+    /// The boot id of the last report.
+    pub boot_id: String,
+    /// The revision that it has processed.
+    pub applied_revision: u64,
+    /// The stable configs that it refuses, as far as the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rejected: Vec<RejectedKeyBody>,
+    /// What it did with candidates, as far as the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changes: Vec<CandidateReportBody>,
+    /// The keys that it reads; all, if this and `prefixes` are absent.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<String>,
+    /// The prefixes of the keys that it reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prefixes: Vec<String>,
+    /// When it last reported, by the clock of this node.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub last_contact_at: String,
+    /// The time since then, in milliseconds.
+    pub silent_ms: u64,
+    /// How often it had a new boot id without a goodbye.
+    pub restarts: u32,
+    /// In a list with `key`: what it runs of that config.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub runs: Option<RunningVersionBody>,
+}
+
+/// What an instance runs of one config.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct RunningVersionBody {
+    /// The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u64>,
+    /// The revision of that version. Inherited configs differ only in this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revision: Option<u64>,
+    /// The change request whose candidate it runs instead.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
+}
+
+/// A page of the instances of an environment.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"items": [], "next_page_token": "", "counts": {"current": 0, "behind": 0, "rejected": 0, "lost": 0}, "silent_watchers": 0, "complete": true})))]
+pub struct InstanceListBody {
+    /// The instances, sorted by id.
+    pub items: Vec<InstanceBody>,
+    /// The `page_token` of the next page; empty on the last page.
+    pub next_page_token: String,
+    /// The instances on all pages, whatever `state` selects.
+    pub counts: InstanceCountsBody,
+    /// The watchers of the environment that do not report.
+    pub silent_watchers: u64,
+    /// False while this node has just started or hears nothing from another member.
+    pub complete: bool,
+}
+
+/// Numbers of instances by state.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct InstanceCountsBody {
+    /// They run the newest configs.
+    pub current: u64,
+    /// They have not applied a change yet.
+    pub behind: u64,
+    /// They refuse a config or a candidate.
+    pub rejected: u64,
+    /// They have been silent for 45 seconds.
+    pub lost: u64,
+}

@@ -1,0 +1,219 @@
+//! Bodies of rollouts: their plans and their progress.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+#[cfg(feature = "openapi")]
+use utoipa::ToSchema;
+
+/// How a change reaches the instances, stage by stage.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"stages": [{"percent": 5, "bake_seconds": 300}, {"percent": 100, "bake_seconds": 300}]})))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct RolloutPlanBody {
+    /// The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time.
+    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 11))]
+    pub stages: Vec<StageBody>,
+    /// Prometheus queries that must stay within their bounds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 5))]
+    pub checks: Vec<MetricCheckBody>,
+    /// The rollout aborts when this many instances of the cohort reject it, are lost or restart. Default: 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 10_000))]
+    pub abort_after_failures: Option<u32>,
+    /// The rollout aborts when a stage has waited this long for instances or for metrics. Default: 600.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 86_400))]
+    pub timeout_seconds: Option<u32>,
+    /// Whether only enrolled instances take part. Default: false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enrolled_only: Option<bool>,
+}
+
+/// One stage of a plan. Its cohort includes those of the earlier stages.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct StageBody {
+    /// The share of the selected instances, rounded up. Default: 100.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 100))]
+    pub percent: Option<u8>,
+    /// The labels that an instance must have.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub selector: BTreeMap<String, String>,
+    /// How long the whole cohort must run the change before the stage ends.
+    #[cfg_attr(feature = "openapi", schema(maximum = 604_800))]
+    pub bake_seconds: u32,
+    /// Whether the stage ends only after `advance`. Default: false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manual: Option<bool>,
+}
+
+/// A Prometheus query whose every result must stay within bounds. Three failures in a row abort the rollout.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct MetricCheckBody {
+    /// The name in the progress and in the reason of an abort.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 63))]
+    pub name: String,
+    /// A Prometheus server from the settings of the nodes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 63))]
+    pub server: String,
+    /// An instant query. `${project}` and `${change}` are replaced; `${environments}` and `${instances}`, the cohort,
+    /// by regular expressions for use within double quotes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 2000))]
+    pub query: String,
+    /// The highest value that passes. A check needs `max` or `min`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max: Option<f64>,
+    /// The lowest value that passes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min: Option<f64>,
+    /// The time between two queries. Default: 10.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 3600))]
+    pub interval_seconds: Option<u32>,
+}
+
+/// The progress of a rollout.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct RolloutBody {
+    /// When it started.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub started_at: String,
+    /// The actor that started it.
+    pub started_by: String,
+    /// The revision of the start. Its candidates have this revision.
+    pub revision: u64,
+    /// The present or last stage, from 1.
+    pub stage: u32,
+    /// `waiting` for instances or metrics, `baking`, `manual`, `paused`, `blocked` by a policy or the cluster, or
+    /// `ended`. Later releases may add phases.
+    pub phase: String,
+    /// What happens now, as a sentence.
+    pub detail: String,
+    /// When the bake of the stage ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub bake_ends_at: Option<String>,
+    /// When it aborts, if it still waits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub deadline_at: Option<String>,
+    /// All stages of the plan.
+    pub stages: Vec<StageProgressBody>,
+    /// The instances that read a changed key. After the end, as the last stage left them.
+    pub counts: CohortCountsBody,
+    /// At most 200 of them: failed ones first, then the rest of the cohort. After the end, the failed ones.
+    pub instances: Vec<CohortInstanceBody>,
+    /// The last result of each check.
+    pub checks: Vec<MetricResultBody>,
+}
+
+/// The progress of one stage.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct StageProgressBody {
+    /// `pending`, `running`, `passed`, or `stopped` if the rollout ended in it.
+    pub state: String,
+    /// The instances in its cohort when it began; for a pending stage, an estimate.
+    pub expected: u32,
+    /// When it began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub started_at: Option<String>,
+}
+
+/// Numbers of the instances that read a key of a rollout.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct CohortCountsBody {
+    /// They run the candidate.
+    pub applied: u32,
+    /// They are in the cohort, and have not answered.
+    pub pending: u32,
+    /// They have refused the candidate.
+    pub rejected: u32,
+    /// They went silent in the cohort.
+    pub lost: u32,
+    /// They restarted in the cohort without a goodbye.
+    pub restarted: u32,
+    /// They are outside the cohort.
+    pub stable: u32,
+}
+
+/// One instance in a rollout.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct CohortInstanceBody {
+    /// The id of the instance.
+    pub id: String,
+    /// The environment that it reads.
+    pub environment: String,
+    /// `applied`, `pending`, `rejected`, `lost`, `restarted` or `stable`.
+    pub state: String,
+    /// What it said about its rejection.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+}
+
+/// The last result of a metric check.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct MetricResultBody {
+    /// The name of the check.
+    pub name: String,
+    /// The query as it was sent, cut after 2000 bytes.
+    pub query: String,
+    /// `passing`, `failing`, `no_data`, or `pending` before the first result.
+    pub state: String,
+    /// The result that is worst for the bounds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<f64>,
+    /// The failures in a row.
+    pub failures: u32,
+    /// Why there is no data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
+}
+
+/// The readers that a change reaches.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct ReadersBody {
+    /// The live instances that read a changed key.
+    pub instances: u32,
+    /// The watchers in these environments that cannot take part in a rollout.
+    pub silent_watchers: u64,
+    /// With a plan: the instances in the cohort of each stage.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stages: Vec<u32>,
+    /// The contracts of the changed configs, as far as the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub contracts: Vec<crate::ContractResultBody>,
+}
+
+/// The data of a watch's `reset` as an instance reads it.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct ResetCandidates {
+    /// The change requests whose candidates are in the snapshot. A candidate may also be the absence of a config.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub change_requests: Vec<u64>,
+}
+
+/// A config that may be a candidate.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct Staged<T> {
+    /// The config.
+    #[serde(flatten)]
+    pub item: T,
+    /// For a candidate: its change request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_request: Option<u64>,
+}

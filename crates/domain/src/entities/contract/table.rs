@@ -1,0 +1,54 @@
+//! The table of contracts.
+
+use crate::{
+    ConfigId, ConfigKey, ConsumerName, Contract, ContractId, EnvironmentId, EnvironmentName, ProjectName,
+    State,
+};
+
+impl State {
+    pub fn contract(&self, id: &ContractId) -> Option<&Contract> {
+        self.contracts.get(id)
+    }
+
+    /// The contracts of all projects, sorted by id.
+    pub fn all_contracts(&self) -> impl Iterator<Item = &Contract> {
+        self.contracts.values()
+    }
+
+    fn contracts_from(&self, config: ConfigId) -> impl Iterator<Item = &Contract> {
+        let consumer = ConsumerName::parse("0").expect("a digit is a name");
+        self.contracts.range(ContractId { config, consumer }..).map(|(_, contract)| contract)
+    }
+
+    /// The contracts of a config, sorted by consumer.
+    pub fn contracts_of(&self, id: &ConfigId) -> impl Iterator<Item = &Contract> + use<'_> {
+        let id = id.clone();
+        self.contracts_from(id.clone()).take_while(move |one| one.id.config == id)
+    }
+
+    /// The contracts of an environment, sorted by key.
+    pub fn contracts_in(&self, id: &EnvironmentId) -> impl Iterator<Item = &Contract> + use<'_> {
+        let id = id.clone();
+        self.contracts_from(id.config(&ConfigKey::min()))
+            .take_while(move |one| one.id.config.environment_id() == id)
+    }
+
+    pub(crate) fn project_contracts(
+        &self,
+        project: &ProjectName,
+    ) -> impl Iterator<Item = &Contract> + use<'_> {
+        let first = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
+        self.contracts_from(first.config(&ConfigKey::min()))
+            .take_while(move |one| one.id.config.project == first.project)
+    }
+
+    pub fn has_contracts(&self, project: &ProjectName) -> bool {
+        !self.contracts.is_empty() && self.project_contracts(project).next().is_some()
+    }
+
+    /// The numbers of contracts that are in force, and that are suspended.
+    pub fn contract_counts(&self) -> (u64, u64) {
+        let suspended = self.all_contracts().filter(|one| one.is_suspended).count();
+        ((self.contracts.len() - suspended) as u64, suspended as u64)
+    }
+}

@@ -1,0 +1,106 @@
+//! The events of a rollout.
+
+use crate::audit::change::AuditChange;
+use crate::entities::rules::EntityEvent;
+use crate::{
+    ChangeAction, ChangeLabel, Commit, EffectAction, Event, EventEffect, Permission, Receipt, Resource,
+    ResourceKind, Rollout, SchemaName, StageFindings, StageStart, State,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct RolloutEvent {
+    pub label: ChangeLabel,
+    pub step: RolloutStep,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RolloutStep {
+    Started {
+        schemas: BTreeSet<SchemaName>,
+    },
+    /// A stage began, or began again, perhaps with a wider cohort.
+    Placed {
+        stage: usize,
+        start: StageStart,
+    },
+    Paused,
+    Resumed,
+    Released,
+    /// Comes before the event that ends the request as aborted.
+    Found(StageFindings),
+}
+
+impl RolloutEvent {
+    /// Whether the step lets the change reach more instances, so that policies apply to it.
+    pub(crate) fn spreads(&self) -> bool {
+        matches!(self.step, RolloutStep::Started { .. } | RolloutStep::Placed { .. })
+    }
+}
+
+impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
+    fn evolve(&self, state: &mut State, committed: &Commit) {
+        state.edit_change(&self.label.id, |request| {
+            let rollout = request.rollout.get_or_insert_with(|| {
+                Box::new(Rollout {
+                    revision: committed.revision,
+                    started_at: committed.at,
+                    started_by: committed.actor.clone(),
+                    stepped: committed.revision,
+                    schemas: BTreeSet::new(),
+                    stages: Vec::new(),
+                    is_paused: false,
+                    is_released: false,
+                    findings: None,
+                })
+            });
+            rollout.stepped = committed.revision;
+            match &self.step {
+                RolloutStep::Started { schemas } => rollout.schemas.clone_from(schemas),
+                RolloutStep::Placed { stage, start } => {
+                    let is_same =
+                        rollout.stages.get(*stage).is_some_and(|old| old.threshold == start.threshold);
+                    rollout.stages.truncate(*stage);
+                    rollout.stages.push(*start);
+                    rollout.is_released &= is_same;
+                }
+                RolloutStep::Paused => rollout.is_paused = true,
+                RolloutStep::Resumed => rollout.is_paused = false,
+                RolloutStep::Released => rollout.is_released = true,
+                RolloutStep::Found(findings) => rollout.findings = Some(findings.clone()),
+            }
+        });
+        if self.spreads() {
+            state.mark_rollout(&self.label.id, committed.revision);
+        }
+    }
+
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        let event: &'a RolloutEvent = self;
+        Some(match event.step {
+            RolloutStep::Started { .. } => event.label.audited(ChangeAction::RolloutStart),
+            RolloutStep::Placed { stage, .. } => {
+                AuditChange { stage: Some(stage + 1), ..event.label.audited(ChangeAction::RolloutStage) }
+            }
+            RolloutStep::Paused => event.label.audited(ChangeAction::RolloutPause),
+            RolloutStep::Resumed => event.label.audited(ChangeAction::RolloutResume),
+            RolloutStep::Released => event.label.audited(ChangeAction::RolloutRelease),
+            RolloutStep::Found(_) => return None,
+        })
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        let event: &'a RolloutEvent = self;
+        let id = &event.label.id;
+        let needs = Some((Permission::DocumentRead, Resource::Project(&id.project)));
+        let effect =
+            EventEffect::new(EffectAction::Update, ResourceKind::ChangeRequest, &id.path("changes"), needs);
+        (!matches!(event.step, RolloutStep::Found(_))).then_some(effect)
+    }
+
+    fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
+        None
+    }
+}

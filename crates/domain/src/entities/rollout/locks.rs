@@ -1,0 +1,122 @@
+//! The locks that keep candidates valid: until a rollout ends, the inputs of its check stay as they are.
+
+use super::events::RolloutStep;
+use crate::entities::change::passage;
+use crate::planted::planted;
+use crate::{
+    ChangeRequest, ConfigId, EnvironmentId, Event, Passage, ProjectName, Rejection, ReviewRefusal, SchemaId,
+    State,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What one rollout locks.
+struct RolloutLock<'a> {
+    state: &'a State,
+    request: &'a ChangeRequest,
+    /// For each environment near a written layer: the keys of these layers.
+    keys: BTreeMap<EnvironmentId, BTreeSet<&'a crate::ConfigKey>>,
+}
+
+impl<'a> RolloutLock<'a> {
+    fn of(state: &'a State, request: &'a ChangeRequest) -> Self {
+        let mut written: BTreeMap<EnvironmentId, Vec<_>> = BTreeMap::new();
+        for layer in request.layers() {
+            written.entry(layer.environment_id()).or_default().push(&layer.key);
+        }
+        let mut keys: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for (environment, written) in &written {
+            for near in state.near(environment) {
+                keys.entry(near).or_default().extend(written.iter().copied());
+            }
+        }
+        Self { state, request, keys }
+    }
+
+    fn has_layer(&self, id: &ConfigId) -> bool {
+        self.keys.get(&id.environment_id()).is_some_and(|keys| keys.contains(&id.key))
+    }
+
+    fn has_schema(&self, id: &SchemaId) -> bool {
+        self.request.rollout.as_ref().is_some_and(|rollout| rollout.schemas.contains(&id.name))
+    }
+
+    /// An event of another kind changes no document, base or schema. The project is the same.
+    fn blocks(&self, event: &Event) -> bool {
+        match event {
+            Event::ConfigPut(new) => self.has_layer(&new.id),
+            Event::ConfigDeleted(gone) => self.has_layer(&gone.id),
+            Event::SchemaRegistered(new) => self.has_schema(&new.id),
+            Event::SchemaDeleted { id, .. } => self.has_schema(id),
+            Event::EnvironmentDeleted { id } => self.keys.contains_key(id),
+            Event::EnvironmentDefined(new) => {
+                let old = self.state.environment(&new.id).map(|old| (old.base(), old.is_abstract()));
+                let joins = new.base.as_ref().is_some_and(|base| self.request.environments.contains(base));
+                old != Some((new.base.as_ref(), new.is_abstract))
+                    && (joins || self.keys.contains_key(&new.id))
+            }
+            Event::Rollout(other) if matches!(other.step, RolloutStep::Started { .. }) => self
+                .state
+                .change(&other.label.id)
+                .is_some_and(|other| other.layers().any(|layer| self.has_layer(layer))),
+            _ => false,
+        }
+    }
+}
+
+impl State {
+    /// Refuses events that change what a rollout locks. `self` is the state before them.
+    pub fn require_unlocked(&self, events: &[Event]) -> Result<(), Rejection> {
+        if !self.has_rollouts() || planted!(RolloutWithoutLock) {
+            return Ok(());
+        }
+        let own = match passage(events) {
+            Some((_, Passage::Emergency { .. })) => return Ok(()),
+            other => other.map(|(id, _)| id),
+        };
+        let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
+        for request in projects
+            .into_iter()
+            .flat_map(|project| self.rollouts_of(project))
+            .filter(|one| Some(&one.id) != own)
+        {
+            let lock = RolloutLock::of(self, request);
+            if events
+                .iter()
+                .any(|event| locked_project(event) == Some(&request.id.project) && lock.blocks(event))
+            {
+                return Err(ReviewRefusal::RolloutInProgress(request.id.number).into());
+            }
+        }
+        Ok(())
+    }
+
+    /// The rollouts that an emergency change with these events aborts. Writing the stable document again counts too.
+    pub(crate) fn overlapped<'a>(
+        &'a self,
+        project: &ProjectName,
+        events: &[Event],
+    ) -> Vec<&'a ChangeRequest> {
+        let overlaps = |request: &&ChangeRequest| {
+            let lock = RolloutLock::of(self, request);
+            events.iter().any(|event| match event {
+                Event::ConfigUnchanged { id, .. } => lock.has_layer(id),
+                other => lock.blocks(other),
+            })
+        };
+        self.rollouts_of(project).filter(overlaps).collect()
+    }
+}
+
+/// The project of an event that a lock can block.
+fn locked_project(event: &Event) -> Option<&ProjectName> {
+    match event {
+        Event::ConfigPut(new) => Some(&new.id.project),
+        Event::ConfigDeleted(gone) => Some(&gone.id.project),
+        Event::SchemaRegistered(new) => Some(&new.id.project),
+        Event::SchemaDeleted { id, .. } => Some(&id.project),
+        Event::EnvironmentDeleted { id } => Some(&id.project),
+        Event::EnvironmentDefined(new) => Some(&new.id.project),
+        Event::Rollout(event) => Some(&event.label.id.project),
+        _ => None,
+    }
+}

@@ -1,0 +1,10 @@
+//! Rollouts: change requests that reach the instances stage by stage. Until the last stage ends, the stable configs stay
+//! as they are, and the change is only a candidate. The rollout is a part of the row of its request.
+
+mod candidate;
+pub(crate) mod commands;
+pub(crate) mod events;
+mod locks;
+pub(crate) mod plan;
+pub(crate) mod progress;
+mod table;

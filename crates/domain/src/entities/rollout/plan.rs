@@ -1,0 +1,244 @@
+//! The plan of a rollout. The audit chain records the plan of a policy, so all fields are in alphabetical order.
+
+use crate::limits::{
+    BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
+    FAILURES_TOLERATED_MAX, LABELS_MAX, STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
+};
+use crate::{CheckName, Labels, MetricServerName};
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct RolloutPlan {
+    /// How many instances of the cohort must fail for the rollout to abort.
+    pub abort_after_failures: u32,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub checks: Vec<MetricCheck>,
+    pub enrolled_only: bool,
+    /// The last one is everyone.
+    pub stages: Vec<PlanStage>,
+    /// How long a stage may wait for instances or for metrics.
+    pub timeout_seconds: u32,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct PlanStage {
+    pub bake_seconds: u32,
+    /// Whether the stage ends only after somebody has released it.
+    pub manual: bool,
+    /// The share of the selected instances, from 1 to 100.
+    pub percent: u8,
+    #[serde(default, skip_serializing_if = "Labels::is_empty")]
+    pub selector: Labels,
+}
+
+/// A query whose results must stay within bounds.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct MetricCheck {
+    pub interval_seconds: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max: Option<MetricValue>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min: Option<MetricValue>,
+    pub name: CheckName,
+    pub query: String,
+    pub server: MetricServerName,
+}
+
+/// A finite number. It is stored as text, so that every reader gets the same digits.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, PartialOrd, Serialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct MetricValue(f64);
+
+impl Eq for MetricValue {}
+
+impl MetricValue {
+    /// `None` unless the number is finite.
+    pub fn new(number: f64) -> Option<Self> {
+        number.is_finite().then_some(Self(number))
+    }
+
+    pub fn get(self) -> f64 {
+        self.0
+    }
+}
+
+impl TryFrom<String> for MetricValue {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        text.parse().ok().and_then(Self::new).ok_or("expected a finite number")
+    }
+}
+
+impl From<MetricValue> for String {
+    fn from(value: MetricValue) -> Self {
+        format!("{:?}", value.0)
+    }
+}
+
+impl PlanStage {
+    pub fn is_everyone(&self) -> bool {
+        self.percent == 100 && self.selector.is_empty()
+    }
+
+    pub fn selects(&self, labels: &Labels) -> bool {
+        self.selector.iter().all(|(name, value)| labels.get(name) == Some(value))
+    }
+
+    fn is_within(&self, other: &Self) -> bool {
+        self.percent <= other.percent && other.selects(&self.selector)
+    }
+}
+
+impl MetricCheck {
+    fn is_as_tight_as(&self, other: &Self) -> bool {
+        (&self.server, &self.query) == (&other.server, &other.query)
+            && self.interval_seconds <= other.interval_seconds
+            && other.max.is_none_or(|max| self.max.is_some_and(|own| own <= max))
+            && other.min.is_none_or(|min| self.min.is_some_and(|own| own >= min))
+    }
+
+    fn fault(&self) -> Option<String> {
+        let rule = if !(1..=CHECK_QUERY_BYTES_MAX).contains(&self.query.trim().len())
+            || self.query.len() > CHECK_QUERY_BYTES_MAX
+        {
+            format!("a query of 1 to {CHECK_QUERY_BYTES_MAX} bytes")
+        } else if self.query.chars().any(|one| one.is_control() && !one.is_whitespace()) {
+            "a query without control characters".to_owned()
+        } else if !(1..=CHECK_INTERVAL_SECONDS_MAX).contains(&self.interval_seconds) {
+            format!("an interval of 1 to {CHECK_INTERVAL_SECONDS_MAX} seconds")
+        } else if self.max.or(self.min).is_none() {
+            "max or min".to_owned()
+        } else if self.min.zip(self.max).is_some_and(|(min, max)| min > max) {
+            "a min that is not above its max".to_owned()
+        } else {
+            return None;
+        };
+        Some(format!("check {} needs {rule}", self.name))
+    }
+}
+
+impl RolloutPlan {
+    /// A plan with the default limits. Unless the last stage is everyone, such a stage is added with the same bake.
+    pub fn new(mut stages: Vec<PlanStage>) -> Self {
+        if let Some(last) = stages.last().filter(|last| !last.is_everyone()) {
+            let bake_seconds = last.bake_seconds;
+            stages.push(PlanStage { bake_seconds, manual: false, percent: 100, selector: Labels::new() });
+        }
+        Self {
+            abort_after_failures: 1,
+            checks: Vec::new(),
+            enrolled_only: false,
+            stages,
+            timeout_seconds: 600,
+        }
+    }
+
+    /// Why the plan cannot be used; `None` if it can.
+    pub fn fault(&self) -> Option<String> {
+        let any = |is_wrong: fn(&PlanStage) -> bool| self.stages.iter().any(is_wrong);
+        let is_repeated =
+            |(at, one): (usize, &MetricCheck)| self.checks[..at].iter().any(|other| other.name == one.name);
+        let rules = [
+            (
+                !(1..=STAGES_PER_PLAN_MAX).contains(&self.stages.len()),
+                format!("a plan has 1 to {STAGES_PER_PLAN_MAX} stages, counting the last one for everyone"),
+            ),
+            (
+                !self.stages.last().is_some_and(PlanStage::is_everyone),
+                "the last stage must be everyone".to_owned(),
+            ),
+            (any(|stage| !(1..=100).contains(&stage.percent)), "percent must be 1 to 100".to_owned()),
+            (
+                any(|stage| stage.bake_seconds > BAKE_SECONDS_MAX),
+                format!("bake_seconds must be at most {BAKE_SECONDS_MAX}"),
+            ),
+            (
+                any(|stage| stage.selector.len() > LABELS_MAX),
+                format!("a selector has at most {LABELS_MAX} labels"),
+            ),
+            (
+                self.has_shrinking_stage(),
+                "cohorts only grow: percent must not fall between stages with the same selector".to_owned(),
+            ),
+            (
+                self.checks.len() > CHECKS_PER_PLAN_MAX,
+                format!("a plan has at most {CHECKS_PER_PLAN_MAX} checks"),
+            ),
+            (
+                self.checks.iter().enumerate().take(CHECKS_PER_PLAN_MAX).any(is_repeated),
+                "the checks must have different names".to_owned(),
+            ),
+            (
+                !(1..=FAILURES_TOLERATED_MAX).contains(&self.abort_after_failures),
+                format!("abort_after_failures must be 1 to {FAILURES_TOLERATED_MAX}"),
+            ),
+            (
+                !(1..=STAGE_TIMEOUT_SECONDS_MAX).contains(&self.timeout_seconds),
+                format!("timeout_seconds must be 1 to {STAGE_TIMEOUT_SECONDS_MAX}"),
+            ),
+        ];
+        let broken = rules.into_iter().find_map(|(is_broken, rule)| is_broken.then_some(rule));
+        broken.or_else(|| self.checks.iter().find_map(MetricCheck::fault))
+    }
+
+    fn has_shrinking_stage(&self) -> bool {
+        self.stages
+            .windows(2)
+            .any(|pair| pair[0].selector == pair[1].selector && pair[1].percent < pair[0].percent)
+    }
+
+    /// Whether this plan stops every change that `min` would stop: it reaches nobody beyond a stage of `min` before a
+    /// cohort within that stage has baked as long, and its checks and limits are at least as tight.
+    pub fn is_as_careful_as(&self, min: &Self) -> bool {
+        let mut passed = 0;
+        for (at, stage) in self.stages.iter().enumerate() {
+            let Some(next) = min.stages.get(passed) else { break };
+            if !min.stages[..=passed].iter().any(|allowed| stage.is_within(allowed)) {
+                return false;
+            }
+            // Only the last stage stands for the last one of `min`, which is everyone.
+            let is_in_turn = passed + 1 < min.stages.len() || at + 1 == self.stages.len();
+            let is_as_slow = stage.bake_seconds >= next.bake_seconds && (stage.manual || !next.manual);
+            passed += usize::from(is_in_turn && is_as_slow && stage.is_within(next));
+        }
+        passed == min.stages.len()
+            && self.abort_after_failures <= min.abort_after_failures
+            && (self.enrolled_only || !min.enrolled_only)
+            && min.checks.iter().all(|check| self.checks.iter().any(|own| own.is_as_tight_as(check)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plan(stages: &[(u8, u32)]) -> RolloutPlan {
+        let stage = |&(percent, bake_seconds)| PlanStage {
+            bake_seconds,
+            manual: false,
+            percent,
+            selector: Labels::new(),
+        };
+        RolloutPlan::new(stages.iter().map(stage).collect())
+    }
+
+    #[test]
+    fn a_plan_must_not_skip_widen_or_shorten_a_stage_of_the_minimum() {
+        let min = plan(&[(5, 60), (50, 30)]);
+        for careful in [&[(5, 60), (50, 30)][..], &[(1, 0), (5, 60), (20, 30), (90, 0), (100, 30)]] {
+            assert!(plan(careful).is_as_careful_as(&min), "{careful:?}");
+        }
+        for loose in [
+            &[(100, 600)][..],
+            &[(6, 60), (50, 30)],
+            &[(5, 59), (50, 60)],
+            &[(5, 60)],
+            &[(5, 60), (50, 30), (90, 30), (100, 0)],
+        ] {
+            assert!(!plan(loose).is_as_careful_as(&min), "{loose:?}");
+        }
+        assert!(!RolloutPlan { abort_after_failures: 2, ..min.clone() }.is_as_careful_as(&min));
+        assert!(!min.is_as_careful_as(&RolloutPlan { enrolled_only: true, ..min.clone() }));
+    }
+}

@@ -1,0 +1,87 @@
+//! What a change reaches, and what the policies there demand.
+
+use crate::{ContractId, EnvironmentId, EnvironmentName, Freeze, ReviewRefusal, RolloutPlan, UserId};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Impact {
+    pub environments: BTreeSet<EnvironmentName>,
+    pub demands: Vec<PolicyDemand>,
+    /// The fewest approvals that are missing.
+    pub approvals_needed: u32,
+    pub readers: Option<Readers>,
+}
+
+/// What one policy demands of a change.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct PolicyDemand {
+    pub environment: EnvironmentId,
+    pub required: u32,
+    /// The approvals that count.
+    pub given: u32,
+    pub approvers: Option<BTreeSet<UserId>>,
+    /// The freeze that is in force.
+    pub freeze: Option<Freeze>,
+    /// With this, the change needs a request even if it needs no approval.
+    pub min_plan: Option<RolloutPlan>,
+    /// Whether it writes documents without a plan that is as careful.
+    pub lacks_plan: bool,
+}
+
+impl PolicyDemand {
+    pub fn missing(&self) -> u32 {
+        self.required.saturating_sub(self.given)
+    }
+}
+
+impl Impact {
+    /// Why the policies refuse the change; `None` if they accept it.
+    pub fn refusal(&self, has_request: bool) -> Option<ReviewRefusal> {
+        let frozen = self.demands.iter().find_map(|demand| {
+            Some(ReviewRefusal::Frozen {
+                freeze: demand.freeze.clone()?,
+                environment: demand.environment.clone(),
+            })
+        });
+        let unplanned = || {
+            let lacks =
+                |one: &&PolicyDemand| if has_request { one.lacks_plan } else { one.min_plan.is_some() };
+            let environment = self.demands.iter().find(lacks)?.environment.clone();
+            Some(if has_request {
+                ReviewRefusal::PlanTooLoose(environment)
+            } else {
+                ReviewRefusal::RolloutRequired(environment)
+            })
+        };
+        let unapproved = || {
+            let demand =
+                self.demands.iter().filter(|one| one.missing() > 0).max_by_key(|one| one.missing())?;
+            let (environment, missing) = (demand.environment.clone(), demand.missing());
+            Some(if has_request {
+                ReviewRefusal::ApprovalsMissing { environment, missing }
+            } else {
+                ReviewRefusal::RequestRequired { environment, missing }
+            })
+        };
+        frozen.or_else(unapproved).or_else(unplanned)
+    }
+}
+
+/// Who reads the documents that a change writes. The state does not know the instances, so use cases fill this in.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct Readers {
+    /// The live instances that read a changed key.
+    pub instances: u32,
+    /// The watchers that cannot take part in a rollout.
+    pub silent_watchers: u64,
+    /// With a plan: the size of the cohort of each stage.
+    pub stages: Vec<u32>,
+    pub contracts: Vec<ContractResult>,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct ContractResult {
+    pub id: ContractId,
+    /// If not, the change leaves the contract suspended.
+    pub is_satisfied: bool,
+}
