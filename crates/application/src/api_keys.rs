@@ -100,14 +100,7 @@ impl Access {
         ctx: &RequestContext,
         request: CreateApiKey,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
-        let scopes = request.environments.as_ref().map_or(0, BTreeSet::len);
-        let prefixes = request.key_prefixes.as_ref().map_or(0, BTreeSet::len);
-        for (field, count) in [("environments", scopes), ("key_prefixes", prefixes)] {
-            if count > API_KEY_SCOPES_MAX {
-                let message = format!("has {count} items, at most {API_KEY_SCOPES_MAX} are allowed");
-                return Err(Error::Invalid { field, message });
-            }
-        }
+        check_scope(&request)?;
         if request.expires_at.is_some_and(|expiry| expiry <= self.core.env.clock.now()) {
             return Err(Error::Invalid { field: "expires_at", message: "must be in the future".to_owned() });
         }
@@ -179,7 +172,8 @@ impl Access {
         let view = self.core.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let key = KeyRef { project: Some(project.clone()), id: id.clone() };
-        let key = view.state.api_key(&key).ok_or_else(|| Error::not_found(ResourceKind::ApiKey, id))?;
+        let key = view.state.api_key(&key).filter(|_| view.state.entry_rule(&key).is_none());
+        let key = key.ok_or_else(|| Error::not_found(ResourceKind::ApiKey, id))?;
         Ok(AtRevision::new(key.clone(), &view))
     }
 
@@ -212,12 +206,25 @@ impl Access {
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let keys = view
             .state
-            .api_keys(Some(project))
+            .plain_api_keys(Some(project))
             .filter(|key| page.after.as_ref().is_none_or(|after| key.key.id > *after))
             .filter(|key| maker.is_none_or(|maker| key.created_by.to_string() == maker))
             .cloned();
         Ok(Page::take(keys, page.size, &view, |key| key.key.id.clone()))
     }
+}
+
+/// Checks the size of the scope.
+pub(crate) fn check_scope(request: &CreateApiKey) -> Result<(), Error> {
+    let scopes = request.environments.as_ref().map_or(0, BTreeSet::len);
+    let prefixes = request.key_prefixes.as_ref().map_or(0, BTreeSet::len);
+    for (field, count) in [("environments", scopes), ("key_prefixes", prefixes)] {
+        if count > API_KEY_SCOPES_MAX {
+            let message = format!("has {count} items, at most {API_KEY_SCOPES_MAX} are allowed");
+            return Err(Error::Invalid { field, message });
+        }
+    }
+    Ok(())
 }
 
 /// Adds the secret to the result. Fails for a retry with the same idempotency key, because the secret is not stored. In

@@ -129,6 +129,14 @@ pub enum Error {
     /// The change would make valid effective documents break their schemas.
     #[error("{}", counted(.0.total, "document would break its schema", "documents would break their schemas"))]
     ChangeBreaksDocuments(BrokenDocuments),
+    #[error("{0}")]
+    ContractViolated(Box<crate::ContractViolation>),
+    /// The candidate of this change request is that the config does not exist.
+    #[error("config {} does not exist in the candidate of change request {number}", .id.key)]
+    CandidateAbsent { id: ConfigId, number: u64 },
+    /// The pages of an instance's list would not have the same candidates.
+    #[error("a rollout has taken a step since the first page; start the list again")]
+    CandidatesChanged,
     /// A merge patch, or the document that it would apply to, is not an object.
     #[error("config {0}: a merge patch and the document that it applies to must be objects")]
     MergeNeedsObject(ConfigId),

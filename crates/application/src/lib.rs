@@ -8,8 +8,11 @@ pub mod backups;
 mod cluster;
 mod commit;
 mod configs;
+mod contracts;
 mod debug;
+pub mod enrolment;
 mod error;
+pub mod fleet;
 mod housekeeping;
 pub mod identity;
 pub mod jobs;
@@ -19,6 +22,7 @@ pub mod ports;
 mod projects;
 mod request;
 mod review;
+mod rollouts;
 mod schemas;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
@@ -41,10 +45,11 @@ pub use configs::{
     CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, DivergedConfig,
     PATCH_OPERATIONS_MAX, Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
 };
+pub use contracts::service::Contracts;
 pub use domain::{EffectAction, ResourceKind};
 pub use error::Error;
 pub use error::failures::{
-    BrokenDocuments, DocumentFailure, PromotionConflict, PromotionConflicts, StepFailure,
+    BrokenDocuments, ContractViolation, DocumentFailure, PromotionConflict, PromotionConflicts, StepFailure,
 };
 pub use error::identity_limits::{IdentityLimit, UniqueField};
 pub use housekeeping::purge::{PurgeReport, PurgeSelection, Purges};
@@ -58,12 +63,15 @@ pub use projects::{
 pub use request::at_revision::AtRevision;
 pub use request::context::{Origin, RequestContext};
 pub use request::env::Env;
+pub use request::instance::{EnrolledCaller, InstanceIdentity};
 pub use request::paging::{Page, PageRequest};
 pub use request::route::ChangeRoute;
 pub use review::{
     Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, ChangeSummary, Policies,
     ProposedChange,
 };
+pub use rollouts::judge::RolloutPhase;
+pub use rollouts::progress::RolloutProgress;
 pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 pub use transactions::plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
@@ -101,6 +109,11 @@ pub struct Application {
     pub changes: Box<ChangeRequests>,
     pub policies: Policies,
     pub alerts: Alerts,
+    pub contracts: Box<Contracts>,
+    /// The instances that report.
+    pub fleet: Box<fleet::Fleet>,
+    /// `None` until [`Self::with_enrolments`] is called.
+    pub enrolments: Option<Box<enrolment::Enrolments>>,
     /// `None` until [`Self::with_webhooks`] is called.
     pub webhooks: Option<Webhooks>,
     pub housekeeping: Housekeeping,
@@ -146,17 +159,25 @@ impl std::fmt::Debug for Ports {
     }
 }
 
-impl Application {
-    /// Builds all services on the given ports.
-    pub fn new(ports: &Ports) -> Self {
-        let core = Core {
+impl Core {
+    fn new(ports: &Ports) -> Self {
+        Self {
             consensus: ports.consensus.clone(),
             state: ports.state.clone(),
             env: ports.env.clone(),
             merged: Arc::default(),
             write_queues: Arc::default(),
+            fleet: Arc::new(fleet::FleetTable::new(ports.env.clone())),
+            checks: Arc::new(commit::checks::ReaderChecks::new(ports.schemas.clone())),
             is_trial: false,
-        };
+        }
+    }
+}
+
+impl Application {
+    /// Builds all services on the given ports.
+    pub fn new(ports: &Ports) -> Self {
+        let core = Core::new(ports);
         let engine = &ports.schemas;
         let (projects, schemas) =
             (Projects::new(core.clone(), engine.clone()), Schemas::new(core.clone(), engine.clone()));
@@ -169,6 +190,9 @@ impl Application {
             policies: Policies { core: core.clone(), users: None },
             alerts: Alerts { core: core.clone() },
             webhooks: None,
+            contracts: Box::new(Contracts { core: core.clone() }),
+            fleet: Box::new(fleet::Fleet::new(core.clone())),
+            enrolments: None,
             housekeeping: Housekeeping::new(core.clone()),
             watches: Watches::new(core.clone()),
             overview: overview::Overview::new(core.clone()),
@@ -194,6 +218,17 @@ impl Application {
         let housekeeping = self.housekeeping.with_audit_copy(Arc::new(identity.projector.clone()));
         let policies = Policies { users: Some(Arc::new(identity.emails.clone())), ..self.policies };
         Self { housekeeping, policies, identity: Some(identity), ..self }
+    }
+
+    /// Adds the servers that answer the metric checks of rollouts. Only the first call counts.
+    #[must_use]
+    pub fn with_metrics(self, source: Arc<dyn ports::MetricSource>) -> Self {
+        self.core().checks.metrics.get_or_init(|| source);
+        self
+    }
+
+    pub(crate) fn core(&self) -> &Core {
+        &self.alerts.core
     }
 
     /// Adds the webhooks.

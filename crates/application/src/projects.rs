@@ -101,7 +101,7 @@ impl Projects {
             .await?;
         let project =
             view.state.project(name).ok_or_else(|| Error::not_found(ResourceKind::Project, name))?;
-        let api_keys = view.state.api_keys(Some(name)).count() as u64;
+        let api_keys = view.state.plain_api_keys(Some(name)).count() as u64;
         let detail = ProjectDetail { project: project.clone(), usage: view.state.usage(name), api_keys };
         Ok(AtRevision::new(detail, &view))
     }

@@ -5,10 +5,12 @@
 
 use crate::commit::core::require_environment;
 use crate::configs::history::{self, Instant, PageCost};
+use crate::fleet::WatcherMark;
 use crate::layers::{is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{
     ChangePosition, ChangeQuery, ChangeSignal, Changes, ConfigChange, Consistency, Freshness, View,
 };
+use crate::rollouts::staged::StagedConfigs;
 use crate::{
     ConfigList, ConfigTag, Core, Error, KeyFilter, Moment, PageRequest, RequestContext, ResourceKind,
 };
@@ -68,6 +70,10 @@ pub struct ActiveWatch {
     opened_at: (Revision, Option<u64>),
     /// The revision that created the environment.
     created_at: Revision,
+    /// The candidates in the last snapshot that this watch sent; `None` if it has sent none.
+    staged: Option<StagedConfigs>,
+    /// Counts the watch among those that cannot take part in a rollout; `None` if it takes part.
+    silent: Option<WatcherMark>,
 }
 
 #[derive(Debug)]
@@ -107,6 +113,10 @@ impl Watches {
         };
         // If the project or environment was recreated since `after`, the watch cannot resume and starts with a reset.
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
+        let takes_part = self.core.takes_part(ctx, &view, &environment);
+        // Only the connection that sent a snapshot knows which candidates the client has.
+        let resume_after =
+            resume_after.filter(|_| !takes_part || view.state.rollouts_in(&environment).next().is_none());
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
@@ -114,6 +124,8 @@ impl Watches {
             core: self.core.clone(),
             ctx: ctx.clone(),
             signal: self.core.state.follow(&environment),
+            staged: None,
+            silent: (!takes_part).then(|| self.core.fleet.watching(&environment)),
             environment,
             filter,
             stage: resume_after
@@ -144,11 +156,27 @@ impl Watches {
         let view =
             self.core.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, resource).await?;
         require_environment(&view, &id.environment_id())?;
+        if ctx.instance.is_some()
+            && let Some(candidate) =
+                self.core.staged(ctx, &view, &id.environment_id(), |key| *key == id.key).await?.first()
+        {
+            let version = view.state.config(id).map(|config| config.version).unwrap_or_default();
+            let tag = ConfigTag { version, revision: Some(candidate.start), is_candidate: true };
+            return Ok(candidate.view(&view).state.stack(id).exists().then_some(tag));
+        }
         if is_based(&view, &id.environment_id()) {
             let tag = view.state.layer_tag(id);
-            return Ok(tag.map(|tag| ConfigTag { version: tag.version, revision: Some(tag.revision) }));
+            return Ok(tag.map(|tag| ConfigTag {
+                version: tag.version,
+                revision: Some(tag.revision),
+                is_candidate: false,
+            }));
         }
-        Ok(view.state.config(id).map(|config| ConfigTag { version: config.version, revision: None }))
+        Ok(view.state.config(id).map(|config| ConfigTag {
+            version: config.version,
+            revision: None,
+            is_candidate: false,
+        }))
     }
 }
 
@@ -162,6 +190,29 @@ impl ActiveWatch {
     /// The revision that created the environment. A recreated environment has a different revision.
     pub fn environment_revision(&self) -> Revision {
         self.created_at
+    }
+
+    /// The change requests whose candidates are in the last snapshot.
+    pub fn candidates(&self) -> Vec<u64> {
+        self.staged.as_ref().map(StagedConfigs::numbers).unwrap_or_default()
+    }
+
+    /// The candidates of the watcher in this view.
+    async fn staged_in(&mut self, view: &View) -> Result<StagedConfigs, Error> {
+        if self.silent.is_some() {
+            return Ok(StagedConfigs::default());
+        }
+        let filter = &self.filter;
+        Box::pin(self.core.staged(&self.ctx, view, &self.environment, |key| filter.covers(key))).await
+    }
+
+    /// Whether a rollout has taken a step after the position, so that the watcher may have other candidates now.
+    async fn has_other_candidates(&mut self, view: &View, after: ChangePosition) -> Result<bool, Error> {
+        if self.silent.is_some() || view.state.rollout_mark(&self.environment) <= after.revision {
+            return Ok(false);
+        }
+        let Some(sent) = self.staged.as_ref().map(StagedConfigs::numbers) else { return Ok(true) };
+        Ok(sent != self.staged_in(view).await?.numbers())
     }
 
     /// Waits for the next part.
@@ -214,6 +265,7 @@ impl ActiveWatch {
                 Stage::ResetDue => {
                     // This revision is never lower than the revision that was reported when the watch was opened.
                     let at = view.state.revision();
+                    self.staged = Some(self.staged_in(&view).await?);
                     self.stage = Stage::Resetting(at, None);
                     return Ok(Some(WatchPart::ResetBegins(at)));
                 }
@@ -228,7 +280,7 @@ impl ActiveWatch {
                         own: false,
                     };
                     let instant = Instant { revision: *at, time: None };
-                    let page = list_resolved(
+                    let mut page = list_resolved(
                         &view,
                         environment,
                         &list,
@@ -238,6 +290,16 @@ impl ActiveWatch {
                         self.core.merger(&self.ctx),
                     )
                     .await?;
+                    if let Some(staged) = &self.staged {
+                        let limits = (&request, RESET_COST.content_bytes_max);
+                        Box::pin(staged.overlay(
+                            (&self.ctx, &view),
+                            (environment, &self.filter),
+                            limits,
+                            &mut page,
+                        ))
+                        .await?;
+                    }
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
                         None => Stage::ResetDone(*at),
@@ -255,6 +317,10 @@ impl ActiveWatch {
                     let through = view.state.revision();
                     if after >= ChangePosition::end_of(through) {
                         return Ok(None);
+                    }
+                    if self.has_other_candidates(&view, after).await? {
+                        self.stage = Stage::ResetDue;
+                        continue;
                     }
                     // Skip the read if the signal reports no newer change. This is safe: the signal is checked after
                     // the view was taken, so the signal covers all changes in the view.

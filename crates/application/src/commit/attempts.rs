@@ -168,6 +168,7 @@ impl Attempts {
         };
         let scope = match rejection {
             Rejection::CheckOutdated(_) => None,
+            Rejection::Review(refusal) if **refusal == domain::ReviewRefusal::ContractsOutdated => None,
             Rejection::LayersChanged(id) if is_transaction => Some(HoldScope::Project(id.project.clone())),
             Rejection::LayersChanged(id) => Some(HoldScope::Key(id.clone())),
             Rejection::TreeChanged(id) => Some(HoldScope::Project(id.project.clone())),

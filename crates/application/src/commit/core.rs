@@ -24,6 +24,8 @@ pub(crate) struct Core {
     pub(crate) merged: Arc<MergeCache>,
     /// The changes of this node that wait for their turn at a layer.
     pub(crate) write_queues: Arc<WriteQueues>,
+    pub(crate) fleet: Arc<crate::fleet::FleetTable>,
+    pub(crate) checks: Arc<super::checks::ReaderChecks>,
     /// Whether the state is a [trial](super::trial::Trial), on which commands take no route.
     pub(crate) is_trial: bool,
 }
@@ -170,7 +172,12 @@ impl Core {
         {
             return Ok(done);
         }
-        let proposal = Arc::new(self.proposal(ctx, self.routed(ctx, command)).await?);
+        let command = if self.may_reach_contracts(&command).await? {
+            Box::pin(self.with_verdicts(ctx, command)).await?
+        } else {
+            self.routed(ctx, command)
+        };
+        let proposal = Arc::new(self.proposal(ctx, command).await?);
         if bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES
             && let Some(rejection) = self.refused(ctx, &proposal).await?
         {
@@ -340,7 +347,9 @@ fn quoted(rejection: &Rejection) -> Option<(Permission, Resource<'_>)> {
         Rejection::Review(refusal) => match &**refusal {
             ReviewRefusal::RequestRequired { environment, .. }
             | ReviewRefusal::ApprovalsMissing { environment, .. }
-            | ReviewRefusal::Frozen { environment, .. } => {
+            | ReviewRefusal::Frozen { environment, .. }
+            | ReviewRefusal::RolloutRequired(environment)
+            | ReviewRefusal::PlanTooLoose(environment) => {
                 Some((Permission::EnvironmentRead, Resource::Environment(environment)))
             }
             _ => None,

@@ -2,6 +2,7 @@
 
 pub(crate) mod attempts;
 pub(crate) mod change_result;
+pub(crate) mod checks;
 pub(crate) mod core;
 pub(crate) mod effects;
 mod routes;

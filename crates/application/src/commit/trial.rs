@@ -18,6 +18,8 @@ pub(crate) struct Trial {
     real: Arc<dyn StateReader>,
     base: View,
     authority: domain::Authority,
+    /// Whether the locks of rollouts refuse its changes. A proposal meets them only when it is applied.
+    meets_locks: bool,
     planned: Arc<Mutex<TrialChanges>>,
 }
 
@@ -37,10 +39,11 @@ impl fmt::Debug for Trial {
 
 impl Trial {
     /// A trial without planned changes.
-    pub(crate) fn new(core: &Core, base: View, authority: domain::Authority) -> Self {
+    pub(crate) fn new(core: &Core, base: View, route: &crate::ChangeRoute) -> Self {
         let (state, configs) = (State::clone(&base.state), base.archive.clone());
         let planned = Mutex::new(TrialChanges { state, schemas: Arc::default(), configs });
-        Self { real: core.state.clone(), base, authority, planned: Arc::new(planned) }
+        let (authority, meets_locks) = (route.authority(), *route == crate::ChangeRoute::Direct);
+        Self { real: core.state.clone(), base, authority, meets_locks, planned: Arc::new(planned) }
     }
 
     /// The ports with which use cases run on this state.
@@ -52,6 +55,8 @@ impl Trial {
             env: core.env.clone(),
             merged: Arc::default(),
             write_queues: Arc::default(),
+            fleet: core.fleet.clone(),
+            checks: core.checks.clone(),
             is_trial: true,
         }
     }
@@ -73,7 +78,14 @@ impl Trial {
 impl Consensus for Trial {
     async fn propose(&self, proposal: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let mut planned = self.planned();
+        let before = (self.meets_locks && planned.state.has_rollouts()).then(|| planned.state.clone());
         let applied = planned.state.preview(&proposal, self.authority);
+        if let Some((before, committed)) = before.zip(applied.committed.as_ref())
+            && let Err(rejection) = before.require_unlocked(&committed.events)
+        {
+            planned.state = before;
+            return Ok(Outcome::Rejected { revision: planned.state.revision(), rejection });
+        }
         if let Some(committed) = &applied.committed {
             for schema in committed.schema_revisions() {
                 Arc::make_mut(&mut planned.schemas).insert((schema.id.clone(), schema.version), schema);

@@ -10,22 +10,32 @@ use std::sync::Arc;
 /// Schema versions that are not committed.
 pub(crate) type PlannedSchemas = BTreeMap<(SchemaId, SchemaVersion), SchemaRevision>;
 
+/// Config versions that are not committed.
+pub(crate) type PlannedConfigs = BTreeMap<(ConfigId, Version), ConfigRevision>;
+
+pub(crate) fn planned_configs(planned: &Commit) -> Arc<PlannedConfigs> {
+    Arc::new(planned.config_revisions().map(|found| ((found.id.clone(), found.version), found)).collect())
+}
+
 pub(crate) struct TrialArchive {
     base: Arc<dyn Archive>,
-    configs: BTreeMap<(ConfigId, Version), ConfigRevision>,
+    configs: Arc<PlannedConfigs>,
     schemas: Arc<PlannedSchemas>,
 }
 
 impl TrialArchive {
     /// The archive `base` plus schema versions that are not committed.
     pub(crate) fn with_schemas(base: Arc<dyn Archive>, schemas: Arc<PlannedSchemas>) -> Self {
-        Self { base, configs: BTreeMap::new(), schemas }
+        Self { base, configs: Arc::default(), schemas }
     }
 
     /// The archive `base` plus the config versions of events that are not committed.
     pub(crate) fn with_configs(base: Arc<dyn Archive>, planned: &Commit) -> Self {
-        let configs = planned.config_revisions().map(|found| ((found.id.clone(), found.version), found));
-        Self { base, configs: configs.collect(), schemas: Arc::default() }
+        Self::with_planned(base, planned_configs(planned))
+    }
+
+    pub(crate) fn with_planned(base: Arc<dyn Archive>, configs: Arc<PlannedConfigs>) -> Self {
+        Self { base, configs, schemas: Arc::default() }
     }
 }
 

@@ -31,6 +31,11 @@ impl Configs {
         let instant = moment.seen(&view, self.core.env.clock.now())?;
         let environment = id.environment_id();
         if moment == Moment::Now {
+            if ctx.instance.is_some()
+                && let Some(candidate) = Box::pin(self.staged_config(ctx, &view, id)).await?
+            {
+                return Ok(AtRevision::new(candidate, &view));
+            }
             if !is_based(&view, &environment) {
                 return own_now(&view, id);
             }
@@ -41,6 +46,19 @@ impl Configs {
         let found = past(&view, id, instant, Some(self.core.merger(ctx)), &mut 0).await?;
         let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
         Ok(AtRevision { item: config, revision: instant.revision, stale_for_ms: view.stale_for_ms })
+    }
+
+    /// The candidate that the caller's instance reads instead of the config, if it has one.
+    async fn staged_config(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ConfigId,
+    ) -> Result<Option<ResolvedConfig>, Error> {
+        let staged = self.core.staged(ctx, view, &id.environment_id(), |key| *key == id.key).await?;
+        let Some(candidate) = staged.first() else { return Ok(None) };
+        let absent = || Error::CandidateAbsent { id: id.clone(), number: candidate.number };
+        candidate.config(ctx, view, id).await?.ok_or_else(absent).map(Some)
     }
 
     /// The environment's own layer of a config at a moment.
@@ -103,6 +121,18 @@ impl Configs {
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
     ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
+        Ok(self.list_staged(ctx, environment, list, page, freshness).await?.0)
+    }
+
+    /// As [`Self::list`], with the change requests whose candidates the list includes.
+    pub async fn list_staged(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        list: &ConfigList,
+        page: PageRequest<ConfigKey>,
+        freshness: Freshness,
+    ) -> Result<(Page<ResolvedConfig, ConfigKey>, Vec<u64>), Error> {
         let freshness = list.moment.freshness(freshness);
         let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
         let permission = Permission::DocumentRead;
@@ -127,7 +157,23 @@ impl Configs {
             attempts -= 1;
             let passed = matches!(listed, Err(Error::HistoryPruned { .. }));
             if !passed || attempts == 0 || page.at.is_some() || list.moment != Moment::Now {
-                return listed;
+                let mut listed = listed?;
+                if !is_present(list) || !self.core.takes_part(ctx, &view, environment) {
+                    return Ok((listed, Vec::new()));
+                }
+                if view.state.rollout_mark(environment) > instant.revision {
+                    return Err(Error::CandidatesChanged);
+                }
+                let staged = self.core.staged(ctx, &view, environment, |key| list.filter.covers(key)).await?;
+                let bytes_max = if list.with_content { PageCost::LIST.content_bytes_max } else { usize::MAX };
+                Box::pin(staged.overlay(
+                    (ctx, &view),
+                    (environment, &list.filter),
+                    (&page, bytes_max),
+                    &mut listed,
+                ))
+                .await?;
+                return Ok((listed, staged.numbers()));
             }
         }
     }
@@ -145,11 +191,21 @@ impl Configs {
         let permission = Permission::DocumentRead;
         ctx.require_keys(&list.filter, &view, permission, environment, self.core.env.clock.now())?;
         require_environment(&view, environment)?;
-        if is_based(&view, environment) && !list.own && !list.deleted {
-            return Ok(fingerprint_layered(&view, environment, list, size));
+        let stable = if is_based(&view, environment) && !list.own && !list.deleted {
+            fingerprint_layered(&view, environment, list, size)
+        } else {
+            history::fingerprint(&view, environment, list, size)
+        };
+        if ctx.instance.is_none() {
+            return Ok(stable);
         }
-        Ok(history::fingerprint(&view, environment, list, size))
+        Ok(Digest::of(&[&stable.0, &view.state.rollout_mark(environment).0.to_be_bytes()]))
     }
+}
+
+/// Whether the list is of the effective documents of this moment. Only such a list has candidates.
+fn is_present(list: &ConfigList) -> bool {
+    list.moment == Moment::Now && !list.own && !list.deleted
 }
 
 /// The environment's own layer. In an environment without a base, this is the config itself.

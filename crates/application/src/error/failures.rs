@@ -50,3 +50,29 @@ pub struct PromotionConflicts {
     /// The first few conflicts, sorted by key.
     pub conflicts: Vec<PromotionConflict>,
 }
+
+/// A document that a consumer cannot read.
+#[derive(Clone, Debug)]
+pub struct ContractViolation {
+    pub consumer: domain::ConsumerName,
+    /// `None`, and no violations, if the caller may not read the config.
+    pub config: Option<ConfigId>,
+    /// The change request, if the document is its candidate.
+    pub candidate: Option<u64>,
+    pub violations: Vec<Violation>,
+}
+
+impl std::fmt::Display for ContractViolation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "consumer {} cannot read ", self.consumer)?;
+        if let Some(number) = self.candidate {
+            write!(f, "the candidate of change request {number} for ")?;
+        }
+        match (&self.config, self.violations.first()) {
+            (Some(id), Some(first)) => {
+                write!(f, "config {} in environment {}: {}", id.key, id.environment, first.message)
+            }
+            _ => f.write_str("a document that the change reaches; the details need config:document:read"),
+        }
+    }
+}

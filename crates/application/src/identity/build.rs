@@ -37,14 +37,7 @@ struct Parts {
 
 impl Parts {
     fn new(core: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Self {
-        let core = Core {
-            consensus: core.consensus.clone(),
-            state: core.state.clone(),
-            env: core.env.clone(),
-            merged: Arc::default(),
-            write_queues: Arc::default(),
-            is_trial: false,
-        };
+        let core = Core::new(core);
         let audit = AuditTrail {
             env: core.env.clone(),
             log: ports.audit.clone(),

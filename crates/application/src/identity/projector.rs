@@ -247,6 +247,22 @@ fn project(action: ChangeAction, resource: &str) -> Option<String> {
         | A::AlertAcknowledge
         | A::AlertOpen
         | A::AlertResolve
+        | A::ChangeAbort
+        | A::ContractDelete
+        | A::ContractRegister
+        | A::ContractResume
+        | A::ContractSuspend
+        | A::InstanceDeregister
+        | A::InstanceEnrol
+        | A::JoinTokenCreate
+        | A::JoinTokenDelete
+        | A::RolloutPause
+        | A::RolloutRelease
+        | A::RolloutResume
+        | A::RolloutStage
+        | A::RolloutStart
+        | A::TrustRuleCreate
+        | A::TrustRuleDelete
         | A::ChangeApply
         | A::ChangeApprove
         | A::ChangeComment

@@ -62,11 +62,14 @@ pub struct ConfigTag {
     pub version: Version,
     /// In an environment with a base, the highest revision of any change that can affect the document.
     pub revision: Option<Revision>,
+    /// Whether it is the tag of a candidate (`7-c1042`). `revision` is then the start of the rollout.
+    pub is_candidate: bool,
 }
 
 impl fmt::Display for ConfigTag {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.revision {
+            Some(revision) if self.is_candidate => write!(f, "{}-c{revision}", self.version),
             Some(revision) => write!(f, "{}.{revision}", self.version),
             None => self.version.fmt(f),
         }
@@ -75,10 +78,9 @@ impl fmt::Display for ConfigTag {
 
 impl ResolvedConfig {
     pub fn tag(&self) -> ConfigTag {
-        ConfigTag {
-            version: self.config.version,
-            revision: self.layers.as_ref().map(|_| self.config.revision),
-        }
+        let is_candidate = self.config.candidate().is_some();
+        let revision = (is_candidate || self.layers.is_some()).then_some(self.config.revision);
+        ConfigTag { version: self.config.version, revision, is_candidate }
     }
 
     /// A result with only the environment's own layer. Used if the caller may not read the effective document, or if

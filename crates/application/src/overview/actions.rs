@@ -37,10 +37,13 @@ fn nature(permission: Permission) -> (Extent, bool) {
     use Permission as P;
     match permission {
         P::DocumentRead => (Extent::Document, false),
-        P::DocumentWrite | P::DocumentDelete | P::ChangePropose | P::ChangeApprove | P::EmergencyWrite => {
-            (Extent::Document, true)
-        }
-        P::EnvironmentRead | P::AlertAcknowledge => (Extent::Environment, false),
+        P::DocumentWrite
+        | P::DocumentDelete
+        | P::ChangePropose
+        | P::ChangeApprove
+        | P::EmergencyWrite
+        | P::ContractWrite => (Extent::Document, true),
+        P::EnvironmentRead | P::AlertAcknowledge | P::InstanceReport => (Extent::Environment, false),
         P::EnvironmentWrite | P::EnvironmentDelete | P::PolicyWrite => (Extent::Environment, true),
         P::SchemaRead
         | P::AuditRead
@@ -54,7 +57,8 @@ fn nature(permission: Permission) -> (Extent, bool) {
         | P::ProjectWrite
         | P::ProjectDelete
         | P::QuotaWrite
-        | P::WebhookWrite => (Extent::Project, true),
+        | P::WebhookWrite
+        | P::EnrolmentWrite => (Extent::Project, true),
         P::ProjectCreate => (Extent::Platform, true),
         P::ClusterRead
         | P::ClusterWrite

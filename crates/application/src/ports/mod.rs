@@ -9,6 +9,7 @@ mod egress;
 pub mod identity;
 mod ids;
 mod key_mint;
+mod metrics;
 mod overload;
 mod schema_engine;
 mod state_reader;
@@ -34,6 +35,7 @@ pub use egress::{
 };
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
+pub use metrics::MetricSource;
 pub use overload::Overload;
 pub use schema_engine::{
     CheckFault, CompiledSchema, SchemaEngine, SchemaFault, SchemaWarning, SchemaWarnings, Validator,

@@ -1,11 +1,12 @@
 //! The context of a request: the first parameter of every use case.
 
+use super::instance::{EnrolledCaller, InstanceIdentity};
 use crate::ports::{BlockingThreads, INLINE_BYTES_MAX, View};
 use crate::{Error, KeyFilter};
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
-    Actor, ConfigId, Digest, EnvironmentId, Idempotency, Message, Permission, Provenance, RequestId,
-    Resource, SessionId, Timestamp, TraceId, UserRights,
+    Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, Labels, Message, Permission,
+    Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
 };
 use std::sync::Arc;
 
@@ -54,6 +55,10 @@ pub struct RequestContext {
     pub idempotency: Option<Idempotency>,
     /// The threads for work on large documents. With `None`, that work stays on the caller's thread.
     pub threads: Option<Arc<dyn BlockingThreads>>,
+    /// The instance that a read announces. Only such a read can see a candidate.
+    pub instance: Option<Arc<InstanceIdentity>>,
+    /// What a short-lived credential proves about its holder.
+    pub enrolled: Option<Arc<EnrolledCaller>>,
 }
 
 impl RequestContext {
@@ -71,6 +76,8 @@ impl RequestContext {
             credential: None,
             idempotency: None,
             threads: None,
+            instance: None,
+            enrolled: None,
         }
     }
 
@@ -103,6 +110,19 @@ impl RequestContext {
         receiver.try_recv().map_err(|error| Error::Internal(error.into()))
     }
 
+    /// The instance as which the caller counts if it claims this name and these labels. An enrolled caller has its fixed
+    /// labels instead.
+    pub fn identity(&self, name: InstanceName, labels: Labels) -> Result<InstanceIdentity, Error> {
+        let Some(enrolled) = &self.enrolled else {
+            return Ok(InstanceIdentity { name, labels, is_enrolled: false });
+        };
+        if let Some(own) = enrolled.name.as_ref().filter(|own| **own != name) {
+            let message = format!("this credential belongs to instance {own}");
+            return Err(Error::Invalid { field: "instance", message });
+        }
+        Ok(InstanceIdentity { name, labels: enrolled.labels.clone(), is_enrolled: true })
+    }
+
     /// The principal: the actor with its rights.
     pub fn principal(&self) -> Principal<'_> {
         Principal { actor: &self.actor, user_rights: self.user_rights.as_deref() }
@@ -115,6 +135,11 @@ impl RequestContext {
         }
         if self.expires_at.is_some_and(|expiry| expiry <= now) {
             return Err(Error::Unauthenticated("the access token has expired; refresh it".to_owned()));
+        }
+        if let (Some(enrolled), Actor::ApiKey(key)) = (&self.enrolled, &self.actor)
+            && !enrolled.exists(&view.state, key)
+        {
+            return Err(Error::Unauthenticated("the instance was deregistered".to_owned()));
         }
         identify(&view.state, self.principal(), now).map_err(Error::from)
     }

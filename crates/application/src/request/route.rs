@@ -1,7 +1,7 @@
 //! The way by which a change meets the policies. Use cases do not know it: [`Core::commit`](crate::Core) wraps their
 //! commands.
 
-use domain::{Authority, ChangeWindow, NumberedId, Reason};
+use domain::{Authority, NumberedId, Reason, RequestTerms, Revision};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub enum ChangeRoute {
@@ -9,27 +9,26 @@ pub enum ChangeRoute {
     #[default]
     Direct,
     /// The change becomes a change request, and the use case ends with [`Error::Proposed`](crate::Error::Proposed).
-    Propose {
-        window: ChangeWindow,
-        replaces: Option<u64>,
-    },
+    Propose(Box<RequestTerms>),
     Emergency(Reason),
     /// The change is the command of this request.
     Apply(NumberedId),
+    /// As `Apply`, after the last stage of its rollout, whose last step has this revision.
+    Finish(NumberedId, Revision),
     /// The dry run of a request's command, for its reviewers.
-    Review,
+    Review(NumberedId),
 }
 
 impl ChangeRoute {
     pub(crate) fn authority(&self) -> Authority {
         match self {
             Self::Direct | Self::Emergency(_) => Authority::Own,
-            Self::Propose { .. } => Authority::Proposer,
-            Self::Apply(_) | Self::Review => Authority::Granted,
+            Self::Propose(_) => Authority::Proposer,
+            Self::Apply(_) | Self::Finish(..) | Self::Review(_) => Authority::Granted,
         }
     }
 
     pub fn is_proposal(&self) -> bool {
-        matches!(self, Self::Propose { .. })
+        matches!(self, Self::Propose(_))
     }
 }

@@ -1,6 +1,6 @@
 //! Applies a change request: repeats the checks of its command on the present state, and commits it.
 
-use super::{ChangeRequests, ChangeSummary, summary};
+use super::{ChangeRequests, ChangeSummary};
 use crate::commit::attempts::Attempts;
 use crate::configs::schema_check::{check_document, resulting_binding};
 use crate::layers::CheckedChange;
@@ -11,8 +11,11 @@ use domain::{
     ReviewRefusal, SchemaCreation, SchemaMode,
 };
 
+/// How long the start of a rollout waits for its first cohort, beside the time limit of one read.
+const PLACEMENT_WAIT: std::time::Duration = std::time::Duration::from_secs(2);
+
 impl ChangeRequests {
-    /// Applies a request now. The leader applies a scheduled request in the same way.
+    /// Applies a request now, or starts its rollout. The leader applies a scheduled request in the same way.
     pub async fn apply(
         &self,
         ctx: &RequestContext,
@@ -30,11 +33,30 @@ impl ChangeRequests {
         let end =
             Some(ChangeEnd { ending: Ending::Applied, reason: Message::default(), by, at: now, revision });
         let applied = domain::ChangeRequest { end, ..before };
-        changed.map(|_| Ok(summary(&ctx, &state, state.change(id).unwrap_or(&applied), now)))
+        let mut view = View { state, ..self.core.state.view(Freshness::STALE).await? };
+        if !ctx.dry_run && ctx.actor != domain::Actor::System {
+            view = self.placed(view, id).await;
+        }
+        let found = self.with_progress(&ctx, &view, view.state.change(id).unwrap_or(&applied)).await?;
+        changed.map(|_| Ok(found))
+    }
+
+    /// Waits briefly until the leader has placed the first cohort of a rollout, so that the caller can read its size.
+    async fn placed(&self, mut view: View, id: &NumberedId) -> View {
+        let is_unplaced = |one: &domain::ChangeRequest| {
+            one.is_rolling() && one.rollout.as_ref().is_some_and(|rollout| rollout.stages.is_empty())
+        };
+        let until = self.core.fleet.uptime() + PLACEMENT_WAIT;
+        while view.state.change(id).is_some_and(is_unplaced) && self.core.fleet.uptime() < until {
+            let next = Freshness { min_revision: Some(view.state.revision().next()), ..Freshness::STALE };
+            let Ok(later) = self.core.state.view(next).await else { break };
+            view = later;
+        }
+        view
     }
 
     /// Checks and commits the command of a request, on the route of the context.
-    pub(super) async fn run(
+    pub(crate) async fn run(
         &self,
         ctx: &RequestContext,
         id: &NumberedId,
@@ -99,11 +121,14 @@ impl ChangeRequests {
     fn admissible(&self, ctx: &RequestContext, view: &View, id: &NumberedId) -> Result<(), Rejection> {
         let (state, now) = (&view.state, self.core.env.clock.now());
         let request = state.visible_change(ctx.principal(), id, now)?;
-        if ctx.route == ChangeRoute::Review {
+        if matches!(ctx.route, ChangeRoute::Review(_)) {
             return Ok(());
         }
         state.may_apply(ctx.principal(), request, now)?;
         state.require_applicable(request, now)?;
+        if request.is_rolling() && matches!(ctx.route, ChangeRoute::Apply(_)) {
+            return Err(ReviewRefusal::RolloutInProgress(id.number).into());
+        }
         state.impact_of_change(request, now).refusal(true).map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
@@ -137,12 +162,13 @@ fn stale(id: &NumberedId) -> Error {
 }
 
 /// Whether the error says something about the change, and not about the cluster at this moment.
-pub(super) fn is_about_change(error: &Error) -> bool {
+pub(crate) fn is_about_change(error: &Error) -> bool {
     match error {
         Error::Step { error, .. } => is_about_change(error),
         Error::Rejected(rejection) | Error::Withheld(rejection) => *rejection != Rejection::ReadOnly,
         Error::ValidationFailed { .. }
         | Error::StepsInvalid(_)
+        | Error::ContractViolated(_)
         | Error::CheckTooExpensive { .. }
         | Error::SchemaInvalid(_)
         | Error::SchemaBreaksDocuments(_)

@@ -1,7 +1,7 @@
 //! Everything that a reviewer needs about one change request.
 
 use super::apply::{is_about_change, stored_command};
-use super::{ChangeRequests, ChangeSummary, summary};
+use super::{ChangeRequests, ChangeSummary};
 use crate::commit::effects::add_differences;
 use crate::ports::{Freshness, View};
 use crate::{AtRevision, ChangeRoute, CommitMode, Effect, EffectAction, Error, RequestContext, ResourceKind};
@@ -40,6 +40,10 @@ pub enum ChangeOffer {
     Comment,
     Reject,
     Withdraw,
+    Pause,
+    Resume,
+    Advance,
+    Abort,
 }
 
 impl ChangeRequests {
@@ -54,14 +58,17 @@ impl ChangeRequests {
         let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
-        let (summary, command) = (summary(ctx, &view.state, request, now), stored_command(&view, id)?);
+        let (mut summary, command) =
+            (self.with_progress(ctx, &view, request).await?, stored_command(&view, id)?);
         let is_live = summary.ending.is_none() && !summary.is_stale;
         let (mut effects, mut validation) = (None, None);
         // A dry run needs a leader, which a stale read does not wait for.
         if is_live && view.stale_for_ms.is_none() && !view.state.header().read_only {
-            let review = RequestContext { dry_run: true, route: ChangeRoute::Review, ..ctx.clone() };
+            let review =
+                RequestContext { dry_run: true, route: ChangeRoute::Review(id.clone()), ..ctx.clone() };
             validation = Some(match self.run(&review, id).await {
                 Ok(tried) => {
+                    summary.impact.readers = tried.impact.and_then(|impact| impact.readers);
                     effects = if let CommitMode::DryRun(found) = tried.mode { Some(found) } else { None };
                     Ok(())
                 }
@@ -101,6 +108,8 @@ fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Tim
             .all(|old| Actor::User(old.user.clone()) != ctx.actor || old.environments != new.environments)
     };
     let is_author = request.author == ctx.actor;
+    let steers = request.is_rolling() && state.may_steer(who, request, now).is_ok();
+    let is_paused = request.rollout.as_ref().is_some_and(|rollout| rollout.is_paused);
     let all = [
         (
             ChangeOffer::Approve,
@@ -108,8 +117,15 @@ fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Tim
         ),
         (ChangeOffer::Apply, summary.is_ready && state.may_apply(who, request, now).is_ok()),
         (ChangeOffer::Comment, state.may_comment(who, request, now).is_ok()),
-        (ChangeOffer::Reject, is_open && !is_author && state.may_reject(who, request, now).is_ok()),
-        (ChangeOffer::Withdraw, is_open && is_author),
+        (
+            ChangeOffer::Reject,
+            is_open && !steers && !is_author && state.may_reject(who, request, now).is_ok(),
+        ),
+        (ChangeOffer::Withdraw, is_open && !steers && is_author),
+        (ChangeOffer::Pause, steers && !is_paused),
+        (ChangeOffer::Resume, steers && is_paused),
+        (ChangeOffer::Advance, steers && request.is_releasable(now)),
+        (ChangeOffer::Abort, steers),
     ];
     all.into_iter().filter_map(|(offer, is_possible)| is_possible.then_some(offer)).collect()
 }

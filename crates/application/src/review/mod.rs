@@ -10,6 +10,7 @@ mod standing;
 mod summary;
 
 pub use alerts::Alerts;
+pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
 pub use standing::{ChangeSummary, ProposedChange};
@@ -17,14 +18,14 @@ pub(crate) use summary::{summary, visible_impact};
 
 use crate::debug::debug_by_name;
 use crate::layers::LayerChecks;
-use crate::ports::{Freshness, SchemaEngine};
+use crate::ports::{Freshness, SchemaEngine, View};
 use crate::{
     AtRevision, ChangeResult, ChangeRoute, Core, Error, Page, PageRequest, RequestContext, ResourceKind,
     Schemas, Transact, Transactions,
 };
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, ChangeWindow, Command, CommentText, Digest, Ending, EnvironmentName,
-    NumberedId, ProjectName,
+    Actor, ChangeCommand, ChangeRequest, Command, CommentText, Digest, Ending, EnvironmentName, NumberedId,
+    ProjectName, RequestTerms,
 };
 use std::sync::Arc;
 
@@ -34,7 +35,7 @@ const INBOX_MAX: usize = 200;
 /// Use cases for change requests.
 #[derive(Clone)]
 pub struct ChangeRequests {
-    core: Core,
+    pub(crate) core: Core,
     engine: Arc<dyn SchemaEngine>,
     layers: LayerChecks,
     schemas: Schemas,
@@ -47,7 +48,9 @@ debug_by_name!(ChangeRequests);
 pub enum ChangeStates {
     #[default]
     All,
+    /// Also those that are rolling.
     Open,
+    Rolling,
     Closed,
     Only(Ending),
 }
@@ -65,6 +68,7 @@ impl ChangeFilter {
         let has_state = match self.states {
             ChangeStates::All => true,
             ChangeStates::Open => ending.is_none(),
+            ChangeStates::Rolling => request.is_rolling(),
             ChangeStates::Closed => ending.is_some(),
             ChangeStates::Only(wanted) => ending == Some(wanted),
         };
@@ -84,10 +88,9 @@ impl ChangeRequests {
         &self,
         ctx: &RequestContext,
         transaction: Transact,
-        window: ChangeWindow,
-        replaces: Option<u64>,
+        terms: RequestTerms,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let ctx = RequestContext { route: ChangeRoute::Propose { window, replaces }, ..ctx.clone() };
+        let ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
         let tried = match self.transactions.transact(&ctx, transaction).await {
             Err(Error::Proposed(proposed)) => return Ok((*proposed).into()),
             other => other?,
@@ -148,11 +151,34 @@ impl ChangeRequests {
         id: &NumberedId,
         command: ChangeCommand,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let changed = self.core.commit(ctx, Command::Change(command)).await?;
+        self.commit_about(ctx, id, Command::Change(command)).await
+    }
+
+    /// Commits a command, and returns the request that it is about.
+    pub(crate) async fn commit_about(
+        &self,
+        ctx: &RequestContext,
+        id: &NumberedId,
+        command: Command,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let changed = self.core.commit(ctx, command).await?;
         let state = self.core.state_after(&changed).await?;
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
-        changed.map(|_| Ok(summary(ctx, &state, request, self.core.env.clock.now())))
+        let view = View { state: state.clone(), ..self.core.state.view(Freshness::STALE).await? };
+        let found = self.with_progress(ctx, &view, request).await?;
+        changed.map(|_| Ok(found))
+    }
+
+    /// The summary of a request with the progress of its rollout.
+    async fn with_progress(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &ChangeRequest,
+    ) -> Result<ChangeSummary, Error> {
+        let progress = Box::pin(self.core.progress(ctx, view, request)).await?;
+        Ok(ChangeSummary { progress, ..summary(ctx, &view.state, request, self.core.env.clock.now()) })
     }
 
     /// A request without its diffs.
@@ -165,7 +191,7 @@ impl ChangeRequests {
         let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
-        Ok(AtRevision::new(summary(ctx, &view.state, request, now), &view))
+        Ok(AtRevision::new(self.with_progress(ctx, &view, request).await?, &view))
     }
 
     /// The requests of a project that the caller may read, the newest first.

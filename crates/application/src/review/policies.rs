@@ -34,6 +34,7 @@ impl Policies {
             .core
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::PolicyWrite, resource)
             .await?;
+        self.core.require_servers(&id.project, rules.min_plan.as_ref())?;
         let known =
             view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
         let added: BTreeSet<_> =

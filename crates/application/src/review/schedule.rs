@@ -32,7 +32,7 @@ impl ChangeRequests {
         Box::new(ScheduleJob { own: self.clone(), refused: BTreeMap::new(), swept: Duration::ZERO })
     }
 
-    fn system(&self) -> RequestContext {
+    pub(crate) fn system(&self) -> RequestContext {
         RequestContext::new(Actor::System, self.core.env.ids.request_id())
     }
 
@@ -43,7 +43,13 @@ impl ChangeRequests {
             Error::Rejected(Rejection::Review(refusal)) if matches!(**refusal, ReviewRefusal::Stale(_)) => {
                 "the request is stale"
             }
+            Error::Rejected(Rejection::Review(refusal))
+                if matches!(**refusal, ReviewRefusal::RolloutInProgress(_)) =>
+            {
+                "a rollout locks what it changes"
+            }
             Error::Rejected(Rejection::Review(_)) => return Ok(()),
+            Error::ContractViolated(_) => "a consumer could not read a document",
             Error::Rejected(Rejection::QuotaExceeded { .. }) => "it would exceed a quota of the project",
             Error::Rejected(_) => "the present state refuses it",
             _ => "a document or a schema no longer passes validation",
@@ -64,6 +70,7 @@ impl ScheduleJob {
         let is_due = |request: &&ChangeRequest| {
             request.window.not_before.is_some_and(|start| start <= time.now)
                 && request.ending_at(time.now).is_none()
+                && !request.is_rolling()
                 && self.refused.get(&request.id).is_none_or(|at| time.left(*at, RETRY_PAUSE).is_zero())
                 && !request.lacks_writer()
                 && state.impact_of_change(request, time.now).refusal(true).is_none()
@@ -90,7 +97,7 @@ impl ScheduleJob {
 }
 
 fn expired(state: &State, now: Timestamp) -> impl Iterator<Item = &ChangeRequest> {
-    state.open_changes().filter(move |request| request.expires_at() <= now)
+    state.open_changes().filter(move |request| request.ending_at(now).is_some())
 }
 
 #[async_trait]

@@ -13,6 +13,8 @@ pub struct ChangeSummary {
     pub impact: Impact,
     /// The name of the API key that is the author, if the caller may read that key.
     pub author_key: Option<KeyLabel>,
+    /// `None` before its rollout starts, and in lists.
+    pub progress: Option<Box<crate::rollouts::progress::RolloutProgress>>,
 }
 
 /// A change that became a change request.

@@ -26,7 +26,10 @@ pub(crate) fn summary(
     ChangeSummary {
         ending,
         is_stale: ending.is_none() && state.is_stale(request),
-        is_ready: state.require_applicable(request, now).is_ok() && impact.refusal(true).is_none(),
+        progress: None,
+        is_ready: request.rollout.is_none()
+            && state.require_applicable(request, now).is_ok()
+            && impact.refusal(true).is_none(),
         impact: visible_impact(ctx, state, &request.id.project, impact, now),
         author_key: author_key.map(|key| key.name.clone()),
         request: request.clone(),

@@ -85,7 +85,7 @@ impl Plans {
         };
         let (inner, real) = (self.engine.clone(), view.state.clone());
         let engine = Arc::new(PlanEngine { inner, real, planned: Mutex::default() });
-        let trial = Self::new(Trial::new(&self.core, view, ctx.route.authority()).core(&self.core), engine);
+        let trial = Self::new(Trial::new(&self.core, view, &ctx.route).core(&self.core), engine);
         let ctx = RequestContext { dry_run: false, idempotency: None, ..ctx.clone() };
         let deadline = Timestamp(self.core.env.clock.now().0.saturating_add(DURATION_MS_MAX));
         for (number, step) in steps.into_iter().enumerate() {

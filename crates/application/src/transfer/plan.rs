@@ -193,8 +193,8 @@ impl Import {
         view: &View,
     ) -> Result<VersionSlot, Error> {
         let core = &self.tools.core;
-        let authority = self.ctx.route.authority();
-        let trial = self.trial.get_or_insert_with(|| Trial::new(core, view.clone(), authority)).clone();
+        let route = &self.ctx.route;
+        let trial = self.trial.get_or_insert_with(|| Trial::new(core, view.clone(), route)).clone();
         let engine = std::sync::Arc::new(ImportEngine::for_trial(self.tools.engine.clone()));
         let (schemas, view) = (crate::Schemas::new(trial.core(core), engine), trial.now());
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };

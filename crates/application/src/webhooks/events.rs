@@ -14,6 +14,7 @@ pub(super) const EVENT_TYPES: &[A] = &[
     A::AlertAcknowledge,
     A::AlertOpen,
     A::AlertResolve,
+    A::ChangeAbort,
     A::ChangeApply,
     A::ChangeApprove,
     A::ChangeComment,
@@ -25,11 +26,20 @@ pub(super) const EVENT_TYPES: &[A] = &[
     A::ChangeWithdraw,
     A::ConfigDelete,
     A::ConfigPut,
+    A::ContractDelete,
+    A::ContractRegister,
+    A::ContractResume,
+    A::ContractSuspend,
     A::EnvironmentCreate,
     A::EnvironmentDelete,
     A::EnvironmentUpdate,
     A::PolicyDelete,
     A::PolicySet,
+    A::RolloutPause,
+    A::RolloutRelease,
+    A::RolloutResume,
+    A::RolloutStage,
+    A::RolloutStart,
     A::SchemaDelete,
     A::SchemaRegister,
 ];
@@ -66,6 +76,10 @@ struct MessageData {
     #[serde(skip_serializing_if = "Option::is_none")]
     alert: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    stage: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    consumer: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
@@ -89,6 +103,7 @@ struct OutboxChange {
     environments: Vec<EnvironmentName>,
     message: Option<String>,
     reason: Option<String>,
+    stage: Option<u64>,
     version: Option<u64>,
 }
 
@@ -158,6 +173,7 @@ pub(super) fn messages(
             message: text.or_else(|| record.message.clone()),
             reason: change.reason.clone(),
             version: change.version,
+            stage: change.stage,
             ..MessageData::new(webhook, &record.actor, entry.revision)
         };
         let page = data.describe(change, rest, |name| {
@@ -193,7 +209,7 @@ impl MessageData {
                 self.alert = change.number();
                 return "alerts".to_owned();
             }
-            "change" => {
+            "change" | "rollout" => {
                 self.change_request = change.number();
                 return self
                     .change_request
@@ -204,6 +220,15 @@ impl MessageData {
                 return "policies".to_owned();
             }
             "schema" => self.schema = Some(rest.to_owned()),
+            "contract" => {
+                let (config, consumer) = rest.split_once('#').unwrap_or_default();
+                let (environment, key) = config.split_once('/').unwrap_or_default();
+                (self.environment, self.key, self.consumer) = (
+                    EnvironmentName::parse(environment).ok(),
+                    Some(key.to_owned()),
+                    Some(consumer.to_owned()),
+                );
+            }
             _ => {
                 let (environment, key) =
                     rest.split_once('/').map_or((rest, None), |(name, key)| (name, Some(key)));
@@ -282,6 +307,15 @@ impl WebhookMessage {
             ("webhook", _) => "a notice of lost events".to_owned(),
             ("change", "emergency") => "an emergency change".to_owned(),
             ("change", _) => format!("change request {}", number(data.change_request)),
+            ("rollout", "stage") => {
+                format!("stage {} of change request {}", number(data.stage), number(data.change_request))
+            }
+            ("rollout", _) => format!("the rollout of change request {}", number(data.change_request)),
+            ("contract", _) => format!(
+                "the contract of {} for {}",
+                data.consumer.as_deref().unwrap_or_default(),
+                data.key.as_deref().unwrap_or_default()
+            ),
             ("alert", _) => format!("alert {}", number(data.alert)),
             _ => data
                 .key
@@ -294,6 +328,7 @@ impl WebhookMessage {
             "test" | "gap" => "sent".to_owned(),
             "emergency" => "made".to_owned(),
             "apply" => "applied".to_owned(),
+            "stage" => "began".to_owned(),
             "withdraw" => "withdrew".to_owned(),
             "unapprove" => "withdrew an approval of".to_owned(),
             "comment" => "commented on".to_owned(),

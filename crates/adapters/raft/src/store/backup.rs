@@ -88,7 +88,7 @@ pub struct BackupReader {
     audit: AuditChain,
     /// Number of current documents read so far.
     documents: u64,
-    /// Number of change requests of the state whose bodies were read so far.
+    /// Number of change requests and contracts of the state whose bodies were read so far.
     requests: usize,
     done: bool,
 }
@@ -176,7 +176,11 @@ impl BackupReader {
             Table::Audit => self.audit.add(&row::decode(value)?, self.state.header())?,
             Table::Requests => {
                 let body: ChangeBody = row::decode(value)?;
-                self.requests += usize::from(self.state.change(&body.id).is_some());
+                let contract = match &body.command {
+domain::Command::Contract(domain::ContractCommand::Register(new)) => self.state.contract(&new.id),
+_ => None,
+};
+self.requests += usize::from(self.state.change(&body.id).is_some() || contract.is_some_and(|one| one.body() == body.id));
             }
             Table::Changes | Table::Marker => {}
         }
@@ -210,8 +214,8 @@ impl BackupReader {
             return Err(self.frames.damaged("its state and its head differ in the incarnation"));
         }
         let requests = self.state.projects_with_changes().flat_map(|project| self.state.changes(project));
-        if self.requests != requests.count() {
-            return Err(self.frames.damaged("it lacks the body of a change request"));
+        if self.requests != requests.count() + self.state.all_contracts().count() {
+            return Err(self.frames.damaged("it lacks the body of a change request or of a contract"));
         }
         let (found, expected) = (self.documents, self.state.config_count());
         if found == expected {

@@ -24,7 +24,7 @@ fn submit(text: &str) -> Command {
         command,
         message: Message::default(),
         window,
-        replaces: None,
+        replaces: None, plan: None, waive: std::collections::BTreeSet::new(),
     }))
 }
 

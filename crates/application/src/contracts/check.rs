@@ -1,0 +1,168 @@
+//! Validates a change against the contracts that it reaches. Every commit passes here, and `decide` refuses a command
+//! that has not.
+
+use crate::commit::core::try_out;
+use crate::commit::trial_archive::TrialArchive;
+use crate::layers::{Merger, present};
+use crate::ports::{Freshness, Validator, View, Violation};
+use crate::{ChangeRoute, ContractViolation, Core, Error, RequestContext};
+use domain::{
+    Command, Commit, ConsumerName, Content, Contract, ContractCommand, ContractId, ContractResult,
+    ContractVerdicts, Permission, Resource, SchemaId, SchemaName, State,
+};
+use std::sync::Arc;
+
+impl Core {
+    /// Whether the command may reach a contract, as far as this node knows.
+    pub(crate) async fn may_reach_contracts(&self, command: &Command) -> Result<bool, Error> {
+        let is_of_documents =
+            command.writes_documents() || matches!(command.unlayered(), Command::DefineEnvironment(_));
+        let Some(project) = command.properties().project.filter(|_| is_of_documents) else {
+            return Ok(false);
+        };
+        Ok(self.state.view(Freshness::STALE).await?.state.has_contracts(project))
+    }
+
+    /// The command as its route proposes it, with the verdicts of the contracts. Fails if it breaks one.
+    pub(crate) async fn with_verdicts(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Result<Command, Error> {
+        let proposal = Arc::new(self.proposal(ctx, command.clone()).await?);
+        let routed = self.routed(ctx, command);
+        // A stale view is enough to accept, because `decide` knows what has changed since.
+        for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
+            let view = self.state.view(freshness).await?;
+            let (after, applied) = try_out(ctx, &view, &proposal, ctx.route.authority()).await?;
+            let Some(committed) = applied.committed else { continue };
+            let results = match self.contract_results(ctx, &view, &after, &committed).await {
+                Err(Error::ContractViolated(_)) if freshness == Freshness::STALE => continue,
+                results => results?,
+            };
+            if results.is_empty() || self.is_trial || ctx.route.is_proposal() {
+                break;
+            }
+            let broken = results.into_iter().filter(|one| !one.is_satisfied).map(|one| one.id).collect();
+            let verdicts = ContractVerdicts { checked: view.state.revision(), broken };
+            return Ok(Command::Contract(ContractCommand::Checked { verdicts, command: Box::new(routed) }));
+        }
+        Ok(routed)
+    }
+
+    /// The results of the contracts that a previewed change reaches. Fails if it breaks one that its route may not break.
+    pub(crate) async fn contract_results(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        after: &State,
+        committed: &Commit,
+    ) -> Result<Vec<ContractResult>, Error> {
+        let (reached, mut results) = (view.state.contracts_reached(&committed.events), Vec::new());
+        if reached.is_empty() {
+            return Ok(results);
+        }
+        let archive = Arc::new(TrialArchive::with_configs(view.archive.clone(), committed));
+        let (after, cache) =
+            (View { state: Arc::new(after.clone()), archive, stale_for_ms: None }, Arc::default());
+        for contract in reached {
+            let config = &contract.id.config;
+            if after.state.environment(&config.environment_id()).is_none() {
+                continue;
+            }
+            let document = present(&after, config, Merger { cache: &cache, ctx })
+                .await?
+                .and_then(|found| found.config.content);
+            let violations = match document {
+                Some(document) => {
+                    self.validator_of(view, contract).await?.violations_allowing(&document, &document).await?
+                }
+                None if contract.is_suspended || view.state.stack(config).exists() => vec![absent()],
+                None => Vec::new(),
+            };
+            let is_satisfied = violations.is_empty();
+            if !(is_satisfied || contract.is_suspended || may_break(ctx, &view.state, &contract.id.consumer))
+            {
+                return Err(self.violated(ctx, view, &contract.id, violations, None));
+            }
+            results.push(ContractResult { id: contract.id.clone(), is_satisfied });
+        }
+        Ok(results)
+    }
+
+    /// The refusal. Violations quote the document and the schema, so they need the right to read the config.
+    pub(super) fn violated(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ContractId,
+        violations: Vec<Violation>,
+        candidate: Option<u64>,
+    ) -> Error {
+        let may_read = ctx
+            .require(view, Permission::DocumentRead, Resource::Config(&id.config), self.env.clock.now())
+            .is_ok();
+        let (config, violations) =
+            if may_read { (Some(id.config.clone()), violations) } else { (None, Vec::new()) };
+        Error::ContractViolated(Box::new(ContractViolation {
+            consumer: id.consumer.clone(),
+            config,
+            candidate,
+            violations,
+        }))
+    }
+
+    pub(super) async fn validator_of(
+        &self,
+        view: &View,
+        contract: &Contract,
+    ) -> Result<Arc<dyn Validator>, Error> {
+        match self.checks.validator(&contract.id.config.project, &contract.digest) {
+            Some(compiled) => Ok(compiled),
+            None => self.compile_contract(view, &contract.id, &schema_of(view, contract)?).await,
+        }
+    }
+
+    pub(super) async fn compile_contract(
+        &self,
+        view: &View,
+        id: &ContractId,
+        schema: &Content,
+    ) -> Result<Arc<dyn Validator>, Error> {
+        let (project, digest) = (&id.config.project, schema.digest());
+        if let Some(compiled) = self.checks.validator(project, &digest) {
+            return Ok(compiled);
+        }
+        let name = SchemaName::parse(id.consumer.as_str()).map_err(|error| Error::Internal(error.into()))?;
+        // Without schemas in the view, a reference to one fails, and quotes nothing of it.
+        let alone = View { state: Arc::default(), ..view.clone() };
+        let compiled =
+            self.checks.engine.compile(&SchemaId { project: project.clone(), name }, schema, &alone).await?;
+        self.checks.keep_validator(project, digest, compiled.validator.clone());
+        Ok(compiled.validator)
+    }
+}
+
+pub(super) fn schema_of(view: &View, contract: &Contract) -> Result<Content, Error> {
+    match view.archive.change_body(&contract.body())?.map(|body| body.command) {
+        Some(Command::Contract(ContractCommand::Register(stored))) => Ok(stored.schema),
+        // The contract was replaced or deleted after the view was taken.
+        _ => Err(Error::Rejected(domain::ReviewRefusal::ContractsOutdated.into())),
+    }
+}
+
+pub(super) fn absent() -> Violation {
+    let message = "the config would not exist".to_owned();
+    Violation { pointer: String::new(), schema_pointer: String::new(), keyword: "exists".to_owned(), message }
+}
+
+fn may_break(ctx: &RequestContext, state: &State, consumer: &ConsumerName) -> bool {
+    match &ctx.route {
+        ChangeRoute::Direct => false,
+        ChangeRoute::Emergency(_) => true,
+        ChangeRoute::Propose(terms) => terms.waive.contains(consumer),
+        ChangeRoute::Apply(id) | ChangeRoute::Finish(id, _) | ChangeRoute::Review(id) => {
+            state.change(id).is_some_and(|request| request.waive.contains(consumer))
+        }
+    }
+}

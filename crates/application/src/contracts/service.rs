@@ -1,0 +1,147 @@
+//! Use cases for contracts.
+
+use super::check::{absent, schema_of};
+use crate::commit::attempts::Attempts;
+use crate::commit::core::require_environment;
+use crate::layers::present;
+use crate::ports::{Freshness, Validator, View};
+use crate::{AtRevision, ChangeResult, CommitMode, Core, Error, RequestContext};
+use domain::{
+    Command, ConfigKey, Content, Contract, ContractCommand, ContractId, ContractRegistration, EnvironmentId,
+    Permission, Receipt, Resource, ReviewRefusal,
+};
+
+#[derive(Clone, Debug)]
+pub struct Contracts {
+    pub(crate) core: Core,
+}
+
+impl Contracts {
+    /// Registers a contract that the present document and its candidates satisfy. The config need not exist. Writes
+    /// nothing if the same contract is in force.
+    pub async fn register(
+        &self,
+        ctx: &RequestContext,
+        id: ContractId,
+        schema: Content,
+        is_permanent: bool,
+    ) -> Result<ChangeResult<Contract>, Error> {
+        let attempt = || async {
+            let resource = Resource::Config(&id.config);
+            let view = self
+                .core
+                .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::ContractWrite, resource)
+                .await?;
+            ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
+            require_environment(&view, &id.config.environment_id())?;
+            if let Some(earlier) = self.core.replayed(ctx).await? {
+                return Ok(earlier);
+            }
+            let is_same = |old: &&Contract| {
+                (old.digest, old.is_permanent, old.is_suspended) == (schema.digest(), is_permanent, false)
+            };
+            if let Some(same) =
+                view.state.contract(&id).filter(is_same).filter(|_| !ctx.dry_run && ctx.idempotency.is_none())
+            {
+                return Ok(ChangeResult::new(
+                    Receipt::Contract(Box::new(same.clone())),
+                    view.state.revision(),
+                    CommitMode::Committed,
+                ));
+            }
+            let validator = self.core.compile_contract(&view, &id, &schema).await?;
+            self.require_satisfied(ctx, &view, &id, &*validator).await?;
+            let new = ContractRegistration {
+                id: id.clone(),
+                schema: schema.clone(),
+                is_permanent,
+                checked: view.state.revision(),
+            };
+            self.core.commit(ctx, Command::Contract(ContractCommand::Register(new))).await
+        };
+        Attempts::repeat(&self.core, ctx, attempt, |_| false).await?.map(|receipt| match receipt {
+            Receipt::Contract(contract) => Ok(*contract),
+            _ => Err(Error::unexpected_receipt()),
+        })
+    }
+
+    /// Fails unless every document that is served for the config satisfies the validator.
+    pub(super) async fn require_satisfied(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ContractId,
+        validator: &dyn Validator,
+    ) -> Result<(), Error> {
+        let (config, environment) = (&id.config, id.config.environment_id());
+        let mut served = vec![(present(view, config, self.core.merger(ctx)).await?, None)];
+        let requests: Vec<_> = view.state.rollouts_in(&environment).collect();
+        for request in requests {
+            let candidate = self.core.candidate(ctx, view, request).await?;
+            if candidate.keys.get(&config.environment).is_some_and(|keys| keys.contains(&config.key)) {
+                served.push((candidate.config(ctx, view, config).await?, Some(candidate.number)));
+            }
+        }
+        for (found, candidate) in served {
+            let violations = match found.and_then(|found| found.config.content) {
+                Some(document) => validator.violations_allowing(&document, &document).await?,
+                None => candidate.map(|_| absent()).into_iter().collect(),
+            };
+            if !violations.is_empty() {
+                return Err(self.core.violated(ctx, view, id, violations, candidate));
+            }
+        }
+        Ok(())
+    }
+
+    pub async fn delete(&self, ctx: &RequestContext, id: ContractId) -> Result<ChangeResult<()>, Error> {
+        Ok(self
+            .core
+            .commit(ctx, Command::Contract(ContractCommand::Delete { id, expected: None }))
+            .await?
+            .done())
+    }
+
+    /// A contract with its schema.
+    pub async fn get(
+        &self,
+        ctx: &RequestContext,
+        id: &ContractId,
+        freshness: Freshness,
+    ) -> Result<AtRevision<(Contract, Content)>, Error> {
+        let view = self
+            .core
+            .authorized_view(ctx, freshness, Permission::DocumentRead, Resource::Config(&id.config))
+            .await?;
+        require_environment(&view, &id.config.environment_id())?;
+        let missing = || Error::Rejected(ReviewRefusal::NoContract(id.consumer.clone()).into());
+        let contract = view.state.contract(id).ok_or_else(missing)?;
+        Ok(AtRevision::new((contract.clone(), schema_of(&view, contract)?), &view))
+    }
+
+    /// The contracts of one key, or of all configs of the environment that the caller may read.
+    pub async fn list(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        key: Option<&ConfigKey>,
+        freshness: Freshness,
+    ) -> Result<AtRevision<Vec<Contract>>, Error> {
+        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let reads =
+            |id: &domain::ConfigId| ctx.require(&view, Permission::DocumentRead, Resource::Config(id), now);
+        match key {
+            Some(key) => reads(&environment.config(key))?,
+            None => ctx
+                .require(&view, Permission::DocumentRead, Resource::Configs(environment, ""), now)
+                .or_else(|_| {
+                    ctx.require(&view, Permission::EnvironmentRead, Resource::Environment(environment), now)
+                })?,
+        }
+        require_environment(&view, environment)?;
+        let is_wanted = |one: &&Contract| {
+            key.is_none_or(|key| one.id.config.key == *key) && reads(&one.id.config).is_ok()
+        };
+        Ok(AtRevision::new(view.state.contracts_in(environment).filter(is_wanted).cloned().collect(), &view))
+    }
+}

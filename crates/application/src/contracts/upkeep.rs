@@ -1,0 +1,145 @@
+//! The job that retires contracts without a live instance, and puts suspended ones in force again when the rollout that
+//! broke them is aborted. Every node watches the instances, so that a new leader knows how long a consumer has been away.
+
+use super::service::Contracts;
+use crate::fleet::LOST_AFTER;
+use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::ports::{Freshness, View};
+use crate::{Error, RequestContext};
+use async_trait::async_trait;
+use domain::{Actor, Command, Contract, ContractCommand, ContractId, Rejection, Revision, State};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+/// How often the instances of the contracts are looked up.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
+/// A contract is retired after this long without a live instance.
+const RETIRED_AFTER: Duration = Duration::from_hours(24);
+
+struct ContractJob {
+    own: Contracts,
+    /// For each contract: the revision of its registration, and the uptime at which it last had a live instance.
+    seen: BTreeMap<ContractId, (Revision, Duration)>,
+    swept: Duration,
+    /// For each suspended contract that was found broken: the last step of a rollout in its environment then.
+    tried: BTreeMap<ContractId, Revision>,
+}
+
+impl Contracts {
+    pub fn job(&self) -> Box<dyn Job> {
+        Box::new(ContractJob {
+            own: self.clone(),
+            seen: BTreeMap::new(),
+            swept: Duration::ZERO,
+            tried: BTreeMap::new(),
+        })
+    }
+}
+
+impl ContractJob {
+    /// The suspended contracts whose documents may have changed without a write.
+    fn untried<'a>(&self, state: &'a State) -> Vec<&'a Contract> {
+        let has_news = |one: &Contract| {
+            let mark = state.rollout_mark(&one.id.config.environment_id());
+            mark > one.revision && self.tried.get(&one.id) != Some(&mark)
+        };
+        state.all_contracts().filter(|one| one.is_suspended && has_news(one)).collect()
+    }
+
+    /// Notes which contracts have a live instance, and returns those to retire.
+    fn sweep<'a>(&mut self, state: &'a State, time: JobTime) -> Vec<&'a Contract> {
+        let (mut before, mut live, mut unused) = (std::mem::take(&mut self.seen), None, Vec::new());
+        for contract in state.all_contracts().filter(|one| !one.is_permanent) {
+            let (id, environment) = (&contract.id, contract.id.config.environment_id());
+            live.take_if(|(loaded, _)| *loaded != environment);
+            let (_, sightings) = live.get_or_insert_with(|| {
+                (environment.clone(), self.own.core.fleet.sightings(state, &environment))
+            });
+            let is_used = sightings.iter().filter(|one| one.silent < LOST_AFTER).any(|one| {
+                let consumers = &one.report.consumers;
+                one.report.reads.covers(&id.config.key)
+                    && (consumers.is_empty() || consumers.contains(&id.consumer))
+            });
+            let earlier =
+                before.remove(id).filter(|(revision, _)| *revision == contract.revision && !is_used);
+            let since = earlier.map_or(time.uptime, |(_, since)| since);
+            unused.extend(time.left(since, RETIRED_AFTER).is_zero().then_some(contract));
+            self.seen.insert(id.clone(), (contract.revision, since));
+        }
+        self.swept = time.uptime;
+        unused
+    }
+
+    async fn resume(&self, ctx: &RequestContext, view: &View, contract: &Contract) -> Result<(), Error> {
+        let (id, checked) = (contract.id.clone(), view.state.revision());
+        if view.state.stack(&id.config).exists() {
+            let validator = self.own.core.validator_of(view, contract).await?;
+            self.own.require_satisfied(ctx, view, &id, &*validator).await?;
+            self.own.core.commit(ctx, Command::Contract(ContractCommand::Resume { id, checked })).await?;
+        }
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl Job for ContractJob {
+    fn plan(&self) -> JobPlan {
+        JobPlan {
+            name: "contracts",
+            failure: "contracts not retired or resumed",
+            is_of_leader: false,
+            interval: INTERVAL,
+        }
+    }
+
+    async fn due(&self, time: JobTime) -> Option<Duration> {
+        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
+        // No other job runs this often on every node.
+        self.own.core.checks.candidates.prune(&state);
+        state.all_contracts().next()?;
+        let has_work = time.term.is_some() && !state.header().read_only && !self.untried(&state).is_empty();
+        Some(if has_work {
+            INTERVAL.saturating_sub(time.rested)
+        } else {
+            time.left(self.swept, SWEEP_INTERVAL)
+        })
+    }
+
+    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
+        let view = self.own.core.state.view(Freshness::STALE).await?;
+        let system = || RequestContext::new(Actor::System, self.own.core.env.ids.request_id());
+        let (ctx, state) = (system(), &view.state);
+        let unused = if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
+            self.sweep(state, time)
+        } else {
+            Vec::new()
+        };
+        if time.term.is_none() || state.header().read_only {
+            return Ok(None);
+        }
+        self.tried.retain(|id, _| state.contract(id).is_some_and(|one| one.is_suspended));
+        let mut failure = None;
+        for contract in self.untried(state) {
+            match self.resume(&ctx, &view, contract).await {
+                Ok(()) | Err(Error::ContractViolated(_) | Error::CheckTooExpensive { .. }) => {
+                    self.tried.insert(
+                        contract.id.clone(),
+                        state.rollout_mark(&contract.id.config.environment_id()),
+                    );
+                }
+                // Something has changed since the view.
+                Err(Error::Rejected(Rejection::Review(_))) => {}
+                Err(error) => failure = Some(error),
+            }
+        }
+        for Contract { id, revision, .. } in &unused {
+            let retire = ContractCommand::Delete { id: id.clone(), expected: Some(*revision) };
+            failure = self.own.core.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
+        }
+        failure.map_or(
+            Ok((!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()))),
+            |error| Err(error.into()),
+        )
+    }
+}

@@ -1,0 +1,23 @@
+//! The instance behind a request.
+
+use domain::{InstanceName, Labels, Revision};
+use serde::{Deserialize, Serialize};
+
+/// What places an instance in a cohort.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct InstanceIdentity {
+    pub name: InstanceName,
+    pub labels: Labels,
+    /// Whether a join token or a trust rule fixed the labels. Otherwise they are only claims.
+    pub is_enrolled: bool,
+}
+
+/// The holder of a credential that an enrolment or a trust rule has issued.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct EnrolledCaller {
+    /// The only name under which it may report; `None` for any.
+    pub name: Option<InstanceName>,
+    pub labels: Labels,
+    /// The revision of its enrolment; `None` under a trust rule.
+    pub revision: Option<Revision>,
+}

@@ -1,0 +1,164 @@
+//! The controller's decision about one stage: a pure function of the plan, the survey, the checks and the time.
+
+use super::cohort::Survey;
+use domain::{CohortStanding, MetricResult, MetricVerdict, Rollout, RolloutPlan};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// A check aborts the rollout when it fails this often in a row.
+const FAILURES_IN_A_ROW: u32 = 3;
+/// Maximum number of instances that a sentence names.
+const NAMED_MAX: usize = 3;
+
+/// What a rollout is doing.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RolloutPhase {
+    /// For instances or for metrics.
+    Waiting,
+    Baking,
+    /// It waits to be released.
+    Manual,
+    Paused,
+    /// A policy or the cluster refuses the next step.
+    Blocked,
+    Ended,
+}
+
+impl RolloutPhase {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Waiting => "waiting",
+            Self::Baking => "baking",
+            Self::Manual => "manual",
+            Self::Paused => "paused",
+            Self::Blocked => "blocked",
+            Self::Ended => "ended",
+        }
+    }
+}
+
+/// What this leader has seen of the present stage, as uptimes. A new leader starts without any of it.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub(super) struct StageClocks {
+    /// When the bake ends. It begins when the whole cohort runs the candidate.
+    pub(super) bake_end: Option<Duration>,
+    /// When the rollout aborts, unless the stage stops waiting.
+    pub(super) deadline: Option<Duration>,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(super) enum Judgement {
+    /// With the reason.
+    Abort(String),
+    /// With a sentence for users.
+    Hold(RolloutPhase, String),
+    Pass,
+}
+
+/// The last result of a check, and the uptime at which its query began.
+pub(super) type DatedResult = (MetricResult, Duration);
+
+pub(super) fn judge(
+    (plan, rollout): (&RolloutPlan, &Rollout),
+    survey: &Survey,
+    checks: &[DatedResult],
+    now: Duration,
+    clocks: &mut StageClocks,
+) -> Judgement {
+    if let Some(reason) = failure(plan, survey, checks) {
+        return Judgement::Abort(reason);
+    }
+    let present = rollout.stages.iter().zip(&plan.stages).next_back();
+    let missing = missing_instances(survey, present.map_or(0, |(begun, _)| begun.expected));
+    let bake = Duration::from_secs(present.map_or(0, |(_, stage)| stage.bake_seconds.into()));
+    if survey.counts.applied == 0 {
+        clocks.bake_end = None;
+    } else if missing.is_none() {
+        clocks.bake_end.get_or_insert(now + bake);
+    }
+    let baked = clocks.bake_end.filter(|end| *end <= now);
+    let awaited = missing.or_else(|| checks.iter().find_map(|check| missing_result(check, baked)));
+    let is_idle = rollout.is_paused && survey.counts.applied + survey.counts.pending == 0;
+    let timeout = Duration::from_secs(plan.timeout_seconds.into());
+    clocks.deadline = (awaited.is_some() && !is_idle).then(|| clocks.deadline.unwrap_or(now + timeout));
+    let hold = |phase, text: &str| Judgement::Hold(phase, text.to_owned());
+    match awaited {
+        Some(awaited) if clocks.deadline.is_some_and(|deadline| deadline <= now) => {
+            Judgement::Abort(format!("the stage waited {} s for {awaited}", plan.timeout_seconds))
+        }
+        _ if rollout.is_paused => hold(RolloutPhase::Paused, "It is paused. A failure still aborts it."),
+        Some(awaited) => hold(RolloutPhase::Waiting, &format!("It waits for {awaited}.")),
+        None if baked.is_none() => {
+            hold(RolloutPhase::Baking, "The cohort runs the change, and the stage bakes.")
+        }
+        None if present.is_some_and(|(_, stage)| stage.manual) && !rollout.is_released => {
+            hold(RolloutPhase::Manual, "The stage is healthy, and waits for somebody to advance it.")
+        }
+        None => Judgement::Pass,
+    }
+}
+
+/// The number of instances with this standing, and the first few.
+fn named(survey: &Survey, standing: CohortStanding) -> Option<(String, String)> {
+    let all = || survey.members.iter().filter(|one| one.standing == standing);
+    let names: Vec<&str> = all().take(NAMED_MAX).map(|one| one.name.as_str()).collect();
+    let more = if all().count() > NAMED_MAX { ", …" } else { "" };
+    (!names.is_empty()).then(|| (instances(all().count()), format!("{}{more}", names.join(", "))))
+}
+
+fn instances(count: usize) -> String {
+    format!("{count} instance{}", if count == 1 { "" } else { "s" })
+}
+
+fn failure(plan: &RolloutPlan, survey: &Survey, checks: &[DatedResult]) -> Option<String> {
+    let excused = if survey.is_outage { survey.counts.lost } else { 0 };
+    if survey.counts.failed() - excused >= plan.abort_after_failures {
+        let kinds = [
+            (CohortStanding::Rejected, "rejected the change"),
+            (CohortStanding::Restarted, "restarted without a goodbye"),
+            (CohortStanding::Lost, "went silent"),
+        ];
+        let sentence = |(standing, did): (_, &str)| {
+            named(survey, standing).map(|(count, names)| format!("{count} {did}: {names}"))
+        };
+        return Some(kinds.into_iter().filter_map(sentence).collect::<Vec<_>>().join("; "));
+    }
+    let (failed, _) = checks.iter().find(|(result, _)| result.failures >= FAILURES_IN_A_ROW)?;
+    let value = failed.value.map_or_else(|| "infinite".to_owned(), |value| format!("{:?}", value.get()));
+    Some(format!(
+        "check {} failed {FAILURES_IN_A_ROW} times in a row; its last value was {value}",
+        failed.name
+    ))
+}
+
+/// The instances that the stage waits for. Silence is never success, and an empty cohort never passes.
+fn missing_instances(survey: &Survey, expected: u32) -> Option<String> {
+    let counts = survey.counts;
+    let unaccounted = expected.saturating_sub(counts.applied + counts.failed() + survey.gone);
+    if survey.is_outage && counts.lost > 0 {
+        Some("lost instances to return; instances outside the cohort are silent too".to_owned())
+    } else if let Some((count, names)) = named(survey, CohortStanding::Pending) {
+        Some(format!("{count} to report the change as applied: {names}"))
+    } else if counts.applied == 0 || expected == 0 {
+        Some(
+            "an instance: the cohort is empty, because no reporting instance of it reads a changed key"
+                .to_owned(),
+        )
+    } else {
+        (unaccounted > 0)
+            .then(|| format!("{} of the cohort to report again", instances(unaccounted as usize)))
+    }
+}
+
+/// What the stage waits for from a check. Once it has baked, only a query from after the bake lets it pass.
+fn missing_result((result, began): &DatedResult, baked: Option<Duration>) -> Option<String> {
+    let name = &result.name;
+    match &result.verdict {
+        MetricVerdict::Passing if baked.is_none_or(|end| end <= *began) => None,
+        MetricVerdict::Passing | MetricVerdict::Pending => Some(format!("a result of check {name}")),
+        MetricVerdict::Failing => Some(format!("check {name} to pass")),
+        MetricVerdict::NoData(cause) => Some(format!("data from check {name}: {cause}")),
+    }
+}
