@@ -13,6 +13,8 @@ const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto")
 pub struct TlsConnection {
     /// The API key that the client certificate maps to.
     pub key: Option<KeyRef>,
+    /// The enrolled instance that the client certificate was issued to.
+    pub pass: Option<std::sync::Arc<application::enrolment::Pass>>,
 }
 
 /// The client's address and use of TLS.

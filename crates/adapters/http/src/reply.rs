@@ -9,7 +9,7 @@ use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
 use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
-use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION};
+use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION, VARY};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
 use std::fmt::Display;
@@ -25,6 +25,12 @@ const HEADERS_EXPECTED: usize = 20;
 
 /// A response under construction.
 pub(crate) struct Reply(Response);
+
+impl From<Response> for Reply {
+    fn from(response: Response) -> Self {
+        Self(response)
+    }
+}
 
 impl Reply {
     /// A response with a JSON body.
@@ -117,6 +123,19 @@ impl Reply {
             return self;
         }
         self.header(LOCATION, HeaderValue::try_from(path))
+    }
+
+    /// Marks a response that depends on the instance, and lists the change requests whose candidates it includes.
+    pub(crate) fn staged(mut self, numbers: &[u64]) -> Self {
+        self.0.headers_mut().append(VARY, HeaderValue::from_static(guardian_api::INSTANCE_HEADER));
+        if numbers.is_empty() {
+            return self;
+        }
+        let listed = numbers.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+        self.header(
+            HeaderName::from_static(guardian_api::CHANGE_REQUESTS_HEADER),
+            HeaderValue::try_from(listed),
+        )
     }
 
     /// Permits compression.

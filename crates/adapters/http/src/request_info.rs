@@ -51,7 +51,7 @@ impl RequestInfo {
         method: &Method,
         headers: &HeaderMap,
     ) -> Self {
-        let class = Class::of(method, operation.map(|known| known.handling).unwrap_or_default());
+        let class = Class::of_operation(method, operation);
         let trace = headers.get(TRACEPARENT).and_then(|value| trace_id(value.to_str().ok()?));
         let trace_id = trace.map_or_else(|| own_trace(&id), str::to_owned);
         let user_agent = headers.get(USER_AGENT).cloned();

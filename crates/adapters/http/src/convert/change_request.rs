@@ -2,6 +2,7 @@
 
 use super::dry_run::effect_body;
 use super::policy::impact_body;
+use super::rollout::{rollout_body, rollout_plan_body, stage_number};
 use super::settings_effect::settings_effect;
 use crate::problem::Problem;
 use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
@@ -29,7 +30,10 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
     ChangeRequestBody {
         id: request.id.number,
         project: request.id.project.to_string(),
-        state: summary.ending.map_or("open", Ending::name).to_owned(),
+        state: summary
+            .ending
+            .map_or(if request.is_rolling() { "rolling" } else { "open" }, Ending::name)
+            .to_owned(),
         stale: summary.is_stale,
         ready: summary.is_ready,
         digest: request.digest.to_string(),
@@ -46,7 +50,11 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         comment_count: request.comments.len() as u64,
         closed_at: summary.ending.map(|_| end.map_or(request.expires_at(), |end| end.at).to_string()),
         closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
-        reason: end.filter(|end| !end.reason.is_empty()).map(|end| end.reason.as_str().to_owned()),
+        reason: reason(summary),
+        plan: request.plan.as_deref().map(rollout_plan_body),
+        waive: request.waive.iter().map(ToString::to_string).collect(),
+        stage: stage_number(summary),
+        rollout: rollout_body(summary),
         applied_revision: end.filter(|end| end.ending == Ending::Applied).map(|end| end.revision.0),
         replaces: request.replaces,
         console_path: format!("/ui/projects/{}/changes/{}", request.id.project, request.id.number),
@@ -56,6 +64,19 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         checks: None,
         actions: None,
     }
+}
+
+/// Why the request ended. The words of an instance are only for callers who may read its documents.
+fn reason(summary: &ChangeSummary) -> Option<String> {
+    let end = summary.request.end.as_ref().filter(|end| !end.reason.is_empty())?;
+    let mut members = summary.progress.iter().flat_map(|progress| &progress.findings.members);
+    let words = members.find_map(|one| one.reason.as_ref()).filter(|_| end.by == domain::Actor::System);
+    Some(
+        words.map_or_else(
+            || end.reason.as_str().to_owned(),
+            |words| format!("{} ({words})", end.reason.as_str()),
+        ),
+    )
 }
 
 /// `instance` is the id of the request, for the problem in a failed check.
@@ -73,6 +94,10 @@ pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result
         ChangeOffer::Comment => "comment",
         ChangeOffer::Reject => "reject",
         ChangeOffer::Withdraw => "withdraw",
+        ChangeOffer::Pause => "pause",
+        ChangeOffer::Resume => "resume",
+        ChangeOffer::Advance => "advance",
+        ChangeOffer::Abort => "abort",
     };
     Ok(ChangeRequestBody {
         effects: Some(settings.iter().chain(&effects).map(effect_body).collect()),
@@ -136,12 +161,26 @@ fn checks(
         .not_before
         .filter(|start| now < *start)
         .map(|start| format!("It is scheduled for {start}."));
+    let loose = impact.demands.iter().find(|demand| demand.lacks_plan).map(|demand| {
+        format!(
+            "{} now demands a more careful plan. The author must submit it again.",
+            demand.environment.name
+        )
+    });
     let all = [
         Some(check("current", stale, "Nothing that it changes was changed since the submission.")),
         valid,
         Some(check("approvals", missing, "It has the approvals that it needs.")),
         Some(check("freeze", frozen, "No environment that it reaches is frozen.")),
-        Some(check("window", early, &format!("It can be applied until {}.", request.expires_at()))),
+        request
+            .rollout
+            .is_none()
+            .then(|| check("window", early, &format!("It can be applied until {}.", request.expires_at()))),
+        impact
+            .demands
+            .iter()
+            .any(|demand| demand.min_plan.is_some())
+            .then(|| check("plan", loose, "It meets the minimum plans of the policies.")),
     ];
     all.into_iter().flatten().collect()
 }
@@ -168,6 +207,9 @@ pub(crate) fn review_body(passage: &Passage) -> ReviewBody {
             approved_by: approvers.iter().map(|user| format!("user:{user}")).collect(),
             emergency: None,
         },
+        Passage::Candidate { number } => {
+            ReviewBody { change_request: Some(*number), approved_by: Vec::new(), emergency: None }
+        }
         Passage::Emergency { reason } => ReviewBody {
             change_request: None,
             approved_by: Vec::new(),

@@ -12,6 +12,7 @@ pub(crate) mod change_request;
 pub(crate) mod cluster;
 pub(crate) mod config;
 pub(crate) mod dry_run;
+pub(crate) mod enrolment;
 pub(crate) mod environment;
 pub(crate) mod group;
 pub(crate) mod history;
@@ -24,6 +25,7 @@ pub(crate) mod project;
 pub(crate) mod promotion;
 pub(crate) mod purge;
 pub(crate) mod role;
+pub(crate) mod rollout;
 pub(crate) mod schema;
 mod settings_effect;
 pub(crate) mod transaction;
@@ -38,7 +40,7 @@ use domain::{Content, Email, KeyLabel};
 use guardian_api::Document;
 
 /// Wraps stored content as a document without copying the text.
-fn document(content: &Content) -> Document {
+pub(crate) fn document(content: &Content) -> Document {
     Document::from_checked(content.shared())
 }
 

@@ -2,6 +2,7 @@
 
 use super::api_key::timestamp;
 use super::invalid;
+use super::rollout::{readers_body, rollout_plan, rollout_plan_body};
 use crate::problem::Problem;
 use domain::{Alert, Freeze, Impact, Policy, PolicyDemand, PolicyRules, Reason, UserId};
 use guardian_api::{AlertBody, FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyPut};
@@ -25,6 +26,7 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
             .map(|all| all.iter().enumerate().map(user).collect())
             .transpose()?,
         freezes: body.freezes.iter().map(freeze).collect::<Result<_, _>>()?,
+        min_plan: body.min_plan.as_ref().map(|plan| rollout_plan("min_plan", plan)).transpose()?,
     })
 }
 
@@ -33,16 +35,18 @@ pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
     (body.approvers, body.freezes) =
         (rules.approvers.as_ref().map(ids), rules.freezes.iter().map(freeze_body).collect());
+    body.min_plan = rules.min_plan.as_ref().map(rollout_plan_body);
     body
 }
 
 pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
-    let PolicyPut { approvals, approvers, freezes, .. } = rules_body(&policy.rules);
+    let PolicyPut { approvals, approvers, freezes, min_plan, .. } = rules_body(&policy.rules);
     PolicyBody {
         environment: policy.id.name.to_string(),
         approvals,
         approvers,
         freezes,
+        min_plan,
         version: policy.revision.0,
         updated_at: policy.updated_at.to_string(),
         updated_by: policy.updated_by.to_string(),
@@ -57,11 +61,13 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
         approvals: demand.given,
         approvers: demand.approvers.as_ref().map(ids),
         freeze: demand.freeze.as_ref().map(freeze_body),
+        min_plan: demand.min_plan.as_ref().map(rollout_plan_body),
     };
     ImpactBody {
         environments: impact.environments.iter().map(ToString::to_string).collect(),
         approvals_needed: impact.approvals_needed,
         policies: impact.demands.iter().map(demand).collect(),
+        readers: impact.readers.as_ref().map(readers_body),
     }
 }
 
@@ -72,6 +78,7 @@ pub(crate) fn alert_body(alert: &Alert) -> AlertBody {
         state: alert.state.name().to_owned(),
         environment: alert.cause.environment.as_ref().map(ToString::to_string),
         webhook: alert.cause.webhook,
+        change_request: alert.cause.change,
         message: alert.cause.message.clone(),
         actor: alert.actor.to_string(),
         count: alert.count,

@@ -5,7 +5,7 @@ use super::document;
 use crate::problem::Problem;
 use crate::times::rfc3339;
 use domain::ConfigRevision;
-use guardian_api::{WatchDelete, WatchMeta, WatchPut};
+use guardian_api::{Staged, WatchDelete, WatchMeta, WatchPut};
 
 pub(crate) fn watch_meta(config: &ConfigRevision) -> WatchMeta {
     WatchMeta {
@@ -26,7 +26,10 @@ pub(crate) fn watch_meta(config: &ConfigRevision) -> WatchMeta {
 pub(crate) fn changed(config: &ConfigRevision) -> Result<(&'static str, Vec<u8>), Problem> {
     let meta = watch_meta(config);
     let (event, data) = match &config.content {
-        Some(content) => ("put", serde_json::to_vec(&WatchPut { meta, content: document(content) })),
+        Some(content) => {
+            let item = WatchPut { meta, content: document(content) };
+            ("put", serde_json::to_vec(&Staged { item, change_request: config.candidate() }))
+        }
         None => ("delete", serde_json::to_vec(&WatchDelete { meta })),
     };
     Ok((event, data.map_err(Problem::internal)?))

@@ -1,4 +1,4 @@
-//! Authentication: identifies the caller by API key, access token or browser session, once per request.
+//! Authentication: identifies the caller by API key, token, certificate or browser session, once per request.
 //! Secrets are never logged or shown.
 
 use super::precondition::check_preconditions;
@@ -11,10 +11,12 @@ use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::shares::{SlotPool, Tenant};
 use crate::state::Api;
+use application::enrolment::{Enrolments, Pass};
 use application::identity;
 use application::{Error, RequestContext};
 use axum::extract::FromRequestParts;
 use domain::{Actor, Digest, KeyRef, ProjectName};
+use guardian_api::SHORT_LIVED_TOKEN_PREFIX;
 use http::header::AUTHORIZATION;
 use http::request::Parts;
 use http::{Extensions, HeaderMap, HeaderName, Uri};
@@ -37,7 +39,7 @@ impl FromRequestParts<Api> for Caller {
             Err(problem) if !has_credential(&parts.headers, &parts.extensions) => return Err(problem),
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
-        admit(api, info, &ctx.actor)?;
+        admit(api, info, &ctx)?;
         let tenant = info.tenant.get_or_init(|| Tenant::of(&ctx, parts.uri.path()));
         occupy(api, info, &parts.uri).await?;
         info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
@@ -61,10 +63,19 @@ impl FromRequestParts<Api> for Anonymous {
 /// Authenticates the caller. Applies no rate limit.
 async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<RequestContext, Problem> {
     let found = match credential(&parts.headers)? {
+        Some(secret) if secret.starts_with(SHORT_LIVED_TOKEN_PREFIX) => {
+            let unknown = |problem: Problem| Problem::new(Code::Unauthenticated, problem.detail());
+            let pass = enrolments(api).map_err(unknown)?.open(secret)?;
+            return Box::pin(pass_context(api, info, &pass)).await;
+        }
         Some(secret) if is_token(api, secret) => user_context(api, info, secret).await,
         Some(secret) => api_key_context(api, info, secret).await,
         None => {
             let Some(token) = cookie::get(&parts.headers, cookie::ACCESS) else {
+                if let Some(pass) = certificate_pass(&parts.extensions) {
+                    cookie::check_origin(&parts.headers, &parts.uri, true)?;
+                    return Box::pin(pass_context(api, info, pass)).await;
+                }
                 if let Some(key) = certificate_key(&parts.extensions) {
                     // Prevent CSRF: a browser sends its client certificate even with requests from another site.
                     cookie::check_origin(&parts.headers, &parts.uri, true)?;
@@ -106,6 +117,24 @@ fn certificate_key(extensions: &Extensions) -> Option<&KeyRef> {
     extensions.get::<TlsConnection>().and_then(|tls| tls.key.as_ref())
 }
 
+/// The enrolled instance that the client certificate was issued to.
+fn certificate_pass(extensions: &Extensions) -> Option<&Pass> {
+    extensions.get::<TlsConnection>().and_then(|tls| tls.pass.as_deref())
+}
+
+/// The use cases of enrolment. Fails on a node without the secrets of its cluster.
+pub(crate) fn enrolments(api: &Api) -> Result<&Enrolments, Problem> {
+    let detail = "enrolment needs the secrets of the cluster on every node: check identity.secrets_dir";
+    api.app.enrolments.as_deref().ok_or_else(|| Problem::new(Code::EnrolmentUnavailable, detail))
+}
+
+/// The context of a short-lived credential, which acts as the API key of its join token or trust rule.
+async fn pass_context(api: &Api, info: &RequestInfo, pass: &Pass) -> Result<RequestContext, Problem> {
+    let enrolled = Some(Arc::new(enrolments(api)?.identify(pass).await?));
+    let ctx = RequestContext::new(Actor::ApiKey(pass.key.clone()), info.id.clone());
+    Ok(RequestContext { enrolled, expires_at: Some(pass.expires_at), origin: info.origin(), ..ctx })
+}
+
 async fn user_context(api: &Api, info: &RequestInfo, token: &str) -> Result<RequestContext, Error> {
     let found = api.app.identity()?.sign_in.authenticate(token).await?;
     Ok(found.context(info.id.clone(), info.origin()))
@@ -123,12 +152,12 @@ fn count_as_anonymous(api: &Api, info: &RequestInfo, problem: Problem) -> Proble
 }
 
 /// Applies the caller's rate limit.
-fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
+fn admit(api: &Api, info: &RequestInfo, ctx: &RequestContext) -> Result<(), Problem> {
     // Ignore the error: if a value is already set, it stays.
-    let _ = info.actor.set(actor.clone());
+    let _ = info.actor.set(ctx.actor.clone());
     let counted = match info.class {
         Class::SignIn => Ok(None), // the middleware limits sign-ins by address
-        class => api.limits.principal(class, &ActorKey(actor)),
+        class => api.limits.principal(class, &ActorKey(ctx)),
     };
     if let Some(limit_state) = counted.map_err(|exceeded| info.rate_limited(exceeded))? {
         let _ = info.limit_state.set(limit_state);
@@ -139,27 +168,34 @@ fn admit(api: &Api, info: &RequestInfo, actor: &Actor) -> Result<(), Problem> {
 /// Holds a request slot until the request is answered. Skips watches and imports: they have other limits. Reads with
 /// `wait` manage their own slot.
 async fn occupy(api: &Api, info: &RequestInfo, uri: &Uri) -> Result<(), Problem> {
+    // A report needs no leader, so it must not queue behind requests that wait for one.
+    let pool = match info.class {
+        Class::Report => SlotPool::Stale,
+        _ => SlotPool::of_query(uri.query().unwrap_or_default()),
+    };
     if info.handling() == Handling::Standard
         && asked_wait(uri).is_zero()
-        && let Some(slot) =
-            api.request_slots.take(info.tenant(), SlotPool::of_query(uri.query().unwrap_or_default())).await?
+        && let Some(slot) = api.request_slots.take(info.tenant(), pool).await?
     {
         info.keep_slot(slot);
     }
     Ok(())
 }
 
-/// An actor as a key of the rate limiters.
-struct ActorKey<'a>(&'a Actor);
+/// A caller as a key of the rate limiters. Each instance that a join token has enrolled has its own limits.
+struct ActorKey<'a>(&'a RequestContext);
 
 impl Hash for ActorKey<'_> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        match self.0 {
+        match &self.0.actor {
             Actor::System => state.write_u8(0),
             Actor::ApiKey(key) => {
                 state.write_u8(1);
                 key.project.as_ref().map(ProjectName::as_str).hash(state);
                 key.id.as_str().hash(state);
+                if let Some(name) = self.0.enrolled.as_ref().and_then(|enrolled| enrolled.name.as_ref()) {
+                    name.as_str().hash(state);
+                }
             }
             Actor::User(user) => {
                 state.write_u8(2);
@@ -174,6 +210,7 @@ pub(crate) fn has_credential(headers: &HeaderMap, extensions: &Extensions) -> bo
     !by_cookie(headers)
         || cookie::get(headers, cookie::ACCESS).is_some()
         || certificate_key(extensions).is_some()
+        || certificate_pass(extensions).is_some()
 }
 
 /// Whether the only credential is a cookie, which a browser sends automatically.

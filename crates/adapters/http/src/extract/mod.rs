@@ -8,8 +8,12 @@ mod body;
 mod caller;
 mod change;
 mod compare;
+mod contracts;
+mod enrolment;
 mod history;
 mod identity_path;
+mod instance_header;
+mod instances;
 mod lines;
 mod overview;
 mod patch;
@@ -27,15 +31,19 @@ pub(crate) use auth::{
 };
 pub(crate) use batch::BatchQuery;
 pub(crate) use body::{BoundedBody, JsonBody, PlanBytes, TransactionBytes};
-pub(crate) use caller::{Anonymous, Caller, by_cookie, has_credential};
+pub(crate) use caller::{Anonymous, Caller, by_cookie, enrolments, has_credential};
 pub(crate) use change::ChangeContext;
 pub(crate) use compare::CompareQuery;
+pub(crate) use contracts::{ContractListQuery, ContractPath};
+pub(crate) use enrolment::{DeregisterQuery, EnrolledPath, JoinTokenPath, TrustRulePath, rule_name};
 pub(crate) use history::{DiffQuery, HistoryQuery, MessageQuery, MomentQuery, StateQuery, StateSelector};
 pub(crate) use identity_path::{
     GroupPath, GroupUserPath, InvitationPath, OrganisationMemberPath, OrganisationPath,
     OrganisationProjectPath, PlatformMemberPath, ProjectMemberPath, ProviderPath, RolePath, SecurityKeyPath,
     SessionPath, UserPath, UserSessionPath, subject, subject_text,
 };
+pub(crate) use instance_header::ReadingCaller;
+pub(crate) use instances::{InstanceListQuery, InstancePath, ReportBytes};
 pub(crate) use lines::Lines;
 pub(crate) use overview::{ActionsQuery, ActivityQuery, BlameQuery, EventsQuery, MatrixQuery, SearchQuery};
 pub(crate) use patch::PatchBody;

@@ -228,7 +228,15 @@ pub(crate) fn entity_tag(text: &str) -> Option<Precondition> {
 }
 
 fn matched(tag: &str) -> Option<Match> {
-    unquoted(tag).map(Match::Version).or_else(|| layer_tag(tag).map(Match::Tag))
+    unquoted(tag)
+        .map(Match::Version)
+        .or_else(|| layer_tag(tag).or_else(|| candidate_tag(tag)).map(Match::Tag))
+}
+
+/// Parses the tag of a candidate, such as `"7-c1042"`, as one that no stable config has.
+fn candidate_tag(tag: &str) -> Option<LayerTag> {
+    let found = layer_tag(&tag.replacen("-c", ".", 1))?;
+    Some(LayerTag { revision: Revision(u64::MAX), ..found })
 }
 
 /// Parses the tag of an effective document, such as `"7.1042"`.

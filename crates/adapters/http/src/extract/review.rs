@@ -2,13 +2,18 @@
 
 use super::path::{ProjectNameParam, names, params, text};
 use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
+use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::{Code, Problem};
 use crate::times::from_rfc3339;
 use application::{ChangeFilter, ChangeRoute, ChangeStates};
 use axum::extract::FromRequestParts;
-use domain::{AlertState, ChangeWindow, Ending, EnvironmentName, NumberedId, ProjectName, Reason, Timestamp};
+use domain::{
+    AlertState, ChangeWindow, ConsumerName, Ending, EnvironmentName, NumberedId, ProjectName, Reason,
+    RequestTerms, RolloutPlan, Timestamp,
+};
 use http::request::Parts;
 use serde::{Deserialize, Deserializer};
+use std::collections::BTreeSet;
 use utoipa::IntoParams;
 
 /// Defines the paths of things that have a number in a project.
@@ -72,7 +77,15 @@ pub(crate) struct RouteQuery {
     #[param(value_type = Option<u64>, minimum = 1)]
     #[serde(deserialize_with = "request_id")]
     replaces: Option<u64>,
-    /// The reason for making the change in spite of approvals and freezes. Opens an alert.
+    /// With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.
+    #[param(value_type = Option<String>, pattern = r#"^\{.*\}$"#)]
+    #[serde(deserialize_with = "plan")]
+    plan: Option<RolloutPlan>,
+    /// With `propose=true`: the consumers whose contracts the change may break, separated by commas.
+    #[param(value_type = Option<String>, max_length = 3200, pattern = "^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?(,[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?)*$")]
+    #[serde(deserialize_with = "consumers")]
+    waive: BTreeSet<ConsumerName>,
+    /// The reason for making the change in spite of approvals, freezes, plans and contracts. Opens an alert.
     #[param(value_type = Option<String>, min_length = 1, max_length = 1000, pattern = "text")]
     #[serde(deserialize_with = "reason")]
     emergency: Option<Reason>,
@@ -80,17 +93,22 @@ pub(crate) struct RouteQuery {
 
 impl RouteQuery {
     pub(crate) fn route(self) -> Result<ChangeRoute, Problem> {
-        let Self { propose, not_before, not_after, replaces, emergency } = self;
+        let Self { propose, not_before, not_after, replaces, plan, waive, emergency } = self;
         let options = [
             ("not_before", not_before.is_some()),
             ("not_after", not_after.is_some()),
             ("replaces", replaces.is_some()),
+            ("plan", plan.is_some()),
+            ("waive", !waive.is_empty()),
         ];
         match (propose, emergency, options.into_iter().find(|(_, is_given)| *is_given)) {
             (true, Some(_), _) => Err(invalid("emergency", "cannot be combined with propose=true")),
-            (true, None, _) => {
-                Ok(ChangeRoute::Propose { window: ChangeWindow { not_before, not_after }, replaces })
-            }
+            (true, None, _) => Ok(ChangeRoute::Propose(Box::new(RequestTerms {
+                window: ChangeWindow { not_before, not_after },
+                replaces,
+                plan,
+                waive,
+            }))),
             (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),
             (false, reason, None) => Ok(reason.map_or(ChangeRoute::Direct, ChangeRoute::Emergency)),
         }
@@ -102,8 +120,8 @@ impl RouteQuery {
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct ChangeListQuery {
-    /// Only requests in this state; `closed` is every state but `open`.
-    #[param(value_type = Option<String>, pattern = "^(open|closed|applied|rejected|withdrawn|expired)$", example = "open")]
+    /// Only requests in this state; `open` includes `rolling`, and `closed` is every other state.
+    #[param(value_type = Option<String>, pattern = "^(open|rolling|closed|applied|aborted|rejected|withdrawn|expired)$", example = "open")]
     #[serde(deserialize_with = "change_states")]
     state: ChangeStates,
     /// Only requests that reach this environment.
@@ -149,6 +167,18 @@ fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>,
     whole_number(deserializer, 1, NUMBER_MAX).map(Some)
 }
 
+fn plan<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<RolloutPlan>, D::Error> {
+    parsed(deserializer, |text| {
+        let body = crate::strict::from_slice(text.as_bytes())
+            .map_err(|error| format!("is no rollout plan: {error}"))?;
+        rollout_plan("", &body).map(Some).map_err(|problem| problem.detail().trim_start().to_owned())
+    })
+}
+
+fn consumers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<ConsumerName>, D::Error> {
+    parsed(deserializer, |text| waived(text.split(',')).map_err(|error| format!("is refused: {error}")))
+}
+
 fn reason<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Reason>, D::Error> {
     parsed(deserializer, |text| match Reason::parse(text) {
         Ok(_) if text.trim().is_empty() => Err("needs a reason".to_owned()),
@@ -163,11 +193,19 @@ fn environment<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Envi
 }
 
 fn change_states<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ChangeStates, D::Error> {
-    let endings = [Ending::Applied, Ending::Rejected, Ending::Withdrawn, Ending::Expired];
+    let endings = [Ending::Applied, Ending::Aborted, Ending::Rejected, Ending::Withdrawn, Ending::Expired];
     let ended = endings.map(|ending| (ending.name(), ChangeStates::Only(ending)));
     one_of(
         deserializer,
-        &[&[("open", ChangeStates::Open), ("closed", ChangeStates::Closed)], &ended[..]].concat(),
+        &[
+            &[
+                ("open", ChangeStates::Open),
+                ("rolling", ChangeStates::Rolling),
+                ("closed", ChangeStates::Closed),
+            ],
+            &ended[..],
+        ]
+        .concat(),
     )
 }
 

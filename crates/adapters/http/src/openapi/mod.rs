@@ -55,7 +55,8 @@ const WARNINGS: (&str, [&str; 2]) = ("SchemaWarningsBody", ["SchemaVersionBody",
         (name = "projects", description = "Projects and their environments"),
         (name = "schemas", description = "JSON Schemas and their versions"),
         (name = "configs", description = "Config documents and their history"),
-        (name = "changes", description = "Policies, change requests and alerts"),
+        (name = "changes", description = "Policies, change requests, rollouts and alerts"),
+        (name = "fleet", description = "The instances that read configs, and their contracts"),
         (name = "webhooks", description = "Endpoints that receive events"),
         (name = "transfer", description = "Export and import of projects and environments"),
         (name = "api-keys", description = "Credentials of programs"),
@@ -98,9 +99,11 @@ pub(crate) fn complete(document: &mut Document) {
             let replicated = api && !has_tag(&["auth", "users", "audit"]);
             let reads = is_get && replicated;
             // Membership changes are idempotent and have no dry run.
-            // A delivery on request changes nothing in the cluster.
-            let is_delivery =
-                matches!(operation.operation_id.as_deref(), Some("test_webhook" | "redeliver_webhook_event"));
+            // A delivery on request and a report change nothing in the replicated state.
+            let is_delivery = matches!(
+                operation.operation_id.as_deref(),
+                Some("test_webhook" | "redeliver_webhook_event" | "report_instance" | "delete_instance")
+            );
             let changes = !is_get && replicated && !has_tag(&["cluster"]) && !is_delivery;
             let import = handling(operation) == Handling::Import;
             operation.security = security(operation);

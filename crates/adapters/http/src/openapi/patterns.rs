@@ -11,6 +11,10 @@ const PATTERNS: &[(&str, &str)] = &[
     // For `If-Match`. "layered entity tag" below also accepts the tag of an effective document, such as "7.1042".
     ("entity tag", r#"^([*]|"[0-9]{1,19}")$"#),
     ("host and port", "^[!-~]+:[0-9]{1,5}$"),
+    (
+        "instance",
+        r#"^"[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}"(;[a-z][a-z0-9._-]{0,62}="([ !#-\[\]-~]|\\["\\]){1,128}"){0,16}$"#,
+    ),
     ("key prefix", ConfigKey::PREFIX_PATTERN),
     ("layered entity tag", r#"^([*]|"[0-9]{1,19}"|"(0|[1-9][0-9]{0,18})[.](0|[1-9][0-9]{0,18})")$"#),
     ("member id", MemberId::PATTERN),

@@ -89,6 +89,7 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::BaseRequired,
     Code::ChangeBreaksDocuments,
     Code::Contended,
+    Code::ContractViolated,
     Code::DocumentTooLarge,
     Code::Inherited,
     Code::LayerModeRequired,

@@ -19,6 +19,9 @@ const REVIEWABLE: &str = "\
 const REFUSALS: &[Code] = &[
     Code::ApprovalRequired,
     Code::Frozen,
+    Code::RolloutInProgress,
+    Code::ContractViolated,
+    Code::PlanTooLoose,
     Code::ChangeNotFound,
     Code::InvalidBody,
     Code::QuotaExceeded,

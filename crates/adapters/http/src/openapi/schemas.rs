@@ -137,9 +137,24 @@ fn add_review_members(schemas: &mut Mapping) {
             body["properties"][member] = reference(schema);
         }
     }
+    for body in ["ConfigMeta", "WatchMeta"] {
+        let Some(body) = schemas.get_mut(body) else { continue };
+        let member = &mut body["properties"]["change_request"];
+        (member["type"], member["format"]) = ("integer".into(), "int64".into());
+        member["description"] = "For a candidate, which only an instance reads: its change request.".into();
+    }
+    for body in ["WatchBookmark", "WatchReset"] {
+        let Some(body) = schemas.get_mut(body) else { continue };
+        let member = &mut body["properties"]["change_requests"];
+        (member["type"], member["items"]["type"]) = ("array".into(), "integer".into());
+        member["description"] =
+            "In the `reset` of an instance: the change requests whose candidates it has.".into();
+    }
     let Some(problem) = schemas.get_mut("ProblemBody") else { return };
     for (member, kind, description) in [
         ("approvals_needed", "integer", "The number of missing approvals (`approval_required`)."),
+        ("change_request", "integer", "The change request whose rollout or candidate is the cause."),
+        ("consumer", "string", "The consumer whose contract would break (`contract_violated`)."),
         ("until", "string", "The end of the freeze (`frozen`)."),
         ("not_before", "string", "The start of the window (`change_not_due`)."),
         ("state", "string", "How the change request has ended (`change_closed`)."),

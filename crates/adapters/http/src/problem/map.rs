@@ -52,6 +52,11 @@ impl From<Error> for Problem {
             Error::Withheld(rejection) => withheld(&rejection),
             Error::ValidationFailed { violations, .. } => Self::new(Code::ValidationFailed, detail)
                 .with("errors", errors(&violation_bodies(&violations))),
+            Error::ContractViolated(found) => super::review::violated(&found),
+            Error::CandidateAbsent { number, .. } => {
+                Self::new(Code::ConfigNotFound, detail).with("change_request", number)
+            }
+            Error::CandidatesChanged => Self::new(Code::HistoryPruned, detail),
             Error::CheckTooExpensive { steps_max } => {
                 Self::new(Code::SchemaCheckTooExpensive, detail).with("limit", steps_max)
             }
@@ -163,6 +168,10 @@ fn not_found(kind: ResourceKind) -> Code {
     match kind {
         ResourceKind::Alert => Code::AlertNotFound,
         ResourceKind::ChangeRequest => Code::ChangeNotFound,
+        ResourceKind::Contract => Code::ContractNotFound,
+        ResourceKind::Instance => Code::InstanceNotFound,
+        ResourceKind::JoinToken => Code::JoinTokenNotFound,
+        ResourceKind::TrustRule => Code::TrustRuleNotFound,
         ResourceKind::Policy => Code::PolicyNotFound,
         ResourceKind::Webhook => Code::WebhookNotFound,
         ResourceKind::WebhookEvent => Code::EventNotFound,
@@ -261,6 +270,7 @@ impl From<Rejection> for Problem {
             }
             Rejection::MemberRetired(_) => Code::MemberRemoved,
             Rejection::Review(refusal) => return (*refusal).into(),
+            Rejection::Enrolment(refusal) => return super::enrolment::refused(&refusal),
             Rejection::ReadOnly => Code::ReadOnly,
             Rejection::LimitReached { limit, max } => {
                 return Self::new(Code::QuotaExceeded, detail).with("limit", limit.name()).with("max", max);

@@ -3,6 +3,7 @@
 //! Handlers and extractors create a [`Problem`]. The `edge` middleware renders it and logs its cause once, because only
 //! `edge` always has the request id.
 
+mod enrolment;
 mod map;
 mod review;
 
@@ -158,6 +159,14 @@ impl Problem {
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
         if status == StatusCode::UNAUTHORIZED {
             headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+        }
+        // The absence of a config can be a candidate.
+        if let Some(number) = self.members.get("change_request").filter(|_| self.code == Code::ConfigNotFound)
+        {
+            headers.insert(
+                guardian_api::CHANGE_REQUESTS_HEADER,
+                HeaderValue::from(number.as_u64().unwrap_or_default()),
+            );
         }
         if let Some(seconds) = self.retry_after {
             headers.insert(RETRY_AFTER, HeaderValue::from(seconds));

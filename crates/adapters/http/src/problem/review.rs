@@ -1,9 +1,10 @@
-//! The problems of policies, change requests, alerts and webhooks.
+//! The problems of policies, change requests, rollouts, contracts, alerts and webhooks.
 
 use super::{Code, Problem};
 use domain::ReviewRefusal;
 
 const PROPOSE: &str = "repeat the request with propose=true to submit it for approval";
+const PROPOSE_ROLLOUT: &str = "repeat the request with propose=true, and apply the change request";
 
 impl From<ReviewRefusal> for Problem {
     fn from(refusal: ReviewRefusal) -> Self {
@@ -38,6 +39,24 @@ impl From<ReviewRefusal> for Problem {
             R::EmptyFreeze => problem(Code::InvalidBody).with("field", "freezes"),
             R::NoAlert(_) => problem(Code::AlertNotFound),
             R::NoWebhook(_) => problem(Code::WebhookNotFound),
+            R::RolloutRequired(environment) => {
+                Self::new(Code::ApprovalRequired, format!("{refusal}; {PROPOSE_ROLLOUT}"))
+                    .with("environment", environment.name.as_str())
+                    .with("approvals_needed", 0)
+            }
+            R::PlanTooLoose(environment) => {
+                problem(Code::PlanTooLoose).with("environment", environment.name.as_str())
+            }
+            R::InvalidPlan(_) | R::NotOfDocuments => problem(Code::InvalidBody).with("field", "plan"),
+            R::RolloutInProgress(number) => problem(Code::RolloutInProgress).with("change_request", *number),
+            R::NotRolling(_)
+            | R::NotManual
+            | R::EmptyCohort
+            | R::Baking(_)
+            | R::StageHeld
+            | R::StepOutdated => problem(Code::RolloutState),
+            R::NoContract(_) => problem(Code::ContractNotFound),
+            R::ContractsOutdated => problem(Code::Contended),
         }
     }
 }
@@ -46,10 +65,23 @@ impl From<ReviewRefusal> for Problem {
 pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
     let (code, what) = match refusal {
         ReviewRefusal::Frozen { .. } => (Code::Frozen, "the change reaches a frozen environment".to_owned()),
-        ReviewRefusal::RequestRequired { .. } => {
+        ReviewRefusal::PlanTooLoose(_) => {
+            (Code::PlanTooLoose, "the plan is less careful than a policy demands".to_owned())
+        }
+        ReviewRefusal::RequestRequired { .. } | ReviewRefusal::RolloutRequired(_) => {
             (Code::ApprovalRequired, format!("the change reaches a protected environment; {PROPOSE}"))
         }
         _ => (Code::ApprovalRequired, "the change request lacks approvals".to_owned()),
     };
     Problem::new(code, format!("{what}; the details need project:environment:read"))
+}
+
+pub(super) fn violated(found: &application::ContractViolation) -> Problem {
+    let violations = serde_json::to_value(crate::convert::violation::violation_bodies(&found.violations));
+    Problem::new(Code::ContractViolated, found.to_string())
+        .with("consumer", found.consumer.as_str())
+        .with("change_request", found.candidate)
+        .with("environment", found.config.as_ref().map(|id| id.environment.as_str()))
+        .with("key", found.config.as_ref().map(|id| id.key.as_str()))
+        .with("errors", violations.ok().filter(|_| found.config.is_some()))
 }

@@ -125,8 +125,8 @@ async fn secured(
     tcp: TcpStream,
 ) -> io::Result<(Either<TcpStream, Box<TlsStream<TcpStream>>>, Option<TlsConnection>)> {
     let Some(tls) = tls else { return Ok((Either::Left(tcp), None)) };
-    let (stream, key) = tokio::time::timeout(HEADER_READ_TIMEOUT, Box::pin(accept(&*tls, tcp))).await??;
-    Ok((Either::Right(Box::new(stream)), Some(TlsConnection { key })))
+    let (stream, client) = tokio::time::timeout(HEADER_READ_TIMEOUT, Box::pin(accept(&*tls, tcp))).await??;
+    Ok((Either::Right(Box::new(stream)), Some(client)))
 }
 
 /// The service of a connection; it tracks the responses.

@@ -1,5 +1,7 @@
 //! TLS for clients. Open connections keep the certificate that they started with.
 
+use crate::TlsConnection;
+use application::enrolment::Pass;
 use domain::KeyRef;
 use std::io;
 use std::sync::Arc;
@@ -16,14 +18,21 @@ pub trait TlsSource: Send + Sync {
 
     /// The API key that a client's verified certificate is mapped to, if any.
     fn key_of(&self, chain: &[CertificateDer<'_>]) -> Option<KeyRef>;
+
+    /// The enrolled instance that a client's verified certificate was issued to, if any.
+    fn pass_of(&self, _chain: &[CertificateDer<'_>]) -> Option<Pass> {
+        None
+    }
 }
 
-/// Makes the handshake. Also returns the API key of the client's certificate.
+/// Makes the handshake. Also returns what the client's certificate stands for.
 pub(super) async fn accept(
     source: &dyn TlsSource,
     tcp: TcpStream,
-) -> io::Result<(TlsStream<TcpStream>, Option<KeyRef>)> {
+) -> io::Result<(TlsStream<TcpStream>, TlsConnection)> {
     let stream = TlsAcceptor::from(source.config()).accept(tcp).await?;
-    let key = source.key_of(stream.get_ref().1.peer_certificates().unwrap_or_default());
-    Ok((stream, key))
+    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
+    let pass = source.pass_of(chain).map(Arc::new);
+    let key = if pass.is_some() { None } else { source.key_of(chain) };
+    Ok((stream, TlsConnection { key, pass }))
 }

@@ -3,6 +3,7 @@
 use super::names::add_names;
 use crate::convert::api_key::timestamp;
 use crate::convert::change_request::{change_body, change_detail_body, change_location};
+use crate::convert::rollout::{rollout_plan, waived};
 use crate::convert::transaction::steps;
 use crate::extract::{
     BriefQuery, Caller, ChangeContext, ChangeListQuery, ChangePath, JsonBody, PageQuery, ProjectPath, Query,
@@ -17,7 +18,7 @@ use application::ports::Freshness;
 use application::{ChangeResult, ChangeSummary, RequestContext, Transact};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use domain::{ChangeWindow, CommentText, Digest};
+use domain::{ChangeWindow, CommentText, Digest, RequestTerms};
 use guardian_api::{ChangeRequestBody, List, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -36,18 +37,20 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 /// Refusals of operations on one request.
-const OF_CHANGE: &[Code] = &[Code::InvalidName, Code::ProjectNotFound, Code::ChangeNotFound, Code::Behind];
+pub(super) const OF_CHANGE: &[Code] =
+    &[Code::InvalidName, Code::ProjectNotFound, Code::ChangeNotFound, Code::Behind];
 
 refusals! {
     InboxRefusals: COMMON, READ;
     ListRefusals: COMMON, READ, LIST, IN_PROJECT;
     SubmitRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, OF_CHANGE,
-        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::QuotaExceeded, Code::UnknownSchema];
+        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::PlanTooLoose, Code::QuotaExceeded, Code::UnknownSchema];
     ReadRefusals: COMMON, READ, OF_CHANGE, &[Code::Contended, Code::SchemaChecksBusy];
     ApproveRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::SelfApproval, Code::NotApprover, Code::DigestMismatch,
         Code::ChangeClosed, Code::ChangeStale, Code::QuotaExceeded];
     CommentRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::QuotaExceeded];
     ApplyRefusals: COMMON, CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, &[Code::ApprovalRequired, Code::Frozen,
+        Code::RolloutInProgress, Code::PlanTooLoose,
         Code::ChangeClosed, Code::ChangeStale, Code::ChangeNotDue, Code::QuotaExceeded, Code::UnknownSchema,
         Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaInUse, Code::EnvironmentNotEmpty,
         Code::EnvironmentIsBase, Code::ProjectNotEmpty, Code::UnknownBase];
@@ -55,7 +58,7 @@ refusals! {
 }
 
 /// The response to a change of a request.
-async fn reply(
+pub(super) async fn reply(
     api: &Api,
     ctx: &RequestContext,
     status: StatusCode,
@@ -132,12 +135,19 @@ async fn submit_change(
             not_before: time("not_before", body.not_before.as_deref())?,
             not_after: time("not_after", body.not_after.as_deref())?,
         };
-        Ok((steps(body.operations, &path.project)?, body.message, window, body.replaces))
+        let plan = body.plan.as_ref().map(|plan| rollout_plan("plan", plan)).transpose()?;
+        let terms = RequestTerms {
+            window,
+            replaces: body.replaces,
+            plan,
+            waive: waived(body.waive.iter().map(String::as_str))?,
+        };
+        Ok((steps(body.operations, &path.project)?, body.message, terms))
     });
-    let (steps, message, window, replaces) = converted.await?;
+    let (steps, message, terms) = converted.await?;
     let transaction = Transact { steps, message: change.message(message.as_deref())? };
     let ctx = change.with(&bytes);
-    let changed = api.app.changes.submit(&ctx, transaction, window, replaces).await?;
+    let changed = api.app.changes.submit(&ctx, transaction, terms).await?;
     let location = change_location(&changed.item);
     Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }
@@ -206,7 +216,8 @@ async fn comment_change(
 
 /// Apply a change request
 ///
-/// Its documents are validated again, and its approvals are counted against the present policies.
+/// Its documents are validated again, and its approvals are counted against the present policies. If it has a plan,
+/// its rollout starts instead, and the last stage applies it.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/apply", tag = "changes", params(ChangePath),
     responses((status = 200, description = "The request", body = ChangeRequestBody), ApplyRefusals))]
 async fn apply_change(

@@ -3,8 +3,8 @@
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
-    Caller, ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition,
-    Query, ReadQuery, StateQuery, StateSelector, WaitQuery,
+    ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
+    ReadQuery, ReadingCaller, StateQuery, StateSelector, WaitQuery,
 };
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, refusals};
 use crate::problem::{Code, Problem};
@@ -19,7 +19,7 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use domain::{ConfigId, Content, LayerMode};
-use guardian_api::{ConfigBody, ConfigPut};
+use guardian_api::{ConfigBody, ConfigPut, Staged};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -45,13 +45,14 @@ refusals! {
 /// 404 if the config did not exist or was deleted.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
     tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
+        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config(
     State(api): State<Api>,
-    Caller(ctx): Caller,
+    ReadingCaller(ctx): ReadingCaller,
     path: ConfigPath,
     Query(past): Query<StateQuery>,
     Query(read): Query<ReadQuery>,
@@ -61,7 +62,10 @@ async fn get_config(
     let document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
     let reply = match unchanged(&document, &if_none_match) {
         Some(reply) => reply,
-        None => Reply::json(StatusCode::OK, &config_body(&document.item)?)?,
+        None => match (config_body(&document.item)?, document.item.candidate()) {
+            (item, None) => Reply::json(StatusCode::OK, &item)?,
+            (item, change_request) => Reply::json(StatusCode::OK, &Staged { item, change_request })?,
+        },
     };
     Ok(tagged(reply, &document, &read))
 }
@@ -71,6 +75,7 @@ async fn get_config(
 /// Returns only the document. Parameters and `ETag` are as in "Read a config".
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/content",
     tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
+        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The document, byte for byte as stored",
         body = serde_json::Value, content_type = "application/json",
@@ -79,7 +84,7 @@ async fn get_config(
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
 async fn get_config_content(
     State(api): State<Api>,
-    Caller(ctx): Caller,
+    ReadingCaller(ctx): ReadingCaller,
     path: ConfigPath,
     Query(past): Query<StateQuery>,
     Query(read): Query<ReadQuery>,
@@ -136,6 +141,7 @@ fn tagged(reply: Reply, document: &AtRevision<ResolvedConfig>, read: &ReadQuery)
     reply
         .etag(document.item.tag())
         .seen(document.revision, read.freshness(), document.stale_for_ms)
+        .staged(document.item.candidate().as_slice())
         .revalidated()
         .done()
 }

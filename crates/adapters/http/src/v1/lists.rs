@@ -4,8 +4,8 @@ use super::wait::first_read;
 use super::watch::enter;
 use crate::convert::config::config_item;
 use crate::extract::{
-    Caller, ConfigListQuery, EnvironmentPath, IfNoneMatch, Include, KeyQuery, MomentQuery, PageQuery, Query,
-    ReadQuery, WaitQuery,
+    ConfigListQuery, EnvironmentPath, IfNoneMatch, Include, KeyQuery, MomentQuery, PageQuery, Query,
+    ReadQuery, ReadingCaller, WaitQuery,
 };
 use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
 use crate::page::Listing;
@@ -22,7 +22,7 @@ use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{ConfigKey, Digest, EnvironmentId, Revision};
-use guardian_api::{ConfigItem, List};
+use guardian_api::{ConfigItem, List, Staged};
 use http::StatusCode;
 use tokio::time::{Instant, sleep_until};
 use utoipa_axum::router::OpenApiRouter;
@@ -61,6 +61,7 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 /// returns 304. With `wait`, the response waits for a change.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs", tag = "configs",
     params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery,
+        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
         headers(("ETag" = String, description = "The weak entity tag of the page"))),
@@ -68,7 +69,7 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 #[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn list_configs(
     State(api): State<Api>,
-    Caller(ctx): Caller,
+    ReadingCaller(ctx): ReadingCaller,
     OriginalUri(uri): OriginalUri,
     path: EnvironmentPath,
     Query(keys): Query<KeyQuery>,
@@ -88,17 +89,23 @@ async fn list_configs(
     let list = ConfigList { filter: keys.filter()?, with_content, moment, deleted, own };
     let environment = path.id();
     let asked = ListRequest { ctx: &ctx, environment: &environment, list, page, freshness };
-    let ReadPage { found, reserved } = match read_or_wait(&api, &asked, &if_none_match, &wait).await? {
+    let ReadPage { found, candidates, reserved } = match read_or_wait(&api, &asked, &if_none_match, &wait)
+        .await?
+    {
         ListOutcome::Page(read) => read,
         ListOutcome::Unchanged(same) => {
-            let reply = Reply::empty(StatusCode::NOT_MODIFIED).weak_etag(&same.tag);
+            let reply = Reply::empty(StatusCode::NOT_MODIFIED).weak_etag(&same.tag).staged(&same.candidates);
             return Ok(reply.seen(same.revision, freshness, same.stale_for_ms).revalidated().done());
         }
     };
-    let items = found.items.iter().map(|item| config_item(item, with_content)).collect();
-    let (tag, next) = (tag(&found), found.next.as_ref().map(ConfigKey::as_str));
-    let mut response =
-        listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
+    let items = found
+        .items
+        .iter()
+        .map(|item| Staged { item: config_item(item, with_content), change_request: item.candidate() })
+        .collect();
+    let (tag, next) = (tag(&found, &candidates), found.next.as_ref().map(ConfigKey::as_str));
+    let response = listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
+    let mut response = Reply::from(response).staged(&candidates).done();
     if let Some(reserved) = reserved {
         let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
         response.extensions_mut().insert(reserved.shrunk(bytes.unwrap_or(PAGE_BYTES_MAX)));
@@ -145,12 +152,15 @@ fn listed(keys: &str, filter: &ConfigListQuery, moment: Moment) -> String {
 /// A page, and the response bytes reserved for it.
 struct ReadPage {
     found: ConfigPage,
+    /// The change requests whose candidates the list includes.
+    candidates: Vec<u64>,
     reserved: Option<ReservedBytes>,
 }
 
 /// The metadata of a page that the client already has.
 struct UnchangedPage {
     tag: String,
+    candidates: Vec<u64>,
     revision: Revision,
     stale_for_ms: Option<u64>,
 }
@@ -215,16 +225,17 @@ async fn read(
     } else {
         None
     };
-    let mut found = api.app.configs.list(ctx, environment, list, page.clone(), freshness).await?;
+    let (mut found, candidates) =
+        api.app.configs.list_staged(ctx, environment, list, page.clone(), freshness).await?;
     if asked.freshness.consistency == Consistency::Linearizable {
         found.stale_for_ms = None;
     }
-    let tag = tag(&found);
+    let tag = tag(&found, &candidates);
     Ok(if if_none_match.has_tag(&tag) {
         let (revision, stale_for_ms) = (found.revision, found.stale_for_ms);
-        ListOutcome::Unchanged(UnchangedPage { tag, revision, stale_for_ms })
+        ListOutcome::Unchanged(UnchangedPage { tag, candidates, revision, stale_for_ms })
     } else {
-        ListOutcome::Page(ReadPage { found, reserved })
+        ListOutcome::Page(ReadPage { found, candidates, reserved })
     })
 }
 
@@ -234,9 +245,9 @@ async fn fingerprint(api: &Api, asked: &ListRequest<'_>) -> Result<Digest, Probl
 }
 
 /// The entity tag of a page, in quotes. It changes when a config on the page changes, appears or disappears,
-/// and when the next page starts elsewhere.
-fn tag(found: &ConfigPage) -> String {
-    let mut text = Vec::new();
+/// when the next page starts elsewhere, and when the candidates are others.
+fn tag(found: &ConfigPage, candidates: &[u64]) -> String {
+    let mut text: Vec<u8> = candidates.iter().flat_map(|number| number.to_be_bytes()).collect();
     for item in &found.items {
         text.extend_from_slice(item.id.key.as_str().as_bytes());
         text.push(0);

@@ -9,6 +9,7 @@ mod bindings;
 mod changes;
 mod cluster;
 mod configs;
+mod contracts;
 mod diff;
 mod environments;
 mod events;
@@ -16,7 +17,9 @@ mod export;
 mod history;
 mod identity;
 mod import;
+mod instances;
 mod jobs;
+mod join_tokens;
 mod lists;
 mod names;
 mod optional;
@@ -28,6 +31,7 @@ mod projects;
 mod promotions;
 mod purges;
 mod rollback;
+mod rollouts;
 mod schemas;
 mod transactions;
 mod wait;
@@ -58,11 +62,15 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(promotions::routes())
         .merge(plans::routes())
         .merge(changes::routes())
+        .merge(rollouts::routes())
         .merge(policies::routes())
+        .merge(instances::routes())
+        .merge(contracts::routes())
         .merge(webhooks::routes())
         .merge(export::routes())
         .merge(import::routes())
         .merge(api_keys::routes())
+        .merge(join_tokens::routes())
         .merge(auth::routes())
         .merge(identity::routes())
         .merge(audit::routes())

@@ -29,7 +29,12 @@ impl HasNames for ChangeRequestBody {
     fn mentions(&self) -> (Vec<&String>, Vec<&String>) {
         let approvers = self.approvals.iter().map(|one| &one.created_by);
         let commenters = self.comments.iter().flatten().map(|one| &one.created_by);
-        let actors = [&self.created_by].into_iter().chain(&self.closed_by).chain(approvers).chain(commenters);
+        let actors = [&self.created_by]
+            .into_iter()
+            .chain(&self.closed_by)
+            .chain(self.rollout.iter().map(|one| &one.started_by))
+            .chain(approvers)
+            .chain(commenters);
         (
             actors.collect(),
             self.impact.policies.iter().flat_map(|one| one.approvers.iter().flatten()).collect(),

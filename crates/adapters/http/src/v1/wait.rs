@@ -65,7 +65,9 @@ pub(super) async fn first_read(
 fn is_known(first: &Result<AtRevision<ResolvedConfig>, Error>, if_none_match: &IfNoneMatch) -> bool {
     match first {
         Ok(document) => knows(Some(document.item.tag()), if_none_match),
-        Err(Error::NotFound { what: ResourceKind::Config, .. }) => knows(None, if_none_match),
+        Err(Error::NotFound { what: ResourceKind::Config, .. } | Error::CandidateAbsent { .. }) => {
+            knows(None, if_none_match)
+        }
         Err(_) => false,
     }
 }

@@ -1,7 +1,9 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
 use crate::convert::watch::changed;
-use crate::extract::{Caller, EnvironmentPath, KeyQuery, LastEventId, Query, SnapshotForm, WatchQuery};
+use crate::extract::{
+    EnvironmentPath, KeyQuery, LastEventId, Query, ReadingCaller, SnapshotForm, WatchQuery,
+};
 use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -48,9 +50,12 @@ refusals! {
 /// after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
 /// the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
 /// be resumed at another node.
+///
+/// For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/watch", tag = "configs",
     extensions(("x-handling" = json!("watch"))),
     params(EnvironmentPath, KeyQuery, WatchQuery,
+        ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("Last-Event-ID" = Option<String>, Header, pattern = "^[0-9]{1,19}$", example = "1",
             description = "Resume after this revision")),
     responses((status = 200, description = "The stream of events. The schema describes the `data` of an event",
@@ -59,7 +64,7 @@ refusals! {
         WatchRefusals))]
 async fn watch_configs(
     State(api): State<Api>,
-    Caller(ctx): Caller,
+    ReadingCaller(ctx): ReadingCaller,
     path: EnvironmentPath,
     Query(keys): Query<KeyQuery>,
     Query(query): Query<WatchQuery>,
@@ -84,7 +89,7 @@ async fn watch_configs(
         Some((Ok::<_, Infallible>(text), events))
     });
     let reply = Reply::body(StatusCode::OK, EVENT_STREAM, Body::from_stream(body));
-    let mut response = reply.seen(revision, freshness, stale_for_ms).done();
+    let mut response = reply.seen(revision, freshness, stale_for_ms).staged(&[]).done();
     response.headers_mut().insert(BUFFERING, HeaderValue::from_static("no"));
     response.headers_mut().insert(ENVIRONMENT_REVISION, HeaderValue::from(created_at.0));
     Ok(response)
@@ -145,7 +150,11 @@ impl EventSource {
         Ok(match part {
             WatchPart::ResetBegins(revision) if self.snapshot == SnapshotForm::Many => {
                 self.watching.sent("reset");
-                revision_event("reset", None, revision)?
+                event_text(
+                    "reset",
+                    None,
+                    format!("{{\"revision\":{revision}{}}}", self.candidates()).as_bytes(),
+                )
             }
             WatchPart::ResetItems(configs) if self.snapshot == SnapshotForm::Many => self.puts(&configs)?,
             WatchPart::ResetEnds(revision) if self.snapshot == SnapshotForm::Many => {
@@ -154,8 +163,10 @@ impl EventSource {
             }
             WatchPart::ResetBegins(revision) => {
                 self.items = 0;
-                let head =
-                    format!("event: reset\nid: {revision}\ndata: {{\"revision\":{revision},\"items\":[");
+                let head = format!(
+                    "event: reset\nid: {revision}\ndata: {{\"revision\":{revision}{},\"items\":[",
+                    self.candidates()
+                );
                 Bytes::from(head)
             }
             WatchPart::ResetItems(configs) => self.reset_items(&configs)?,
@@ -173,6 +184,16 @@ impl EventSource {
                 revision_event("bookmark", Some(revision), revision)?
             }
         })
+    }
+
+    /// The member `change_requests` of a reset, after a comma; empty if the snapshot has no candidates.
+    fn candidates(&self) -> String {
+        let numbers: Vec<String> = self.watch.candidates().iter().map(u64::to_string).collect();
+        if numbers.is_empty() {
+            String::new()
+        } else {
+            format!(",\"change_requests\":[{}]", numbers.join(","))
+        }
     }
 
     /// Events of a snapshot. They have no ids, so an aborted snapshot starts again on resume.

@@ -1,0 +1,160 @@
+//! Bodies of rollout plans, of their progress, and of the readers that a change reaches.
+
+use super::invalid;
+use crate::problem::Problem;
+use application::{ChangeSummary, RolloutPhase};
+use domain::{
+    CheckName, CohortCounts, CohortMember, ConsumerName, ContractResult, Ending, LabelName, LabelValue,
+    MetricCheck, MetricResult, MetricServerName, MetricValue, MetricVerdict, NameError, PlanStage, Readers,
+    RolloutPlan,
+};
+use guardian_api::{
+    CohortCountsBody, CohortInstanceBody, ContractResultBody, MetricCheckBody, MetricResultBody, ReadersBody,
+    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody,
+};
+use std::collections::BTreeSet;
+
+const CHECK_INTERVAL_SECONDS: u32 = 10;
+
+/// `field` names the plan in the request.
+pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
+    let refused = |why: &dyn std::fmt::Display| invalid(field, &format!("is refused: {why}"));
+    let stage = |stage: &StageBody| {
+        let label = |(name, value): (&String, &String)| {
+            Ok::<_, NameError>((LabelName::parse(name)?, LabelValue::parse(value)?))
+        };
+        Ok(PlanStage {
+            bake_seconds: stage.bake_seconds,
+            manual: stage.manual.unwrap_or_default(),
+            percent: stage.percent.unwrap_or(100),
+            selector: stage.selector.iter().map(label).collect::<Result<_, _>>()?,
+        })
+    };
+    // JSON has no numbers that are not finite.
+    let check = |check: &MetricCheckBody| {
+        Ok(MetricCheck {
+            interval_seconds: check.interval_seconds.unwrap_or(CHECK_INTERVAL_SECONDS),
+            max: check.max.and_then(MetricValue::new),
+            min: check.min.and_then(MetricValue::new),
+            name: CheckName::parse(&check.name)?,
+            query: check.query.clone(),
+            server: MetricServerName::parse(&check.server)?,
+        })
+    };
+    let stages: Result<_, NameError> = body.stages.iter().map(stage).collect();
+    let checks: Result<_, NameError> = body.checks.iter().map(check).collect();
+    let plain = RolloutPlan::new(stages.map_err(|error| refused(&error))?);
+    let whole = RolloutPlan {
+        abort_after_failures: body.abort_after_failures.unwrap_or(plain.abort_after_failures),
+        checks: checks.map_err(|error| refused(&error))?,
+        enrolled_only: body.enrolled_only.unwrap_or_default(),
+        timeout_seconds: body.timeout_seconds.unwrap_or(plain.timeout_seconds),
+        stages: plain.stages,
+    };
+    whole.fault().map_or(Ok(whole), |fault| Err(refused(&fault)))
+}
+
+pub(crate) fn waived<'a>(
+    consumers: impl IntoIterator<Item = &'a str>,
+) -> Result<BTreeSet<ConsumerName>, NameError> {
+    consumers.into_iter().map(ConsumerName::parse).collect()
+}
+
+/// The plan with all its defaults.
+pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
+    let stage = |stage: &PlanStage| {
+        let mut body = StageBody::new(stage.bake_seconds);
+        (body.percent, body.manual) = (Some(stage.percent), stage.manual.then_some(true));
+        body.selector =
+            stage.selector.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+        body
+    };
+    let check = |check: &MetricCheck| {
+        let mut body = MetricCheckBody::new(check.name.as_str(), check.server.as_str(), &check.query);
+        (body.max, body.min) = (check.max.map(MetricValue::get), check.min.map(MetricValue::get));
+        body.interval_seconds = Some(check.interval_seconds);
+        body
+    };
+    let mut body = RolloutPlanBody::new(plan.stages.iter().map(stage).collect::<Vec<_>>());
+    (body.checks, body.enrolled_only) =
+        (plan.checks.iter().map(check).collect(), plan.enrolled_only.then_some(true));
+    (body.abort_after_failures, body.timeout_seconds) =
+        (Some(plan.abort_after_failures), Some(plan.timeout_seconds));
+    body
+}
+
+/// The present or last stage, from 1.
+pub(super) fn stage_number(summary: &ChangeSummary) -> Option<u32> {
+    summary.request.rollout.as_ref().and_then(|rollout| rollout.stages.len().max(1).try_into().ok())
+}
+
+pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> {
+    let (rollout, progress, stage) =
+        (summary.request.rollout.as_ref()?, summary.progress.as_ref()?, stage_number(summary)?);
+    let stage_body = |(expected, number): (&u32, u32)| {
+        let standing = match summary.ending {
+            _ if number > stage => "pending",
+            _ if number < stage => "passed",
+            None => "running",
+            Some(Ending::Applied) => "passed",
+            Some(_) => "stopped",
+        };
+        let started_at = rollout.stages.get(number as usize - 1).map(|begun| begun.at.to_string());
+        StageProgressBody { state: standing.to_owned(), expected: *expected, started_at }
+    };
+    let member = |one: &CohortMember| CohortInstanceBody {
+        id: one.name.to_string(),
+        environment: one.environment.to_string(),
+        state: one.standing.name().to_owned(),
+        reason: one.reason.clone(),
+    };
+    let CohortCounts { applied, pending, rejected, lost, restarted, stable } = progress.findings.counts;
+    let is_before_end =
+        matches!(progress.phase, RolloutPhase::Baking | RolloutPhase::Waiting | RolloutPhase::Paused);
+    Some(Box::new(RolloutBody {
+        started_at: rollout.started_at.to_string(),
+        started_by: rollout.started_by.to_string(),
+        revision: rollout.revision.0,
+        stage,
+        phase: progress.phase.name().to_owned(),
+        detail: progress.detail.clone(),
+        bake_ends_at: progress.bake_ends_at.filter(|_| is_before_end).map(|at| at.to_string()),
+        deadline_at: progress.deadline_at.map(|at| at.to_string()),
+        stages: progress.expected.iter().zip(1..).map(stage_body).collect(),
+        counts: CohortCountsBody { applied, pending, rejected, lost, restarted, stable },
+        instances: progress.findings.members.iter().map(member).collect(),
+        checks: progress.findings.checks.iter().map(result_body).collect(),
+    }))
+}
+
+fn result_body(result: &MetricResult) -> MetricResultBody {
+    let (state, detail) = match &result.verdict {
+        MetricVerdict::Pending => ("pending", None),
+        MetricVerdict::Passing => ("passing", None),
+        MetricVerdict::Failing => ("failing", None),
+        MetricVerdict::NoData(cause) => ("no_data", Some(cause.clone())),
+    };
+    MetricResultBody {
+        name: result.name.to_string(),
+        query: result.query.clone(),
+        state: state.to_owned(),
+        value: result.value.map(MetricValue::get),
+        failures: result.failures,
+        detail,
+    }
+}
+
+pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
+    let contract = |ContractResult { id, is_satisfied }: &ContractResult| ContractResultBody {
+        environment: id.config.environment.to_string(),
+        key: id.config.key.to_string(),
+        consumer: id.consumer.to_string(),
+        result: if *is_satisfied { "satisfied" } else { "suspended" }.to_owned(),
+    };
+    ReadersBody {
+        instances: readers.instances,
+        silent_watchers: readers.silent_watchers,
+        stages: readers.stages.clone(),
+        contracts: readers.contracts.iter().map(contract).collect(),
+    }
+}
