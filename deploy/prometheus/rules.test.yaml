@@ -516,3 +516,74 @@ tests:
       - {eval_time: 1h50m, alertname: GuardianEmergencyChange, exp_alerts: []}
       - {eval_time: 1h50m, alertname: GuardianWebhookFailing, exp_alerts: []}
       - {eval_time: 2h30m, alertname: GuardianWebhookDisabled, exp_alerts: []}
+
+  - name: each alert of the fleet is open for eight minutes, one after the other
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="rollout_aborted"}'
+        values: 0x1 1x7 0x60
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="instances_rejecting"}'
+        values: 0x11 1x7 0x50
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="instances_lost"}'
+        values: 0x21 1x7 0x40
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="instances_behind"}'
+        values: 0x31 1x7 0x30
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="contract_suspended"}'
+        values: 0x41 1x7 0x20
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="join_token_reused"}'
+        values: 0x51 1x7 0x10
+    alert_rule_test:
+      - {eval_time: 1m, alertname: GuardianRolloutAborted, exp_alerts: []}
+      - eval_time: 8m
+        alertname: GuardianRolloutAborted
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has aborted rollouts that nobody has acknowledged
+              runbook: docs/alerts.md#guardianrolloutaborted
+      - {eval_time: 11m, alertname: GuardianRolloutAborted, exp_alerts: []}
+      - {eval_time: 13m, alertname: GuardianInstancesRejecting, exp_alerts: []}
+      - eval_time: 18m
+        alertname: GuardianInstancesRejecting
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has instances that reject a config
+              runbook: docs/alerts.md#guardianinstancesrejecting
+      - {eval_time: 21m, alertname: GuardianInstancesRejecting, exp_alerts: []}
+      - {eval_time: 23m, alertname: GuardianInstancesLost, exp_alerts: []}
+      - eval_time: 28m
+        alertname: GuardianInstancesLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has instances that went silent without a goodbye
+              runbook: docs/alerts.md#guardianinstanceslost
+      - {eval_time: 31m, alertname: GuardianInstancesLost, exp_alerts: []}
+      - {eval_time: 33m, alertname: GuardianInstancesBehind, exp_alerts: []}
+      - eval_time: 38m
+        alertname: GuardianInstancesBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has instances that do not apply changes
+              runbook: docs/alerts.md#guardianinstancesbehind
+      - {eval_time: 41m, alertname: GuardianInstancesBehind, exp_alerts: []}
+      - {eval_time: 41m, alertname: GuardianContractSuspended, exp_alerts: []}
+      - eval_time: 48m
+        alertname: GuardianContractSuspended
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has configs that a consumer cannot read
+              runbook: docs/alerts.md#guardiancontractsuspended
+      - {eval_time: 51m, alertname: GuardianContractSuspended, exp_alerts: []}
+      - {eval_time: 51m, alertname: GuardianJoinTokenReused, exp_alerts: []}
+      - eval_time: 58m
+        alertname: GuardianJoinTokenReused
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian refused a join token that was already spent
+              runbook: docs/alerts.md#guardianjointokenreused
+      - {eval_time: 61m, alertname: GuardianJoinTokenReused, exp_alerts: []}

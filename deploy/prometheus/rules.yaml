@@ -299,3 +299,45 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has disabled webhooks, which receive no events"
           runbook: docs/alerts.md#guardianwebhookdisabled
+
+  - name: guardian-fleet
+    rules:
+      - alert: GuardianRolloutAborted
+        expr: max by (job) (guardian_alerts_open{kind="rollout_aborted"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has aborted rollouts that nobody has acknowledged"
+          runbook: docs/alerts.md#guardianrolloutaborted
+      - alert: GuardianInstancesRejecting
+        expr: max by (job) (guardian_alerts_open{kind="instances_rejecting"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has instances that reject a config"
+          runbook: docs/alerts.md#guardianinstancesrejecting
+      - alert: GuardianInstancesLost
+        expr: max by (job) (guardian_alerts_open{kind="instances_lost"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has instances that went silent without a goodbye"
+          runbook: docs/alerts.md#guardianinstanceslost
+      - alert: GuardianInstancesBehind
+        expr: max by (job) (guardian_alerts_open{kind="instances_behind"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has instances that do not apply changes"
+          runbook: docs/alerts.md#guardianinstancesbehind
+      - alert: GuardianContractSuspended
+        expr: max by (job) (guardian_alerts_open{kind="contract_suspended"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has configs that a consumer cannot read"
+          runbook: docs/alerts.md#guardiancontractsuspended
+      - alert: GuardianJoinTokenReused
+        expr: max by (job) (guardian_alerts_open{kind="join_token_reused"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} refused a join token that was already spent"
+          runbook: docs/alerts.md#guardianjointokenreused
