@@ -95,7 +95,8 @@ pub(crate) fn is_issued(dir: &Path, folder: &Path) -> bool {
         .is_ok_and(|first| certificate::is_trusted(&own, &authority, first.not_after))
 }
 
-/// Issues a certificate for the member with these settings.
+/// Issues a certificate for the member with these settings. The chain ends with the authority, so that join tokens can
+/// pin it.
 pub(crate) fn issue(dir: &Path, settings: &Settings) -> anyhow::Result<Credentials> {
     let read = |name: &str| {
         let path = dir.join(name);
@@ -105,7 +106,8 @@ pub(crate) fn issue(dir: &Path, settings: &Settings) -> anyhow::Result<Credentia
     let ca = ClusterCa::load(&cluster_id, &read(CA_FILE)?, &read(CA_KEY_FILE)?, SystemClock.now())?;
     let (host, shared) = (own_host(settings)?, read(NAMES_FILE)?);
     let names: Vec<&str> = [host.as_str()].into_iter().chain(shared.split_whitespace()).collect();
-    Ok(ca.issue_server(&names)?)
+    let own = ca.issue_server(&names)?;
+    Ok(Credentials { cert_pem: own.cert_pem + &ca.credentials().cert_pem, ..own })
 }
 
 /// Fails unless the certificate in a file is valid for the host in the URL of the member with these settings.

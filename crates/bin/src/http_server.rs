@@ -3,6 +3,7 @@
 use adapter_http::server::{RequestSpans, TlsSource};
 use adapter_pki::ClientTls;
 use adapter_telemetry::{exports_traces, request_answered, request_span, traceparent};
+use application::enrolment::Pass;
 use domain::KeyRef;
 use rustls_pki_types::CertificateDer;
 use std::sync::Arc;
@@ -25,5 +26,10 @@ impl TlsSource for ClientCertificates {
 
     fn key_of(&self, chain: &[CertificateDer<'_>]) -> Option<KeyRef> {
         self.0.key_of(chain)
+    }
+
+    fn pass_of(&self, chain: &[CertificateDer<'_>]) -> Option<Pass> {
+        let (subject, expires_at) = self.0.instance_of(chain)?;
+        Pass::parse(&subject, expires_at)
     }
 }

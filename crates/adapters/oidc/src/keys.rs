@@ -30,6 +30,12 @@ impl KeySet {
         Ok(Self(body.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect()))
     }
 
+    /// Whether there are keys, and none of them is symmetric.
+    pub(crate) fn is_public(&self) -> bool {
+        let is_symmetric = |key: &Jwk| matches!(key.algorithm, AlgorithmParameters::OctetKey(_));
+        !self.0.is_empty() && !self.0.iter().any(is_symmetric)
+    }
+
     /// Finds the only key that fits the algorithm. If `kid` is given, the key must also have this id. The token's
     /// algorithm is untrusted, so it is accepted only if it fits the type of the key.
     pub(crate) fn find(&self, kid: Option<&str>, algorithm: Algorithm) -> Result<DecodingKey, KeyFault> {

@@ -76,6 +76,13 @@ pub fn is_trusted(chain: &[CertificateDer<'_>], authorities: &[CertificateDer<'_
     })
 }
 
+/// The last certificate of a chain, if it is an authority that has signed itself.
+pub(crate) fn root<'a>(chain: &'a [CertificateDer<'_>]) -> Option<&'a [u8]> {
+    let last = chain.get(1..)?.last()?;
+    let (_, parsed) = parse_x509_certificate(last).ok()?;
+    (parsed.is_ca() && parsed.subject() == parsed.issuer()).then_some(last.as_ref())
+}
+
 /// When the certificate in a PEM file expires; `None` if the file has none.
 pub fn expiry(file: &Path) -> Option<Timestamp> {
     let chain = chain(file, &user_files::fs::read_pem(file).ok()?).ok()?;

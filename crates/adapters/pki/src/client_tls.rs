@@ -1,6 +1,7 @@
 //! TLS for clients. The certificate is replaced when its files change. Open connections keep the certificate that they
 //! started with.
 
+use crate::InstanceCa;
 use crate::certificate::{self, Certificate, CertificateError};
 use domain::{Digest, KeyRef, Timestamp};
 use rustls::crypto::aws_lc_rs;
@@ -65,6 +66,9 @@ struct LoadedTls {
     not_after: Timestamp,
     /// The digest of all files.
     digest: Digest,
+    /// The root at the end of the chain, if the file has it.
+    root: Option<Arc<[u8]>>,
+    instances: Option<Arc<InstanceCa>>,
 }
 
 /// TLS for clients, with the current certificate.
@@ -76,7 +80,7 @@ pub struct ClientTls {
 
 impl ClientTlsRules {
     /// Reads the files.
-    fn load(&self) -> Result<LoadedTls, ClientTlsError> {
+    fn load(&self, instances: Option<Arc<InstanceCa>>) -> Result<LoadedTls, ClientTlsError> {
         let read = |file: &PathBuf| {
             user_files::fs::read_pem(file).map_err(|cause| ClientTlsError::Read { file: file.clone(), cause })
         };
@@ -85,33 +89,37 @@ impl ClientTlsRules {
         let digest = Digest::of(&[&chain, &key, authority.as_deref().unwrap_or_default()]);
         let certificates = certificate::chain(&self.cert_file, &chain)?;
         let not_after = Certificate::first(&certificates)?.not_after;
+        let root = certificate::root(&certificates).map(Arc::from);
         let key =
             PrivateKeyDer::from_pem_slice(&key).map_err(|_| ClientTlsError::Key(self.key_file.clone()))?;
         let provider = Arc::new(aws_lc_rs::default_provider());
         let builder =
             ServerConfig::builder_with_provider(provider.clone()).with_protocol_versions(&self.versions)?;
-        let builder = match (authority, &self.client_ca_file) {
-            (Some(authority), Some(file)) => {
-                let mut roots = RootCertStore::empty();
-                for certificate in certificate::chain(file, &authority)? {
-                    roots.add(certificate)?;
-                }
-                // A client certificate is optional, because a client may also use an API key or sign in.
-                let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider);
-                builder.with_client_cert_verifier(verifier.allow_unauthenticated().build()?)
+        let mut trusted = instances.as_ref().map(|own| own.roots().to_vec()).unwrap_or_default();
+        if let (Some(authority), Some(file)) = (authority, &self.client_ca_file) {
+            trusted.extend(certificate::chain(file, &authority)?);
+        }
+        let builder = if trusted.is_empty() {
+            builder.with_no_client_auth()
+        } else {
+            let mut roots = RootCertStore::empty();
+            for certificate in trusted {
+                roots.add(certificate)?;
             }
-            _ => builder.with_no_client_auth(),
+            // A client certificate is optional, because a client may also use an API key or sign in.
+            let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider);
+            builder.with_client_cert_verifier(verifier.allow_unauthenticated().build()?)
         };
         let mut config = builder.with_single_cert(certificates, key)?;
         config.alpn_protocols = ALPN.map(<[u8]>::to_vec).to_vec();
-        Ok(LoadedTls { config: config.into(), not_after, digest })
+        Ok(LoadedTls { config: config.into(), not_after, digest, root, instances })
     }
 }
 
 impl ClientTls {
     /// Reads the files. Fails if the certificate and the key cannot be used.
     pub fn new(rules: ClientTlsRules) -> Result<Self, ClientTlsError> {
-        let loaded = rules.load()?;
+        let loaded = rules.load(None)?;
         Ok(Self { rules: rules.into(), loaded: Arc::new(RwLock::new(loaded)) })
     }
 
@@ -126,6 +134,23 @@ impl ClientTls {
         names.iter().find_map(|name| self.rules.client_keys.get(name)).cloned()
     }
 
+    /// From now on, also accepts the client certificates of this authority.
+    pub fn accept_instances(&self, authority: Arc<InstanceCa>) -> Result<(), ClientTlsError> {
+        let loaded = self.rules.load(Some(authority))?;
+        *self.loaded.write().unwrap_or_else(PoisonError::into_inner) = loaded;
+        Ok(())
+    }
+
+    /// The subject and the expiry of a client's verified certificate, if it was issued to an instance.
+    pub fn instance_of(&self, chain: &[CertificateDer<'_>]) -> Option<(String, Timestamp)> {
+        self.loaded().instances?.holder(chain)
+    }
+
+    /// The certificate (DER) with which clients can verify this node, if the chain in the file ends with its root.
+    pub fn root(&self) -> Option<Vec<u8>> {
+        self.loaded().root.as_deref().map(<[u8]>::to_vec)
+    }
+
     /// When the current certificate expires.
     pub fn not_after(&self) -> Timestamp {
         self.loaded().not_after
@@ -133,8 +158,8 @@ impl ClientTls {
 
     /// Reloads the certificate if the files changed. Keeps the current certificate if the new files are unusable.
     pub async fn reload(&self) -> Result<(), ClientTlsError> {
-        let rules = self.rules.clone();
-        let read = tokio::task::spawn_blocking(move || rules.load()).await;
+        let (rules, instances) = (self.rules.clone(), self.loaded().instances);
+        let read = tokio::task::spawn_blocking(move || rules.load(instances)).await;
         let new = read.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))?;
         if new.digest != self.loaded().digest {
             tracing::info!(

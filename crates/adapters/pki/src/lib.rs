@@ -4,7 +4,9 @@
 mod authority;
 pub mod certificate;
 mod client_tls;
+mod instance_ca;
 pub mod rotation;
 
 pub use authority::{ClusterCa, Credentials, PkiError};
 pub use client_tls::{ClientTls, ClientTlsError, ClientTlsRules};
+pub use instance_ca::InstanceCa;

@@ -5,6 +5,7 @@ mod access;
 mod api_key;
 mod base62;
 mod opaque;
+mod pass;
 mod password;
 mod recovery;
 mod sealed;
@@ -15,6 +16,7 @@ mod webauthn;
 pub use access::{Jwt, JwtRules, TOKEN_BYTES_MAX};
 pub use api_key::ApiKeyMint;
 pub use opaque::OpaqueTokenMint;
+pub use pass::{ClusterPassMint, ServerRoot};
 pub use password::{
     BCRYPT_COST_DEFAULT, BCRYPT_COST_MAX, BCRYPT_COST_MIN, BcryptHasher, CommonPasswords, HashingLoad,
     WAITING_MAX, acceptable, default_permits,

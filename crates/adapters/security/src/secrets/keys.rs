@@ -11,6 +11,8 @@ const ID_BYTES_MAX: usize = 32;
 /// The purposes of derived keys; different labels give independent keys.
 const SEALING: &[u8] = b"guardian second factor v1";
 const REFRESHING: &[u8] = b"guardian refresh token v1";
+const PASSES: &[u8] = b"guardian short-lived token v1";
+const INSTANCE_CA: &[u8] = b"guardian instance authority v1";
 
 /// A validated symmetric key with its id.
 pub(crate) struct RawKey {
@@ -92,6 +94,10 @@ pub(crate) struct ClusterKey {
     pub(crate) sealing: secrecy::zeroize::Zeroizing<[u8; 32]>,
     /// The HMAC key that derives the successor of a refresh token.
     pub(crate) refreshing: hmac::Key,
+    /// The HMAC key of short-lived tokens.
+    pub(crate) passes: hmac::Key,
+    /// The seed of the authority that issues client certificates to instances.
+    authority: secrecy::zeroize::Zeroizing<[u8; 32]>,
 }
 
 /// All cluster keys. The newest key encrypts; any key can decrypt.
@@ -110,6 +116,8 @@ impl ClusterKeys {
                 mark,
                 sealing: sealing.into(),
                 refreshing: hmac::Key::new(hmac::HMAC_SHA256, &hmac_sha256(&root, REFRESHING)),
+                passes: hmac::Key::new(hmac::HMAC_SHA256, &hmac_sha256(&root, PASSES)),
+                authority: hmac_sha256(&root, INSTANCE_CA).into(),
             }
         };
         Self(Arc::new(keys.into_iter().map(derived).collect()))
@@ -117,6 +125,15 @@ impl ClusterKeys {
 
     pub(crate) fn newest(&self) -> &ClusterKey {
         self.0.last().expect("loading refuses an empty list")
+    }
+
+    pub(crate) fn newest_first(&self) -> impl Iterator<Item = &ClusterKey> {
+        self.0.iter().rev()
+    }
+
+    /// The seeds of the authorities that issue client certificates to instances, the newest first.
+    pub fn authority_seeds(&self) -> impl Iterator<Item = [u8; 32]> {
+        self.newest_first().map(|key| *key.authority)
     }
 
     pub(crate) fn by_mark(&self, mark: &[u8]) -> Option<&ClusterKey> {

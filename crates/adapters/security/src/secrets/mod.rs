@@ -114,7 +114,7 @@ pub struct Secrets {
     pub signing: SigningKeys,
     /// The peppers of password hashes.
     pub peppers: Peppers,
-    /// The keys that encrypt second factors and derive the successors of refresh tokens.
+    /// The keys that encrypt second factors, derive the successors of refresh tokens, and sign short-lived credentials.
     pub cluster: ClusterKeys,
 }
 
