@@ -49,7 +49,7 @@ pub struct ContractBody {
 /// What a change does to one contract.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
-pub struct ContractResultBody {
+pub struct ContractVerdictBody {
     /// The environment.
     pub environment: String,
     /// The config key.

@@ -79,7 +79,7 @@ pub use config::{
     BindingBody, BindingField, BindingsBody, BoundConfigBody, ConfigBody, ConfigItem, ConfigMeta, ConfigPut,
     RollbackBody, SchemaRefBody,
 };
-pub use contract::{ContractBody, ContractPut, ContractResultBody};
+pub use contract::{ContractBody, ContractPut, ContractVerdictBody};
 pub use document::Document;
 pub use dry_run::{ConfigNameBody, DryRunAnswer, DryRunBody, EffectBody, NoBody, UnboundAnswer};
 pub use environment::{

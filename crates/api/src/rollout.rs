@@ -196,7 +196,7 @@ pub struct ReadersBody {
     pub stages: Vec<u32>,
     /// The contracts of the changed configs, as far as the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub contracts: Vec<crate::ContractResultBody>,
+    pub contracts: Vec<crate::ContractVerdictBody>,
 }
 
 /// The data of a watch's `reset` as an instance reads it.

@@ -9,8 +9,8 @@ use domain::{
     RolloutPlan,
 };
 use guardian_api::{
-    CohortCountsBody, CohortInstanceBody, ContractResultBody, MetricCheckBody, MetricResultBody, ReadersBody,
-    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody,
+    CohortCountsBody, CohortInstanceBody, ContractVerdictBody, MetricCheckBody, MetricResultBody,
+    ReadersBody, RolloutBody, RolloutPlanBody, StageBody, StageProgressBody,
 };
 use std::collections::BTreeSet;
 
@@ -145,7 +145,7 @@ fn result_body(result: &MetricResult) -> MetricResultBody {
 }
 
 pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
-    let contract = |ContractResult { id, is_satisfied }: &ContractResult| ContractResultBody {
+    let contract = |ContractResult { id, is_satisfied }: &ContractResult| ContractVerdictBody {
         environment: id.config.environment.to_string(),
         key: id.config.key.to_string(),
         consumer: id.consumer.to_string(),

@@ -234,6 +234,7 @@ fn parameter_name(parameter: &Parameter) -> String {
     let name = words.collect::<String>() + place;
     // These two parameters may be repeated in some operations, and not in others.
     match (name.as_str(), matches!(parameter.schema, Some(RefOr::T(Schema::Array(_))))) {
+        ("KeyQuery", false) => return "SingleKeyQuery".to_owned(),
         ("PrefixQuery", false) => return "SinglePrefixQuery".to_owned(),
         ("EnvironmentQuery", true) => return "EnvironmentListQuery".to_owned(),
         _ => {}
