@@ -75,7 +75,11 @@ pub struct EntryAccessBody {
 
 /// A join token, without its text.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "id": "0198c0de", "name": "web hosts", "uses": 3, "used": 1, "enrolled": 1, "expires_at": "2026-11-20T09:00:00.000Z",
+    "project": "demo", "permissions": ["config:document:read"], "environments": ["production"], "key_prefixes": null,
+    "labels": {"zone": "a"}, "access_ends_at": null, "created_at": "2026-11-20T08:00:00.000Z", "created_by": "system"
+})))]
 pub struct JoinTokenBody {
     /// The id in URLs. Its instances act as `api-key:<id>`.
     pub id: String,
@@ -106,7 +110,7 @@ pub struct CreatedJoinTokenBody {
     #[serde(flatten)]
     pub item: JoinTokenBody,
     /// The text for the host. Only this response contains it.
-    #[cfg_attr(feature = "openapi", schema(value_type = String))]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, example = "gdn_jt_…"))]
     pub token: Secret,
 }
 
@@ -157,7 +161,12 @@ pub struct NewTrustRuleBody {
 
 /// A trust rule.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "id": "0198c0de", "name": "deploy", "issuer": "https://ci.example.com", "audience": "guardian",
+    "claims": {"sub": "repo:acme/shop:*"}, "has_keys": false,
+    "project": "demo", "permissions": ["config:document:read"], "environments": ["production"], "key_prefixes": null,
+    "labels": {"zone": "a"}, "access_ends_at": null, "created_at": "2026-11-20T08:00:00.000Z", "created_by": "system"
+})))]
 pub struct TrustRuleBody {
     /// Its tokens act as `api-key:<id>`.
     pub id: String,
@@ -182,7 +191,10 @@ pub struct TrustRuleBody {
 
 /// The enrolment of an instance.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "token": "gdn_jt_…", "instance": "web-1",
+    "public_key": "-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEAlMEOcsmzUBvUjyzkEHIrMndsyv1niQcMMQyojw7G50M=\n-----END PUBLIC KEY-----\n"
+})))]
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct EnrolBody {
@@ -201,7 +213,12 @@ pub struct EnrolBody {
 
 /// An enrolled instance.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "id": "web-1", "subject": "demo/0198c0de/web-1/1042", "join_token": "0198c0de",
+    "project": "demo", "permissions": ["config:document:read"], "environments": ["production"], "key_prefixes": null,
+    "labels": {"zone": "a"}, "access_ends_at": null, "enrolled_at": "2026-11-20T08:10:00.000Z",
+    "public_key": "MCowBQYDK2VwAyEAlMEOcsmzUBvUjyzkEHIrMndsyv1niQcMMQyojw7G50M="
+})))]
 pub struct EnrolledInstanceBody {
     /// The id of the instance.
     pub id: String,
@@ -220,7 +237,7 @@ pub struct EnrolledInstanceBody {
 
 /// The proof that an instance has its private key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"assertion": "eyJ…"})))]
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct InstanceAssertionBody {
@@ -232,7 +249,7 @@ pub struct InstanceAssertionBody {
 
 /// The exchange of another system's token.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"project": "demo", "rule": "deploy", "token": "eyJ…"})))]
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct TokenExchangeBody {
@@ -249,7 +266,9 @@ pub struct TokenExchangeBody {
 
 /// A token for 15 minutes.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "access_token": "gdn_st_…", "expires_in": 900, "expires_at": "2026-11-20T08:25:00.000Z"
+})))]
 pub struct ShortLivedTokenBody {
     /// The value for `Authorization: Bearer`.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
@@ -263,7 +282,9 @@ pub struct ShortLivedTokenBody {
 
 /// A client certificate for 24 hours.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "certificate": "-----BEGIN CERTIFICATE-----…", "expires_at": "2026-11-21T08:10:00.000Z"
+})))]
 pub struct InstanceCertificateBody {
     /// The certificate for the key of the instance, in PEM.
     pub certificate: String,

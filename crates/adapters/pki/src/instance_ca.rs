@@ -2,14 +2,17 @@
 //! but client certificates, and members never trust it.
 
 use crate::PkiError;
-use crate::certificate::{self, Certificate};
+use crate::certificate::Certificate;
 use domain::Timestamp;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
     KeyPair, KeyUsagePurpose, PublicKeyData, SanType, SerialNumber, SignatureAlgorithm,
 };
+use rustls::RootCertStore;
+use rustls::crypto::aws_lc_rs;
+use rustls::server::WebPkiClientVerifier;
 use rustls_pki_types::pem::PemObject as _;
-use rustls_pki_types::{CertificateDer, SubjectPublicKeyInfoDer};
+use rustls_pki_types::{CertificateDer, SubjectPublicKeyInfoDer, UnixTime};
 use time::{Duration, OffsetDateTime};
 use x509_parser::prelude::{FromDer as _, SubjectPublicKeyInfo};
 
@@ -97,7 +100,14 @@ impl InstanceCa {
     pub fn holder(&self, chain: &[CertificateDer<'_>]) -> Option<(String, Timestamp)> {
         let Certificate { names, not_after, .. } = Certificate::first(chain).ok()?;
         let subject = names.first()?.strip_prefix(URI_PREFIX)?;
-        certificate::is_trusted(&chain[..1], &self.roots, not_after).then(|| (subject.to_owned(), not_after))
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(self.roots.iter().cloned());
+        let verifier =
+            WebPkiClientVerifier::builder_with_provider(roots.into(), aws_lc_rs::default_provider().into());
+        // The caller compares the expiry with its clock at each request.
+        let at = UnixTime::since_unix_epoch(std::time::Duration::from_millis(not_after.0.unsigned_abs()));
+        verifier.build().ok()?.verify_client_cert(chain.first()?, &[], at).ok()?;
+        Some((subject.to_owned(), not_after))
     }
 }
 
@@ -123,7 +133,7 @@ mod tests {
             let pem = KeyPair::generate_for(algorithm).expect("a key").public_key_pem();
             let public_key: String = pem.lines().filter(|line| !line.starts_with('-')).collect();
             let issued = ca(&[1]).issue("shop/k/web-1/7", &public_key, NOW, UNTIL).expect("a certificate");
-            let chain = certificate::chain(Path::new("issued"), issued.as_bytes()).expect("PEM");
+            let chain = crate::certificate::chain(Path::new("issued"), issued.as_bytes()).expect("PEM");
             let holder = Some(("shop/k/web-1/7".to_owned(), UNTIL));
             assert_eq!(ca(&[1]).holder(&chain), holder, "another node");
             assert_eq!(ca(&[2, 1]).holder(&chain), holder, "after a new secret");
