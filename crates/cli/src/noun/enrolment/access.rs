@@ -1,0 +1,54 @@
+//! The options that join tokens and trust rules share.
+
+use crate::complete;
+use crate::given_time::GivenTime;
+use crate::output::{inert, label_terms};
+use clap::Args;
+use guardian_client::api::EntryAccessBody;
+
+/// The scope and the labels of the credentials.
+#[derive(Args, Debug)]
+pub struct EntryAccessArgs {
+    /// Limit the access to this environment. May be repeated
+    #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
+    environments: Vec<String>,
+    /// Limit the access to configs with this key prefix. May be repeated
+    #[arg(long = "only-prefix", value_name = "PREFIX")]
+    key_prefixes: Vec<String>,
+    /// Label that the instances get. May be repeated
+    #[arg(long = "label", value_name = "NAME=VALUE", value_parser = pair)]
+    pub labels: Vec<(String, String)>,
+    /// End of the access, such as 2027-01-31T00:00:00Z or 90d. Default: never
+    #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
+    access_ends_at: Option<GivenTime>,
+}
+
+impl EntryAccessArgs {
+    /// The environments and the key prefixes.
+    pub fn scope(&self) -> (Option<Vec<String>>, Option<Vec<String>>) {
+        (unless_empty(self.environments.clone()), unless_empty(self.key_prefixes.clone()))
+    }
+
+    pub fn ends_at(&self) -> Option<String> {
+        self.access_ends_at.as_ref().map(|time| time.announce().to_owned())
+    }
+}
+
+pub fn unless_empty(list: Vec<String>) -> Option<Vec<String>> {
+    Some(list).filter(|list| !list.is_empty())
+}
+
+pub fn pair(text: &str) -> Result<(String, String), String> {
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok((name.to_owned(), value.to_owned()))
+}
+
+/// The cell of a table with the labels.
+pub fn labels(access: &EntryAccessBody) -> String {
+    inert(&label_terms(&access.labels).join(" "))
+}
+
+/// The cell of a table with the environments.
+pub fn environments(access: &EntryAccessBody) -> String {
+    access.environments.as_ref().map_or_else(|| "all".to_owned(), |names| names.join(" "))
+}

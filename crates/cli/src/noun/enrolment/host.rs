@@ -1,0 +1,114 @@
+//! `guardian enrolment`: the enrolled instances of a project, and the enrolment of this host.
+
+use super::access::{environments, labels};
+use crate::change::DirectChangeArgs;
+use crate::failure::{Failure, Result};
+use crate::invocation::{Confirmation, Invocation};
+use crate::noun::whole;
+use crate::output::{ListTable, ago};
+use clap::{Args, Subcommand};
+use guardian_client::api::{
+    EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
+};
+use guardian_client::{Credential, EnrolmentFolder, Method, ShortLivedCredential};
+use serde::de::DeserializeOwned;
+use std::path::PathBuf;
+
+/// `guardian enrolment`.
+#[derive(Debug, Subcommand)]
+pub enum EnrolmentVerb {
+    /// List the enrolled instances of the project
+    #[command(after_help = "Example: guardian enrolment list")]
+    List,
+    /// End the access of an enrolled instance immediately
+    #[command(after_help = "Example: guardian enrolment deregister web-1")]
+    Deregister {
+        /// Id of the instance, as `guardian enrolment list` shows it
+        id: String,
+        #[command(flatten)]
+        change: DirectChangeArgs,
+    },
+    /// Enrol this host with a join token. Commands then use the folder in `GUARDIAN_ENROLMENT`
+    #[command(
+        after_help = "Example: guardian enrolment join web-1 --token-file join.token --folder /var/lib/guardian"
+    )]
+    Join {
+        /// Id of the instance, unique in the project
+        id: String,
+        /// File with the join token
+        #[arg(long, value_name = "FILE")]
+        token_file: PathBuf,
+        #[command(flatten)]
+        folder: EnrolmentFolderArg,
+    },
+    /// Print a token for 15 minutes, for another program on this enrolled host
+    #[command(after_help = "Example: guardian enrolment token --folder /var/lib/guardian")]
+    Token(EnrolmentFolderArg),
+    /// Print a client certificate for 24 hours. Its private key is key.pem in the folder
+    #[command(after_help = "Example: guardian enrolment certificate --folder /var/lib/guardian")]
+    Certificate(EnrolmentFolderArg),
+}
+
+/// The folder of this host's enrolment.
+#[derive(Args, Debug)]
+pub struct EnrolmentFolderArg {
+    /// Folder with the private key and the enrolment of this host
+    #[arg(long, value_name = "FOLDER", env = "GUARDIAN_ENROLMENT", hide_env = true)]
+    folder: PathBuf,
+}
+
+pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
+    let out = &invocation.out;
+    match command {
+        EnrolmentVerb::List => {
+            let all =
+                whole(invocation.project()?.call(Method::GET, &["enrolled-instances"])).pages().all().await?;
+            let table =
+                ListTable::new("enrolled instances", "ID", |one: &EnrolledInstanceBody| one.id.clone())
+                    .column("ENROLLED", |one| ago(&one.enrolled_at))
+                    .column("JOIN TOKEN", |one| one.join_token.clone())
+                    .minor_column("ENVIRONMENTS", |one| environments(&one.access))
+                    .minor_column("LABELS", |one| labels(&one.access));
+            out.list(&all, &table)
+        }
+        EnrolmentVerb::Deregister { id, change } => {
+            let call = invocation.project()?.call(Method::DELETE, &["enrolled-instances", &id]);
+            let done = |_: &NoBody| Confirmation::new(&id, format!("Deregistered the instance {id}."));
+            invocation.change(call, &change.into(), done).await
+        }
+        EnrolmentVerb::Join { id, token_file, folder } => {
+            let folder = EnrolmentFolder::new(folder.folder);
+            let credential = ShortLivedCredential::joining(folder.clone(), token_file, &id);
+            let client = invocation.target.client_as(Credential::ShortLived(credential))?;
+            client.call(Method::GET, &["auth", "me"]).send().await?;
+            let other = || {
+                Failure::usage("the folder has the enrolment of another instance")
+                    .advise("use another folder")
+            };
+            let enrolled = folder.enrolment()?.filter(|one| one.id == id).ok_or_else(other)?;
+            out.value(&enrolled, &id, || format!("Enrolled {id} in the project {}.", enrolled.access.project))
+        }
+        EnrolmentVerb::Token(folder) => {
+            let issued: ShortLivedTokenBody = prove(invocation, folder, "instance-token").await?;
+            out.value(&issued, issued.access_token.expose(), || issued.access_token.expose().to_owned())
+        }
+        EnrolmentVerb::Certificate(folder) => {
+            let issued: InstanceCertificateBody = prove(invocation, folder, "instance-certificate").await?;
+            out.value(&issued, &issued.certificate, || issued.certificate.trim_end().to_owned())
+        }
+    }
+}
+
+/// Presents the assertion of this host to an operation below `/api/v1/auth`.
+async fn prove<T: DeserializeOwned>(
+    invocation: &Invocation,
+    folder: EnrolmentFolderArg,
+    operation: &str,
+) -> Result<T> {
+    let folder = EnrolmentFolder::new(folder.folder);
+    let body = InstanceAssertionBody::new(folder.assertion()?);
+    // The credential brings the pinned certificate authority.
+    let client =
+        invocation.target.client_as(Credential::ShortLived(ShortLivedCredential::enrolled(folder)))?;
+    Ok(client.call(Method::POST, &["auth", operation]).body(&body).json().await?)
+}

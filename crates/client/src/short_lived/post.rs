@@ -1,0 +1,54 @@
+//! The requests that get a credential. They need none, and are safe to repeat.
+
+use crate::answer::ApiResponse;
+use crate::disposition::{AttemptFailure, Disposition};
+use crate::error::Error;
+use crate::nodes::{Extra, Nodes};
+use crate::operation;
+use crate::request::Request;
+use reqwest::Method;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+
+/// The timeout of one attempt: longer than a node waits for an issuer.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
+/// After this time, no further round over the nodes begins.
+const PATIENCE: Duration = Duration::from_secs(8);
+const ROUND_PAUSE: Duration = Duration::from_millis(500);
+
+/// Posts to `/api/v1/auth/NAME`, at one node after another. Gives up at once if no node accepts a connection.
+pub(super) async fn post<T: DeserializeOwned>(
+    nodes: &Nodes,
+    name: &str,
+    body: &impl Serialize,
+) -> Result<T, Error> {
+    let mut request = Request::new(Method::POST, operation::path(&["auth", name]));
+    request.set_header("Content-Type", "application/json".to_owned());
+    request.body = Some(serde_json::to_vec(body).map_err(|error| Error::Invalid(error.to_string()))?);
+    let (request_id, deadline) = (Uuid::now_v7().to_string(), Instant::now() + PATIENCE);
+    let (mut tried, mut is_any_up) = (0, false);
+    loop {
+        let extra = Extra { request_id: &request_id, limit: ATTEMPT_TIMEOUT, ..Extra::default() };
+        let (at, _) = nodes.endpoints.current();
+        let failure = match nodes.attempt(&request, extra, &ApiResponse::read).await {
+            Ok(answer) => return answer.json(),
+            Err(failure) => failure,
+        };
+        let is_final = matches!(failure.disposition(), Disposition::Final | Disposition::Later);
+        is_any_up |= !matches!(failure, AttemptFailure::Transport { sent: false, .. });
+        tried += 1;
+        let is_round_over = tried % nodes.endpoints.len() == 0;
+        if !is_final {
+            nodes.endpoints.leave(at);
+        }
+        if is_final || (is_round_over && (!is_any_up || Instant::now() > deadline)) {
+            return Err(failure.into_error(nodes.endpoints.list(), request_id));
+        }
+        if is_round_over {
+            sleep(ROUND_PAUSE).await;
+        }
+    }
+}
