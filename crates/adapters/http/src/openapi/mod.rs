@@ -100,10 +100,9 @@ pub(crate) fn complete(document: &mut Document) {
             let reads = is_get && replicated;
             // Membership changes are idempotent and have no dry run.
             // A delivery on request and a report change nothing in the replicated state.
-            let is_delivery = matches!(
-                operation.operation_id.as_deref(),
-                Some("test_webhook" | "redeliver_webhook_event" | "report_instance" | "delete_instance")
-            );
+            let id = operation.operation_id.as_deref();
+            let is_report = matches!(id, Some("report_instance" | "delete_instance"));
+            let is_delivery = is_report || matches!(id, Some("test_webhook" | "redeliver_webhook_event"));
             let changes = !is_get && replicated && !has_tag(&["cluster"]) && !is_delivery;
             let import = handling(operation) == Handling::Import;
             operation.security = security(operation);
@@ -138,7 +137,7 @@ pub(crate) fn complete(document: &mut Document) {
                     add("RateLimit", "What remains of the rate limit: `\"read\";r=42;t=12`", Type::String);
                     add("traceresponse", "The id of the trace, if the request was traced", Type::String);
                 }
-                if success && replicated {
+                if success && replicated && !is_report {
                     add("Guardian-Revision", "The revision of the state in the response", Type::Integer);
                     add("Guardian-Cluster-Id", "The id of the cluster that made the revision", Type::String);
                 }
