@@ -116,10 +116,13 @@ impl Call {
     /// Makes the call submit a change request. It then ends with [`Error::Proposed`], so that the request cannot be
     /// mistaken for a change that was made. A dry run, and a change that changes nothing, succeed as usual.
     pub fn as_proposal(self, options: &ProposalOptions) -> Self {
+        let json = |plan| serde_json::to_string(plan).expect("the types of the API can be written as JSON");
         self.query("propose", true)
             .query_if("not_before", options.not_before.as_ref())
             .query_if("not_after", options.not_after.as_ref())
             .query_if("replaces", options.replaces)
+            .query_if("plan", options.plan.as_ref().map(json))
+            .query_if("waive", (!options.waive.is_empty()).then(|| options.waive.join(",")))
     }
 
     /// Submits the change as a change request. Returns `None` if it would change nothing.

@@ -3,13 +3,14 @@
 use crate::call::Call;
 use crate::change::{Change, Put};
 use crate::error::Error;
+use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter};
 use crate::operation;
 use crate::pages::{PAGE_SIZE_MAX, Pages};
 use crate::precondition::CallPrecondition;
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
-use crate::watch::{Selection, Watch};
-use guardian_api::{ConfigBody, ConfigItem, HistoryItem, JsonPatch, NoBody, RollbackBody};
+use crate::watch::{Selection, Watch, WatchCalls};
+use guardian_api::{ConfigBody, ConfigItem, HistoryItem, INSTANCE_HEADER, JsonPatch, NoBody, RollbackBody};
 use reqwest::Method;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -122,8 +123,36 @@ impl EnvironmentClient {
         Watch::start(self.watch_call(&selection)).await
     }
 
-    fn watch_call(&self, selection: &Selection) -> Call {
-        let call = self.call(Method::GET, &["watch"]);
+    /// As [`Self::watch`], for an instance. The stream has only the stable changes, and [`Watch::candidates`] has the
+    /// candidates. The caller must report them with an [`InstanceReporter`]. Most programs want [`Self::instance`].
+    pub async fn watch_as(&self, options: &InstanceOptions, selection: Selection) -> Result<Watch, Error> {
+        Watch::start(self.instance_calls(options, &selection)?).await
+    }
+
+    /// Follows the selected configs as an instance, which reports what it runs and takes part in rollouts. Returns once
+    /// the initial state is loaded. Without the permission `fleet:instance:report`, it gets only stable configs.
+    pub async fn instance(
+        &self,
+        options: InstanceOptions,
+        selection: Selection,
+    ) -> Result<InstanceClient, Error> {
+        let snapshot = Snapshot::start(self.instance_calls(&options, &selection)?, |_| {}).await?;
+        let environment = self.clone();
+        let reporter = InstanceReporter::start(&options, &selection, move || environment.clone())?;
+        Ok(InstanceClient::start(options, snapshot, reporter))
+    }
+
+    fn instance_calls(&self, options: &InstanceOptions, selection: &Selection) -> Result<WatchCalls, Error> {
+        let watch = self.selecting("watch", selection).header(INSTANCE_HEADER, options.header()?);
+        Ok(WatchCalls { watch, stable: Some(self.selecting("configs", selection)) })
+    }
+
+    fn watch_call(&self, selection: &Selection) -> WatchCalls {
+        WatchCalls { watch: self.selecting("watch", selection), stable: None }
+    }
+
+    fn selecting(&self, resource: &str, selection: &Selection) -> Call {
+        let call = self.call(Method::GET, &[resource]);
         let call = selection.keys.iter().fold(call, |call, key| call.query("key", key));
         selection.prefixes.iter().fold(call, |call, prefix| call.query("prefix", prefix))
     }

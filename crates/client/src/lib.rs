@@ -4,6 +4,7 @@
 //! - [`EnvironmentClient`]: reads and changes the configs of one environment.
 //! - [`Watch`]: every change, once and in order, even across reconnections.
 //! - [`Snapshot`]: the configs of an environment in memory, updated with every change.
+//! - [`InstanceClient`]: snapshots that the application accepts or rejects, as a member of the fleet and of rollouts.
 //! - [`Call`]: any other operation of the HTTP API, with the types of [`api`].
 //!
 //! # Retries
@@ -50,6 +51,7 @@ mod endpoints;
 mod environment;
 mod error;
 mod foreign;
+mod instance;
 mod nodes;
 mod operation;
 mod pages;
@@ -59,6 +61,7 @@ mod project;
 mod proposal;
 mod request;
 mod session;
+mod short_lived;
 mod slashes;
 mod snapshot;
 mod transport;
@@ -75,11 +78,13 @@ pub use environment::EnvironmentClient;
 pub use error::Error;
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
+pub use instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot, InstanceStatus};
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;
 pub use project::ProjectClient;
 pub use proposal::ProposalOptions;
 pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
+pub use short_lived::{EnrolmentFolder, JoinToken, ShortLivedCredential};
 pub use snapshot::{Item, Snapshot, SnapshotState};
-pub use watch::{ConfigDeletion, ConfigOrigin, Selection, Watch, WatchUpdate};
+pub use watch::{ConfigDeletion, ConfigOrigin, OfferedCandidates, Selection, Watch, WatchUpdate};

@@ -25,12 +25,18 @@ pub(crate) fn is_change(method: &Method) -> bool {
 }
 
 /// Whether the operation accepts an `Idempotency-Key`. Changes to the replicated state accept one, except imports.
-/// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook.
+/// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook and the reports of an
+/// instance.
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
     let Some(rest) = path.strip_prefix("/api/v1/projects") else { return false };
     let below_project: Vec<&str> = rest.split('?').next().unwrap_or_default().split('/').skip(2).collect();
     is_change(method)
-        && !matches!(below_project[..], ["import" | "members", ..] | ["webhooks", _, "test" | "redeliver"])
+        && !matches!(
+            below_project[..],
+            ["import" | "members", ..]
+                | ["webhooks", _, "test" | "redeliver"]
+                | ["environments", _, "instances", _]
+        )
 }
 
 #[cfg(test)]

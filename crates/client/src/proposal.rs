@@ -1,13 +1,17 @@
 //! The options of a change that is submitted for approval.
 
-/// When a proposed change may be applied, and which request it replaces. The default has no window: the request waits
-/// until it is applied by a call, and expires after 7 days.
+use guardian_api::RolloutPlanBody;
+
+/// When and how a proposed change may be applied, and which request it replaces. The default has no window: the
+/// request waits until it is applied by a call, and expires after 7 days.
 #[derive(Clone, Debug, Default)]
 #[must_use]
 pub struct ProposalOptions {
     pub(crate) not_before: Option<String>,
     pub(crate) not_after: Option<String>,
     pub(crate) replaces: Option<u64>,
+    pub(crate) plan: Option<RolloutPlanBody>,
+    pub(crate) waive: Vec<String>,
 }
 
 impl ProposalOptions {
@@ -24,5 +28,16 @@ impl ProposalOptions {
     /// Withdraws an earlier request of the same author. Its comments carry over, and its approvals do not.
     pub fn replaces(self, id: u64) -> Self {
         Self { replaces: Some(id), ..self }
+    }
+
+    /// The change reaches the instances in the stages of this plan. The default is the minimum plan of the policy.
+    pub fn plan(self, plan: RolloutPlanBody) -> Self {
+        Self { plan: Some(plan), ..self }
+    }
+
+    /// The change may break the contracts of this consumer, which are then suspended. May be repeated.
+    pub fn waive(mut self, consumer: impl Into<String>) -> Self {
+        self.waive.push(consumer.into());
+        self
     }
 }

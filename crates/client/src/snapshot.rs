@@ -1,8 +1,7 @@
 //! The configs of an environment in memory, updated with every change.
 
-use crate::call::Call;
 use crate::error::Error;
-use crate::watch::{ConfigDeletion, Watch, WatchUpdate};
+use crate::watch::{ConfigDeletion, OfferedCandidates, Watch, WatchCalls, WatchUpdate};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, WatchPut};
 use serde::de::DeserializeOwned;
@@ -23,6 +22,8 @@ pub struct SnapshotState {
     revision: u64,
     items: BTreeMap<String, Arc<Item>>,
     error: Option<Arc<Error>>,
+    /// For an instance: the candidates, which are not among the items.
+    candidates: Arc<OfferedCandidates>,
 }
 
 /// A config in a [`SnapshotState`].
@@ -66,6 +67,31 @@ impl SnapshotState {
     /// The reason why the configs are currently not updated, for example a revoked API key.
     pub fn error(&self) -> Option<&Error> {
         self.error.as_deref()
+    }
+
+    pub(crate) fn candidates(&self) -> &OfferedCandidates {
+        &self.candidates
+    }
+
+    /// The configs with the candidates of these change requests.
+    pub(crate) fn covered(&self, requests: &BTreeSet<u64>) -> Self {
+        let mut covered = self.clone();
+        for (key, config) in requests.iter().flat_map(|id| self.candidates.configs(*id)) {
+            match config {
+                Some(put) => covered.items.insert(key.to_owned(), Arc::new(WatchPut::clone(put).into())),
+                None => covered.items.remove(key),
+            };
+        }
+        covered
+    }
+
+    /// The keys whose configs differ between two states, or exist in only one.
+    pub(crate) fn differing_keys(&self, other: &Self) -> Vec<String> {
+        let is_same = |key: &String, own: &Arc<Item>| {
+            other.items.get(key).is_some_and(|item| Arc::ptr_eq(own, item) || own == item)
+        };
+        let changed = self.items.iter().filter(|(key, own)| !is_same(key, own)).map(|(key, _)| key);
+        changed.chain(other.items.keys().filter(|key| !self.items.contains_key(*key))).cloned().collect()
     }
 
     fn apply(&mut self, event: WatchUpdate) {
@@ -112,16 +138,17 @@ pub struct Snapshot {
 
 impl Snapshot {
     pub(crate) async fn start(
-        call: Call,
+        calls: WatchCalls,
         on_change: impl Fn(&WatchUpdate) + Send + Sync + 'static,
     ) -> Result<Self, Error> {
-        let mut watch = Watch::start(call.clone()).await?;
+        let mut watch = Watch::start(calls.clone()).await?;
         let mut first = SnapshotState::default();
         while first.revision == 0 {
             let event = watch.next().await.ok_or_else(ended)??;
             on_change(&event);
             first.apply(event);
         }
+        first.candidates = watch.candidates();
         let (sender, view) = watch::channel(Arc::new(first));
         let task = tokio::spawn(async move {
             let (mut watch, mut is_new) = (Ok(watch), false);
@@ -132,7 +159,7 @@ impl Snapshot {
                 };
                 sender.send_modify(|view| Arc::make_mut(view).error = Some(Arc::new(error)));
                 sleep(REFUSED_PAUSE).await;
-                (watch, is_new) = (Watch::start(call.clone()).await, true);
+                (watch, is_new) = (Watch::start(calls.clone()).await, true);
             }
         });
         Ok(Self { view, task })
@@ -179,7 +206,7 @@ async fn follow(
                 events.push(WatchUpdate::Synced { revision, origin });
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
-                    view.error = None;
+                    (view.error, view.candidates) = (None, watch.candidates());
                     events.iter().cloned().for_each(|event| view.apply(event));
                 });
                 events.iter().for_each(on_change);

@@ -1,18 +1,21 @@
 //! The connection of a watch, which is opened again after a failure.
 
+use super::candidates::{MixedSnapshot, OfferedCandidates};
 use super::delivered::DeliveredConfigs;
 use super::silence::{LastArrival, Silence};
-use super::{ConfigOrigin, WatchUpdate};
+use super::{ConfigOrigin, WatchCalls, WatchUpdate};
 use crate::answer::Download;
-use crate::call::Call;
 use crate::error::Error;
+use crate::pages::PAGE_SIZE_MAX;
 use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
 use futures_util::StreamExt as _;
 use futures_util::stream::BoxStream;
-use guardian_api::{Code, WatchEvent};
+use guardian_api::{Code, ResetCandidates, WatchEvent};
 use reqwest::Response;
+use serde::Deserialize;
 use sse_stream::{Sse, SseByteStream};
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -23,8 +26,12 @@ type ServerEvents = BoxStream<'static, Result<Sse, sse_stream::Error>>;
 
 /// A watch with its position.
 pub(super) struct WatchConnection {
-    call: Call,
+    calls: WatchCalls,
     delivered: DeliveredConfigs,
+    /// The candidates of the last complete snapshot.
+    candidates: Arc<OfferedCandidates>,
+    /// The snapshot that is being received, if it has candidates.
+    mixed: Option<MixedSnapshot>,
     ready: VecDeque<WatchUpdate>,
     stream: Option<ServerEvents>,
     silence: Silence,
@@ -32,17 +39,29 @@ pub(super) struct WatchConnection {
     pauses: ExponentialBackoff,
 }
 
+/// The member that marks a config as a candidate.
+#[derive(Deserialize)]
+struct CandidateMark {
+    change_request: Option<u64>,
+}
+
 impl WatchConnection {
-    pub(super) fn new(call: Call, arrival: LastArrival) -> Self {
+    pub(super) fn new(calls: WatchCalls, arrival: LastArrival) -> Self {
         Self {
-            call,
+            calls,
             delivered: DeliveredConfigs::default(),
+            candidates: Arc::default(),
+            mixed: None,
             ready: VecDeque::new(),
             stream: None,
             silence: Silence::new(),
             arrival,
             pauses: pauses(),
         }
+    }
+
+    pub(super) fn candidates(&self) -> Arc<OfferedCandidates> {
+        self.candidates.clone()
     }
 
     /// Resumes the stream after the last complete revision. Starts a new watch if the cluster does not have that
@@ -78,8 +97,8 @@ impl WatchConnection {
 
     fn open(&self) -> impl Future<Output = Result<Download, Error>> + Send + use<> {
         let call = match self.delivered.synced() {
-            Some(revision) => self.call.clone().header("Last-Event-ID", revision),
-            None => self.call.clone(),
+            Some(revision) => self.calls.watch.clone().header("Last-Event-ID", revision),
+            None => self.calls.watch.clone(),
         };
         call.download()
     }
@@ -100,19 +119,44 @@ impl WatchConnection {
                     _ => continue,
                 }
             };
-            if let Some(event) = next_event(stream, &self.arrival, self.silence.limit()).await {
-                self.receive(&event)?;
-            } else {
+            let Some(event) = next_event(stream, &self.arrival, self.silence.limit()).await else {
                 // The stream ended, the connection broke, or the idle timeout passed.
-                self.stream = None;
-                self.arrival.set(None);
-                self.delivered.interrupt();
+                self.disconnect();
+                continue;
+            };
+            if let Some(revision) = self.receive(&event)? {
+                match Box::pin(self.complete_mixed(revision)).await {
+                    Err(error) if error.is_temporary() => self.disconnect(),
+                    completed => completed?,
+                }
             }
         }
     }
 
-    fn receive(&mut self, event: &Sse) -> Result<(), Error> {
-        let (Some(name), Some(data)) = (&event.event, &event.data) else { return Ok(()) };
+    fn disconnect(&mut self) {
+        (self.stream, self.mixed) = (None, None);
+        self.arrival.set(None);
+        self.delivered.interrupt();
+    }
+
+    /// Delivers the stable part of a snapshot with candidates. The stable configs behind the candidates are read first,
+    /// so an instance never has a candidate without the config to return to.
+    async fn complete_mixed(&mut self, revision: u64) -> Result<(), Error> {
+        let (Some(mixed), Some(list)) = (self.mixed.take(), self.calls.stable.clone()) else { return Ok(()) };
+        let list = list.query("include", "content").query("page_size", PAGE_SIZE_MAX);
+        let listed = list.query("consistency", "stale").query("min_revision", revision).pages().all().await?;
+        let (stable, candidates) = mixed.separate(revision, listed, &self.candidates);
+        for put in stable {
+            self.delivered.receive(WatchEvent::Put(put), None, &mut self.ready);
+        }
+        self.delivered.complete(revision, &mut self.ready);
+        self.candidates = Arc::new(candidates);
+        Ok(())
+    }
+
+    /// Processes an event. If it ends a snapshot with candidates, returns the revision.
+    fn receive(&mut self, event: &Sse) -> Result<Option<u64>, Error> {
+        let (Some(name), Some(data)) = (&event.event, &event.data) else { return Ok(None) };
         let invalid = |error: serde_json::Error| Error::InvalidAnswer {
             status: 200,
             detail: format!("the event `{name}` of a watch: {error}"),
@@ -120,13 +164,33 @@ impl WatchConnection {
         let id = event.id.as_ref().and_then(|id| id.parse().ok());
         self.silence.end(name == "bookmark");
         self.pauses = pauses();
-        match WatchEvent::parse(name, data).map_err(invalid)? {
-            Some(WatchEvent::Bookmark(_)) if name == "reset" => self.delivered.begin_snapshot(),
-            Some(event) => self.delivered.receive(event, id, &mut self.ready),
+        match (WatchEvent::parse(name, data).map_err(invalid)?, &mut self.mixed) {
+            (Some(WatchEvent::Bookmark(_)), _) if name == "reset" => {
+                let requests =
+                    serde_json::from_str::<ResetCandidates>(data).map_err(invalid)?.change_requests;
+                let is_mixed = !requests.is_empty() && self.calls.stable.is_some();
+                self.mixed = is_mixed.then(|| MixedSnapshot::new(requests));
+                self.delivered.begin_snapshot();
+            }
+            (Some(event), Some(mixed)) => {
+                if let WatchEvent::Put(put) = event {
+                    mixed.add(
+                        put,
+                        serde_json::from_str::<CandidateMark>(data).map_err(invalid)?.change_request,
+                    );
+                }
+                return Ok(id);
+            }
+            (Some(event), None) => {
+                if id.is_some() && self.delivered.is_in_snapshot() {
+                    self.candidates = Arc::default();
+                }
+                self.delivered.receive(event, id, &mut self.ready);
+            }
             // Ignore an unknown event from a newer server.
-            None => {}
+            (None, _) => {}
         }
-        Ok(())
+        Ok(None)
     }
 }
 
@@ -165,8 +229,8 @@ mod tests {
         let body = Body::wrap_stream(bytes.chain(stream::pending()));
         let client =
             Client::builder().endpoints(["http://127.0.0.1:1".to_owned()]).build().expect("a client");
-        let mut connection =
-            WatchConnection::new(client.call(Method::GET, &["projects"]), LastArrival::default());
+        let calls = WatchCalls { watch: client.call(Method::GET, &["projects"]), stable: None };
+        let mut connection = WatchConnection::new(calls, LastArrival::default());
         connection.attach(Response::from(axum::http::Response::new(body)));
         connection
     }

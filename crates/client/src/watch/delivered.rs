@@ -69,6 +69,10 @@ impl DeliveredConfigs {
         self.snapshot = Some(BTreeSet::new());
     }
 
+    pub(super) fn is_in_snapshot(&self) -> bool {
+        self.snapshot.is_some()
+    }
+
     fn put(&mut self, put: WatchPut, out: &mut VecDeque<WatchUpdate>) {
         let (key, revision) = (&put.meta.key, put.meta.revision);
         let known = self.revisions.insert(key.clone(), revision);
@@ -96,7 +100,8 @@ impl DeliveredConfigs {
         }
     }
 
-    fn complete(&mut self, revision: u64, out: &mut VecDeque<WatchUpdate>) {
+    /// Ends a revision, or a snapshot.
+    pub(super) fn complete(&mut self, revision: u64, out: &mut VecDeque<WatchUpdate>) {
         if let Some(keys) = self.snapshot.take() {
             let gone: Vec<String> =
                 self.revisions.keys().filter(|key| !keys.contains(*key)).cloned().collect();

@@ -1,5 +1,6 @@
 //! The changes in an environment, once and in order, even across reconnections.
 
+mod candidates;
 mod connection;
 mod delivered;
 mod origin;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+pub use candidates::OfferedCandidates;
 pub use origin::ConfigOrigin;
 
 /// Selects the configs that a watch follows, by key or by key prefix. At most 100 keys and prefixes are allowed in
@@ -88,23 +90,39 @@ pub struct ConfigDeletion {
 ///   event may take longer.
 /// - An error ends the stream, for example when the API key was revoked or the project deleted.
 pub struct Watch {
-    events: BoxStream<'static, Result<WatchUpdate, Error>>,
+    /// Each update comes with the candidates at that time.
+    events: BoxStream<'static, Result<(WatchUpdate, Arc<OfferedCandidates>), Error>>,
     arrival: LastArrival,
+    candidates: Arc<OfferedCandidates>,
+}
+
+/// The calls of a watch.
+#[derive(Clone, Debug)]
+pub(crate) struct WatchCalls {
+    pub(crate) watch: Call,
+    /// For an instance: the list of the same configs without candidates.
+    pub(crate) stable: Option<Call>,
 }
 
 impl Watch {
-    pub(crate) async fn start(call: Call) -> Result<Self, Error> {
+    pub(crate) async fn start(calls: WatchCalls) -> Result<Self, Error> {
         let arrival = LastArrival::default();
-        let mut connection = WatchConnection::new(call, arrival.clone());
+        let mut connection = WatchConnection::new(calls, arrival.clone());
         connection.connect().await?;
         let events = stream::unfold(Some(connection), async |connection| {
             let mut connection = connection?;
             match connection.next().await {
-                Ok(event) => Some((Ok(event), Some(connection))),
+                Ok(event) => Some((Ok((event, connection.candidates())), Some(connection))),
                 Err(error) => Some((Err(error), None)),
             }
         });
-        Ok(Self { events: events.boxed(), arrival })
+        Ok(Self { events: events.boxed(), arrival, candidates: Arc::default() })
+    }
+
+    /// The candidates that belong to the last [`WatchUpdate::Synced`]. Only the watch of an instance has any: see
+    /// [`EnvironmentClient::watch_as`](crate::EnvironmentClient::watch_as).
+    pub fn candidates(&self) -> Arc<OfferedCandidates> {
+        self.candidates.clone()
     }
 
     /// The time since the watch last read bytes; `None` if it is disconnected, or if its connection has received
@@ -118,7 +136,10 @@ impl Stream for Watch {
     type Item = Result<WatchUpdate, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.events.poll_next_unpin(context)
+        self.events.poll_next_unpin(context).map_ok(|(event, candidates)| {
+            self.candidates = candidates;
+            event
+        })
     }
 }
 
