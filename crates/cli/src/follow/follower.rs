@@ -1,21 +1,24 @@
 //! Follows an environment: applies complete revisions, and retries after every failure.
 
 use super::outage::{OutageLog, next_event, obstacle};
-use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
+use super::{ClusterAcceptance, EventBatch, Pattern, Replica};
 use crate::exit;
 use crate::failure::Failure;
 use crate::output::note;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
-use guardian_client::{EnvironmentClient, Error, Selection, Watch, WatchUpdate};
+use guardian_client::{
+    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, Watch,
+    WatchUpdate,
+};
 use std::future::{pending, ready};
 use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::error::Elapsed;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
 /// Shortest pause before a failed watch is retried. Even a refused watch is retried, because the credential may have
 /// been replaced in the meantime.
@@ -37,11 +40,20 @@ pub trait UpdateStream: Stream<Item = Result<WatchUpdate, Error>> + Send + Unpin
     fn is_connected(&self) -> bool {
         self.idle_time().is_some()
     }
+
+    /// See [`Watch::candidates`].
+    fn candidates(&self) -> Arc<OfferedCandidates> {
+        Arc::default()
+    }
 }
 
 impl UpdateStream for Watch {
     fn idle_time(&self) -> Option<Duration> {
         Watch::idle_time(self)
+    }
+
+    fn candidates(&self) -> Arc<OfferedCandidates> {
+        Watch::candidates(self)
     }
 }
 
@@ -70,62 +82,43 @@ pub trait Upstream: Send + Sync {
     fn renewed(&self) -> BoxFuture<'_, ()> {
         pending().boxed()
     }
+
+    /// Starts a reporter, if the watch is that of an instance.
+    fn reporter(&self) -> Result<Option<InstanceReporter>, Error> {
+        Ok(None)
+    }
 }
 
-impl Upstream for (EnvironmentClient, Selection) {
+/// The selected configs of an environment in a cluster.
+#[derive(Debug)]
+pub struct ClusterUpstream {
+    pub environment: EnvironmentClient,
+    pub selection: Selection,
+    /// Present if the reader takes part in rollouts.
+    pub instance: Option<InstanceOptions>,
+}
+
+impl Upstream for ClusterUpstream {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
-        let (environment, selection) = self;
-        async { Ok(Box::new(environment.watch(selection.clone()).await?) as Events) }.boxed()
+        let Self { environment, selection, instance } = self;
+        let watch = async move {
+            let watch = match instance {
+                Some(options) => environment.watch_as(options, selection.clone()).await?,
+                None => environment.watch(selection.clone()).await?,
+            };
+            Ok(Box::new(watch) as Events)
+        };
+        watch.boxed()
+    }
+
+    fn reporter(&self) -> Result<Option<InstanceReporter>, Error> {
+        let environment = self.environment.clone();
+        let start = |options| InstanceReporter::start(options, &self.selection, move || environment.clone());
+        self.instance.as_ref().map(start).transpose()
     }
 
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {
-        obstacle(&self.0).boxed()
-    }
-}
-
-/// The local copy of an environment.
-#[derive(Clone, Debug, Default)]
-pub struct Replica {
-    /// The configs; `None` if no state was ever received.
-    pub state: Option<Arc<ReplicaState>>,
-    /// The last time at which a server confirmed the configs.
-    current_at: Option<Instant>,
-    /// The age of the copy on disk when this process started.
-    age_at_start: Duration,
-    /// Whether this process received the configs from a server.
-    confirmed: bool,
-    /// The reason why the environment cannot be followed.
-    pub trouble: Option<Arc<Failure>>,
-    /// The number of changes to `state` and `trouble`.
-    generation: u64,
-}
-
-impl Replica {
-    /// Creates a replica from a copy on disk. `age` is the age of the copy.
-    pub fn from_copy(state: ReplicaState, age: Duration) -> Self {
-        let (state, current_at) = (Some(Arc::new(state)), Some(Instant::now()));
-        Self { state, current_at, age_at_start: age, generation: 1, ..Self::default() }
-    }
-
-    /// The time since a server last confirmed the configs; `None` without configs. Servers confirm them at least every
-    /// minute.
-    pub fn age(&self) -> Option<Duration> {
-        self.current_at.map(|at| at.elapsed() + self.age_at_start)
-    }
-
-    /// The number of times that the configs or the failure have changed; initially 0.
-    pub fn generation(&self) -> u64 {
-        self.generation
-    }
-
-    /// Whether the configs are from a server, not only from the copy on disk.
-    pub fn is_confirmed(&self) -> bool {
-        self.confirmed
-    }
-
-    /// Whether the first attempt to reach a server has ended, successfully or not.
-    pub fn is_answered(&self) -> bool {
-        self.confirmed || self.trouble.is_some()
+        obstacle(&self.environment).boxed()
     }
 }
 
@@ -142,7 +135,7 @@ pub fn log_outages(environment: String, mut replica: watch::Receiver<Replica>) -
 }
 
 /// Logs the configs that a server lacks and that are retained, now and after each change, until the follower ends. For
-/// `step`, see [`ReplicaState::retained_among`].
+/// `step`, see [`super::ReplicaState::retained_among`].
 pub fn log_retention(
     environment: String,
     mut replica: watch::Receiver<Replica>,
@@ -172,7 +165,7 @@ pub fn log_retention(
 pub struct Follower<U> {
     /// The source of events.
     pub upstream: U,
-    /// The patterns whose last config is retained even if the server deletes it; see [`ReplicaState::next`].
+    /// The patterns whose last config is retained even if the server deletes it; see [`super::ReplicaState::next`].
     pub protected: Vec<Pattern>,
     /// The replica. Receivers are notified when the configs or the failure change.
     pub replica: watch::Sender<Replica>,
@@ -227,7 +220,7 @@ impl<U: Upstream> Follower<U> {
             match event {
                 Some(Ok(WatchUpdate::Synced { revision, origin })) => {
                     let changes = mem::take(&mut changes);
-                    self.apply(EventBatch { whole, changes, revision, origin });
+                    self.apply(EventBatch { whole, changes, revision, origin }, events.candidates());
                     whole = false;
                 }
                 Some(Ok(event)) => changes.push(event),
@@ -241,44 +234,20 @@ impl<U: Upstream> Follower<U> {
     async fn diagnose(&self) {
         match self.upstream.obstacle().await {
             Some(trouble) => self.set_trouble(trouble),
-            None => self.change(|replica| replica.trouble.take().is_some()),
+            None => {
+                Replica::change(&self.replica, |replica| replica.trouble.take().is_some());
+            }
         }
     }
 
-    fn apply(&self, batch: EventBatch) {
-        self.change(|replica| {
-            replica.current_at = Some(Instant::now());
-            replica.age_at_start = Duration::ZERO;
-            let first = !mem::replace(&mut replica.confirmed, true);
-            let recovered = replica.trouble.take().is_some();
-            let mut state = replica.state.take().unwrap_or_default();
-            // Often only the revision has changed. In that case, skip rebuilding the state.
-            let changed = batch.whole || !batch.changes.is_empty() || *batch.origin != state.origin;
-            if changed {
-                state = Arc::new(state.next(batch, &self.protected));
-            } else {
-                Arc::make_mut(&mut state).revision = batch.revision;
-            }
-            let accepted = self.acceptance.take(&state.origin.cluster_id);
-            if accepted {
-                Arc::make_mut(&mut state).accept(&self.protected);
-            }
-            replica.state = Some(state);
-            first || recovered || changed || accepted
-        });
-    }
-
-    /// Changes the replica, and notifies its receivers if the function returns `true`.
-    fn change(&self, change: impl FnOnce(&mut Replica) -> bool) {
-        self.replica.send_if_modified(|replica| {
-            let changed = change(replica);
-            replica.generation += u64::from(changed);
-            changed
+    fn apply(&self, batch: EventBatch, candidates: Arc<OfferedCandidates>) {
+        Replica::change(&self.replica, |replica| {
+            replica.receive(batch, candidates, &self.protected, &self.acceptance)
         });
     }
 
     fn set_trouble(&self, trouble: Failure) {
-        self.change(|replica| {
+        Replica::change(&self.replica, |replica| {
             let new = replica.trouble.as_ref().is_none_or(|known| known.message() != trouble.message());
             replica.trouble = Some(Arc::new(trouble));
             new
@@ -308,6 +277,7 @@ mod tests {
     use futures_util::stream;
     use std::pin::Pin;
     use std::task::{Context, Poll};
+    use tokio::time::Instant;
 
     /// A cluster that disappears after it has opened a watch.
     struct LostCluster;

@@ -3,14 +3,18 @@
 mod acceptance;
 mod follower;
 mod outage;
+mod participant;
 mod pattern;
+mod replica;
 mod state;
 mod state_folder;
 
 pub use acceptance::ClusterAcceptance;
-pub use follower::{Events, Follower, Replica, UpdateStream, Upstream, log_outages, log_retention};
+pub use follower::{ClusterUpstream, Events, Follower, UpdateStream, Upstream, log_outages, log_retention};
 pub use outage::{OutageLog, next_event, obstacle};
+pub use participant::{Participant, blamed_keys, instance_options};
 pub use pattern::{Pattern, selection};
+pub use replica::Replica;
 #[cfg(test)]
 pub use state::config;
 pub use state::{ConfigsByKey, EventBatch, ReplicaState};

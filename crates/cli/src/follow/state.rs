@@ -6,9 +6,9 @@
 
 use super::Pattern;
 use guardian_client::api::WatchPut;
-use guardian_client::{ConfigOrigin, WatchUpdate};
+use guardian_client::{ConfigOrigin, OfferedCandidates, WatchUpdate};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// When a recovery loses changes, the cluster's revision jumps ahead by at least this number.
@@ -96,6 +96,29 @@ impl ReplicaState {
         }
         next.remove_gone(protected);
         next
+    }
+
+    /// The state with the candidates of these change requests, as it would be if they were applied.
+    pub(super) fn covered(
+        &self,
+        candidates: &OfferedCandidates,
+        requests: &BTreeSet<u64>,
+        protected: &[Pattern],
+    ) -> Self {
+        let mut covered = self.clone();
+        for id in requests {
+            for (key, config) in candidates.configs(*id) {
+                if let Some(config) = config {
+                    covered.retained.remove(key);
+                    covered.configs.insert(key.to_owned(), config.clone());
+                } else {
+                    let reason = format!("deleted by the change request {id}");
+                    covered.retained.insert(key.to_owned(), RetentionReason { reason, doubt: None });
+                }
+            }
+        }
+        covered.remove_gone(protected);
+        covered
     }
 
     /// Why missing configs may have been lost rather than deleted; `None` if their deletion is certain.

@@ -1,10 +1,10 @@
 //! Follows the configs of `guardian run`, with a copy on disk for starting when no node can be reached.
 
-use super::run::{RunArgs, variables};
+use super::run_args::RunArgs;
 use crate::failure::{Failure, Result};
 use crate::follow::{
-    ClusterAcceptance, ConfigsByKey, Follower, Pattern, Replica, ReplicaState, StateFolder, log_outages,
-    log_retention, selection,
+    ClusterAcceptance, ClusterUpstream, ConfigsByKey, Follower, Participant, Pattern, Replica, ReplicaState,
+    StateFolder, Upstream as _, log_outages, log_retention, selection,
 };
 use crate::invocation::Invocation;
 use crate::output::note;
@@ -23,6 +23,8 @@ const CONFIRM: Duration = Duration::from_secs(30);
 #[derive(Debug)]
 pub struct FollowedValues {
     replica: watch::Receiver<Replica>,
+    /// Present with `--instance`.
+    pub participant: Option<Participant>,
     _tasks: JoinSet<()>,
 }
 
@@ -31,7 +33,7 @@ impl FollowedValues {
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
-        let environment = invocation.environment()?;
+        let (instance, environment) = (args.instance()?, invocation.environment()?);
         let name = environment.name().to_owned();
         let file = format!("values.{}.{}", environment.project(), environment.name());
         let folder = args.state_dir.as_deref().map(open).transpose()?;
@@ -46,7 +48,10 @@ impl FollowedValues {
         let copy = copy.filter(|((copied, _), _)| *copied == names).map(|((_, state), age)| (state, age));
         let replica = copy.map(|(state, age)| Replica::from_copy(state, age)).unwrap_or_default();
         let (replica, mut receiver) = watch::channel(replica);
-        let (mut tasks, upstream) = (JoinSet::new(), (environment, selection(&patterns)?));
+        let upstream = ClusterUpstream { environment, selection: selection(&patterns)?, instance };
+        let participant =
+            upstream.reporter()?.map(|reporter| Participant::new(replica.clone(), Arc::new(reporter)));
+        let mut tasks = JoinSet::new();
         let acceptance = Arc::new(ClusterAcceptance::of(args.accept_cluster.clone()));
         tasks.spawn(Follower { upstream, protected: Vec::new(), replica, acceptance }.run());
         let answered = receiver.wait_for(Replica::is_answered).await;
@@ -67,12 +72,12 @@ impl FollowedValues {
             tasks.spawn(retention);
             tasks.spawn(log_outages(name, receiver.clone()));
         }
-        Ok(Self { replica: receiver, _tasks: tasks })
+        Ok(Self { replica: receiver, participant, _tasks: tasks })
     }
 
     /// The newest configs.
-    pub fn state(&self) -> Arc<ReplicaState> {
-        self.replica.borrow().state.clone().unwrap_or_default()
+    pub fn replica(&self) -> Replica {
+        self.replica.borrow().clone()
     }
 
     /// Waits for a change.
@@ -89,7 +94,7 @@ fn open(path: &Path) -> Result<StateFolder> {
     StateFolder::open(path).map_err(failed)
 }
 
-/// The copy of the configs on disk.
+/// The copy of the stable configs on disk.
 #[derive(Debug)]
 struct ValuesCopy {
     folder: StateFolder,
@@ -105,8 +110,8 @@ impl ValuesCopy {
     /// Stores the age of the configs, and also the configs if they have changed. The previous copy stays after an
     /// error, and if the command could not start with the new configs.
     fn update(&mut self, replica: &Replica) {
-        let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) else { return };
-        if variables(state, &self.args).is_err() {
+        let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) else { return };
+        if self.args.variables(state).is_err() {
             return;
         }
         let age = replica.age().unwrap_or_default();

@@ -9,6 +9,8 @@ mod journal;
 mod options;
 pub mod orphans;
 mod run;
+mod run_args;
+mod running_values;
 mod signals;
 mod spawn;
 mod terminal;
@@ -17,7 +19,8 @@ mod variables;
 mod watch;
 mod watched_change;
 
-pub use run::{RunArgs, run};
+pub use run::run;
+pub use run_args::RunArgs;
 pub use signals::{exit_status as signal_status, parse as parse_signal};
 pub use tree::kill_with_descendants;
 pub use variables::Variables;

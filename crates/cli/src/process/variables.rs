@@ -12,7 +12,7 @@ const BYTES_MAX: usize = 128 * 1024;
 const TOTAL_BYTES_MAX: usize = 6 * 1024 * 1024;
 
 /// Environment variables, each with the source of its value: the config and the position in its document.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Variables {
     values: BTreeMap<String, (String, String)>,
 }

@@ -1,0 +1,98 @@
+//! The arguments of `guardian run`, and the variables that they select.
+
+use super::options::CommandOptions;
+use super::signals::parse;
+use super::variables::Variables;
+use crate::complete;
+use crate::exit;
+use crate::failure::{Failure, Result};
+use crate::follow::{ReplicaState, instance_options};
+use clap::Args;
+use guardian_client::InstanceOptions;
+use rustix::process::Signal;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// The value of `--instance` without an id. It is not a valid id.
+const HOST_NAME: &str = "%H";
+
+/// `guardian run`.
+#[derive(Args, Clone, Debug)]
+pub struct RunArgs {
+    /// Config whose values become environment variables. May be repeated
+    #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
+    pub keys: Vec<String>,
+    /// Key prefix of several configs. May be repeated
+    #[arg(long = "prefix", value_name = "PREFIX")]
+    pub prefixes: Vec<String>,
+    /// Omit the config key from variable names: `PORT` instead of `WEB_PORT`
+    #[arg(long)]
+    no_key: bool,
+    /// Restart the command when a value changes
+    #[arg(long)]
+    restart: bool,
+    /// Send this signal to the command when a value changes
+    #[arg(long, value_name = "SIGNAL", value_parser = parse, conflicts_with = "restart")]
+    pub(super) signal: Option<Signal>,
+    /// Report to the fleet and take part in rollouts, by default under the host name. Implies --restart
+    #[arg(long, value_name = "ID", num_args = 0..=1, require_equals = true, default_missing_value = HOST_NAME,
+        conflicts_with = "signal")]
+    instance: Option<String>,
+    /// Label of the instance. May be repeated
+    #[arg(long = "label", value_name = "NAME=VALUE", value_parser = label, requires = "instance")]
+    labels: Vec<(String, String)>,
+    /// Shortest time between two restarts or signals, in milliseconds. The first change is not delayed
+    #[arg(long, value_name = "MS", default_value_t = 200)]
+    pub(super) debounce: u64,
+    #[command(flatten)]
+    pub(super) options: CommandOptions,
+    /// Folder for the last known good values. The command then starts even if no node can be reached
+    #[arg(long, value_name = "DIR")]
+    pub state_dir: Option<PathBuf>,
+    /// Drop the retained configs that the cluster with this id lacks, for example after a restore
+    #[arg(long, value_name = "ID")]
+    pub accept_cluster: Option<String>,
+    /// Command with its arguments
+    #[arg(last = true, required = true, value_name = "COMMAND")]
+    pub(super) command: Vec<String>,
+}
+
+impl RunArgs {
+    /// Whether the command is restarted or signalled after a change.
+    pub fn follows(&self) -> bool {
+        self.restarts() || self.signal.is_some()
+    }
+
+    pub(super) fn restarts(&self) -> bool {
+        self.restart || self.instance.is_some()
+    }
+
+    pub(super) fn instance(&self) -> Result<Option<InstanceOptions>> {
+        let Some(id) = self.instance.as_deref() else { return Ok(None) };
+        let mut labels = BTreeMap::new();
+        for (name, value) in &self.labels {
+            if labels.insert(name.clone(), value.clone()).is_some() {
+                return Err(Failure::usage(format!("the label {name:?} is given twice")));
+            }
+        }
+        instance_options(Some(id).filter(|id| *id != HOST_NAME), labels).map(Some)
+    }
+
+    /// The environment variables of the command. Fails if a config is missing, or if two names are the same.
+    pub(super) fn variables(&self, state: &ReplicaState) -> Result<Variables> {
+        if let Some(missing) = self.keys.iter().find(|key| !state.configs.contains_key(*key)) {
+            return Err(Failure::new(exit::NOT_FOUND, format!("there is no config {missing}")));
+        }
+        let mut variables = Variables::default();
+        for (key, config) in &state.configs {
+            variables.add(key, &config.content, !self.no_key)?;
+        }
+        variables.check_total()?;
+        Ok(variables)
+    }
+}
+
+fn label(text: &str) -> std::result::Result<(String, String), &'static str> {
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok((name.to_owned(), value.to_owned()))
+}
