@@ -4,6 +4,7 @@
 use guardian_cli::follow::{ConfigsByKey, Replica};
 use guardian_cli::output::note;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
@@ -54,6 +55,9 @@ pub struct TargetStatus {
     pub at: String,
     /// How often the target was written again, because another process had changed or removed it.
     pub repairs: u64,
+    /// The change requests whose candidates are in the content.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub change_requests: BTreeSet<u64>,
 }
 
 /// The tracked state of a target.
@@ -68,10 +72,19 @@ pub struct Entry {
     /// The last `Replica::generation` (a change counter) that the target has processed.
     pub handled: u64,
     /// The reason why the application could not be reloaded.
-    reload_failure: Option<String>,
+    pub reload_failure: Option<String>,
+    /// The change requests that ran in the state that the target has processed.
+    pub handled_requests: BTreeSet<u64>,
+    /// While the content has candidates: the stable configs that were accepted before.
+    fallback: Option<Arc<ConfigsByKey>>,
 }
 
 impl Entry {
+    /// The last accepted configs without candidates.
+    pub fn stable(&self) -> Option<&Arc<ConfigsByKey>> {
+        self.fallback.as_ref().or(self.applied.as_ref())
+    }
+
     /// Whether the target has processed the newest state. The copy on disk counts only if no server can be reached.
     pub fn has_handled(&self, replica: &Replica) -> bool {
         replica.is_answered() && self.handled == replica.generation()
@@ -90,6 +103,17 @@ pub struct UpdateOutcome {
     pub handled: u64,
 }
 
+/// What an update of a target did with candidates.
+#[derive(Debug)]
+pub struct CandidateUse {
+    /// The change requests that ran in the processed state.
+    pub handled: BTreeSet<u64>,
+    /// Those whose candidates are in the content.
+    pub written: BTreeSet<u64>,
+    /// The stable configs that were accepted before them.
+    pub fallback: Option<Arc<ConfigsByKey>>,
+}
+
 /// The state of all targets, by index.
 #[derive(Debug)]
 pub struct Board(watch::Sender<Vec<Entry>>);
@@ -99,9 +123,25 @@ impl Board {
     pub fn new(targets: impl Iterator<Item = (String, Option<Arc<ConfigsByKey>>)>) -> Self {
         let entry = |(path, applied)| {
             let state = TargetState::Pending;
-            let status =
-                TargetStatus { path, state, revision: 0, version: None, reason: None, at: now(), repairs: 0 };
-            Entry { status, applied, is_written: false, handled: 0, reload_failure: None }
+            let status = TargetStatus {
+                path,
+                state,
+                revision: 0,
+                version: None,
+                reason: None,
+                at: now(),
+                repairs: 0,
+                change_requests: BTreeSet::new(),
+            };
+            Entry {
+                status,
+                applied,
+                is_written: false,
+                handled: 0,
+                reload_failure: None,
+                handled_requests: BTreeSet::new(),
+                fallback: None,
+            }
         };
         Self(watch::Sender::new(targets.map(entry).collect()))
     }
@@ -112,8 +152,10 @@ impl Board {
     }
 
     /// Stores the outcomes of an update of targets. Readers see all of them at once.
-    pub fn set(&self, outcomes: impl Iterator<Item = (usize, UpdateOutcome)>) {
-        self.change(outcomes, |entry, outcome| {
+    pub fn set(&self, outcomes: impl Iterator<Item = (usize, (UpdateOutcome, CandidateUse))>) {
+        self.change(outcomes, |entry, (outcome, candidates)| {
+            (entry.handled_requests, entry.fallback) = (candidates.handled, candidates.fallback);
+            entry.status.change_requests = candidates.written;
             let UpdateOutcome { mut state, mut reason, applied, handled } = outcome;
             entry.handled = handled;
             if let Some((revision, version, configs)) = applied {
@@ -130,6 +172,19 @@ impl Board {
     /// Records that the content from the previous run is on disk.
     pub fn restored(&self, target: usize) {
         self.0.send_modify(|entries| entries[target].is_written = true);
+    }
+
+    /// Records that a target has its stable content again, or no content if there are no `configs`.
+    pub fn reverted(&self, target: usize, configs: Option<Arc<ConfigsByKey>>, version: Option<u64>) {
+        self.0.send_modify(|entries| {
+            let entry = &mut entries[target];
+            let revisions =
+                configs.iter().flat_map(|configs| configs.values()).map(|config| config.meta.revision);
+            (entry.status.revision, entry.status.version) = (revisions.max().unwrap_or_default(), version);
+            entry.status.change_requests.clear();
+            (entry.is_written, entry.applied, entry.fallback) = (configs.is_some(), configs, None);
+            note(&format!("{}: the candidate is taken back", entry.status.path));
+        });
     }
 
     /// Records that the content was changed or removed, and has been written again.
@@ -196,7 +251,9 @@ fn line(status: &TargetStatus) -> String {
     let TargetStatus { path, state, revision, version, reason, .. } = status;
     let version = version.map(|version| format!(" version {version},")).unwrap_or_default();
     let reason = reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
-    format!("{path}: {},{version} revision {revision}{reason}", state.name())
+    let requests: Vec<String> =
+        status.change_requests.iter().map(|id| format!(", change request {id}")).collect();
+    format!("{path}: {},{version} revision {revision}{}{reason}", state.name(), requests.concat())
 }
 
 fn now() -> String {

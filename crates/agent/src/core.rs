@@ -2,27 +2,32 @@
 
 use super::accept::request_file;
 use super::board::Board;
+use super::instance::{CandidateJudge, InstancePlan};
 use super::keep::{Keeper, KeptTarget};
 use super::last_known_good::{LastKnownGood, Saver};
 use super::processes::Processes;
 use super::reload::Reloader;
 use super::target::AgentTarget;
+use futures_util::future::{join, join_all};
 use guardian_cli::failure::Result;
 use guardian_cli::follow::{
-    ClusterAcceptance, Follower, Pattern, Replica, StateFolder, Upstream, log_outages, log_retention,
-    selection,
+    ClusterAcceptance, Follower, Participant, Pattern, Replica, StateFolder, Upstream, log_outages,
+    log_retention, selection,
 };
 use guardian_cli::output::note;
-use guardian_client::Selection;
+use guardian_client::{InstanceReporter, Selection};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 /// Timeout for saving the last known good state at shutdown.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Timeout for taking candidates back at shutdown, and the interval at which the targets are looked at meanwhile.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(5);
+const LEAVE_PAUSE: Duration = Duration::from_millis(20);
 
 /// The targets that an agent writes and the configs that it serves.
 #[derive(Debug)]
@@ -41,6 +46,8 @@ pub struct AgentPlan {
     pub max_stale: Option<Duration>,
     /// How an operator makes this agent accept a cluster, without the option that names the cluster.
     pub accept_step: String,
+    /// Present if the agent takes part in rollouts.
+    pub instance: Option<InstancePlan>,
 }
 
 impl AgentPlan {
@@ -69,6 +76,8 @@ pub struct RunningAgent {
     closing: watch::Sender<bool>,
     /// Tells the keepers to render and compare their targets again.
     refresh: watch::Sender<()>,
+    /// For an instance: the replica and the reporter of each environment.
+    reporters: Vec<(watch::Sender<Replica>, Arc<InstanceReporter>)>,
 }
 
 #[derive(Clone, Debug)]
@@ -108,67 +117,107 @@ impl RunningAgent {
         }
         let entries = plan.targets.iter().enumerate();
         let entries =
-            entries.map(|(index, target)| (target.path.display().to_string(), applied.get(&index).cloned()));
+            entries.map(|(index, target)| (target.path.display().to_string(), applied.remove(&index)));
         let board = Arc::new(Board::new(entries));
         let reloaders = reloaders(plan, folder);
-        let (closing, refresh) = (watch::Sender::new(false), watch::Sender::new(()));
-        let (mut tasks, mut savers, mut followed) = (JoinSet::new(), JoinSet::new(), BTreeMap::new());
-        for Start { name, targets, copy } in starts {
-            let served = if name == plan.environment { &plan.served[..] } else { &[] };
-            let patterns: Vec<Pattern> =
-                targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
-            let lasting = targets.iter().filter(|(_, target)| !target.allow_empty);
-            let lasting_served: &[Pattern] = if plan.allow_empty { &[] } else { served };
-            let protected = lasting.flat_map(|(_, target)| &target.patterns);
-            let protected = protected.chain(lasting_served).cloned().collect();
-            let replica = copy.map(|(copy, age)| Replica::from_copy(copy.state, age)).unwrap_or_default();
-            let (replica, receiver) = watch::channel(replica);
-            let upstream = upstream(&name, selection(&patterns)?)?;
-            tasks.spawn(log_outages(name.clone(), receiver.clone()));
-            tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
-            let acceptance =
-                Arc::new(ClusterAcceptance::from_file(request_file(folder.path(), &plan.project, &name)));
-            tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
-            for group in groups(&targets) {
-                let reload = group[0].1.reload.as_ref();
-                let reloader = reload.and_then(|reload| reloaders.iter().find(|one| one.0.does(reload)));
-                let kept = |(index, target)| KeptTarget::new(target, index, applied.remove(&index));
-                let keeper = Keeper {
-                    reloader: reloader.map(|(reloader, _)| reloader.clone()),
-                    targets: group.into_iter().map(kept).collect(),
-                    replica: receiver.clone(),
-                    board: board.clone(),
-                    processes: processes.clone(),
-                    refresh: refresh.subscribe(),
-                    accept_step: plan.accept_step.clone(),
-                };
-                tasks.spawn(keeper.run());
-            }
-            let indices = targets.iter().map(|(index, _)| *index).collect();
-            let all_or_nothing =
-                targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
-            let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
-            let saver = Saver { name: name_of_copy, folder: folder.clone(), replica, targets, acceptance };
-            savers.spawn(saver.run(board.clone(), closing.subscribe()));
-            followed.insert(
-                name.clone(),
-                FollowedEnvironment { name, patterns, targets: indices, all_or_nothing, replica: receiver },
-            );
+        let mut agent = Self {
+            followed: BTreeMap::new(),
+            board,
+            reloaders: reloaders.iter().map(|(reloader, _)| reloader.clone()).collect(),
+            tasks: JoinSet::new(),
+            savers: JoinSet::new(),
+            closing: watch::Sender::new(false),
+            refresh: watch::Sender::new(()),
+            reporters: Vec::new(),
+        };
+        for start in starts {
+            agent.follow(plan, start, folder, processes, &upstream)?;
         }
-        let mut running = Vec::new();
         for (reloader, targets) in reloaders {
-            let (processes, board) = (processes.clone(), board.clone());
-            running.push(reloader.clone());
+            let (processes, board) = (processes.clone(), agent.board.clone());
             let with_configs = |target: usize| {
-                let own = followed
-                    .values()
-                    .find(|followed: &&FollowedEnvironment| followed.targets.contains(&target))?;
+                let own = agent.followed.values().find(|followed| followed.targets.contains(&target))?;
                 Some((target, own.replica.clone()))
             };
             let targets: Vec<_> = targets.into_iter().filter_map(with_configs).collect();
-            tasks.spawn(async move { reloader.run(processes.as_ref(), &board, &targets).await });
+            agent.tasks.spawn(async move { reloader.run(processes.as_ref(), &board, &targets).await });
         }
-        Ok(Self { followed, board, reloaders: running, tasks, savers, closing, refresh })
+        Ok(agent)
+    }
+
+    /// Starts the tasks of one environment.
+    fn follow<U: Upstream + 'static>(
+        &mut self,
+        plan: &AgentPlan,
+        Start { name, targets, copy }: Start,
+        folder: &Arc<StateFolder>,
+        processes: &Arc<dyn Processes>,
+        upstream: impl Fn(&str, Selection) -> Result<U>,
+    ) -> Result {
+        let served = if name == plan.environment { &plan.served[..] } else { &[] };
+        let patterns: Vec<Pattern> =
+            targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
+        let lasting = targets.iter().filter(|(_, target)| !target.allow_empty);
+        let lasting_served: &[Pattern] = if plan.allow_empty { &[] } else { served };
+        let protected = lasting.flat_map(|(_, target)| &target.patterns);
+        let protected = protected.chain(lasting_served).cloned().collect();
+        let replica =
+            copy.map(|(copy, age)| Replica::from_copy(copy.state, age).with_rejections(copy.rejections));
+        let (replica, receiver) = watch::channel(replica.unwrap_or_default());
+        let upstream = upstream(&name, selection(&patterns)?)?;
+        self.tasks.spawn(log_outages(name.clone(), receiver.clone()));
+        self.tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
+        let (entries, mut reloaders) = (self.board.subscribe(), Vec::new());
+        for group in groups(&targets) {
+            let reload = group[0].1.reload.as_ref();
+            let reloader =
+                reload.and_then(|reload| self.reloaders.iter().find(|one| one.does(reload))).cloned();
+            reloaders
+                .extend(reloader.clone().filter(|own| !reloaders.iter().any(|one| Arc::ptr_eq(one, own))));
+            let kept = |(index, target): (usize, _)| {
+                KeptTarget::new(target, index, entries.borrow()[index].applied.clone())
+            };
+            let keeper = Keeper {
+                reloader,
+                targets: group.into_iter().map(kept).collect(),
+                replica: receiver.clone(),
+                board: self.board.clone(),
+                processes: processes.clone(),
+                refresh: self.refresh.subscribe(),
+                accept_step: plan.accept_step.clone(),
+                verdicts: replica.clone(),
+                folder: folder.clone(),
+                written: BTreeSet::new(),
+            };
+            self.tasks.spawn(keeper.run());
+        }
+        if let Some((plan, reporter)) = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new)) {
+            self.reporters.push((replica.clone(), reporter.clone()));
+            let judge = CandidateJudge {
+                plan,
+                participant: Participant::new(replica.clone(), reporter),
+                replica: receiver.clone(),
+                targets: targets.clone(),
+                reloaders,
+                board: self.board.clone(),
+                processes: processes.clone(),
+            };
+            self.tasks.spawn(judge.run());
+        }
+        let acceptance =
+            Arc::new(ClusterAcceptance::from_file(request_file(folder.path(), &plan.project, &name)));
+        self.tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
+        let indices = targets.iter().map(|(index, _)| *index).collect();
+        let all_or_nothing =
+            targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
+        let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
+        let saver = Saver { name: name_of_copy, folder: folder.clone(), replica, targets, acceptance };
+        self.savers.spawn(saver.run(self.board.clone(), self.closing.subscribe()));
+        self.followed.insert(
+            name.clone(),
+            FollowedEnvironment { name, patterns, targets: indices, all_or_nothing, replica: receiver },
+        );
+        Ok(())
     }
 
     /// Renders every target again, and writes those that differ.
@@ -195,8 +244,22 @@ impl RunningAgent {
         self.followed.values().all(seen) && self.reloaders.iter().all(|reloader| reloader.is_settled())
     }
 
-    /// Saves the last known good state, and ends the agent.
+    /// Takes the candidates back, because nothing would do so after an abort, and leaves the fleet.
+    async fn leave(&self) {
+        let changed = self.reporters.iter().filter(|(replica, _)| Replica::leave(replica)).count();
+        let stable = async {
+            while changed > 0 && !self.is_settled() {
+                sleep(LEAVE_PAUSE).await;
+            }
+        };
+        let goodbyes = join_all(self.reporters.iter().map(|(_, reporter)| reporter.goodbye()));
+        // After the timeout, the next start restores the stable content.
+        let _ = join(timeout(LEAVE_TIMEOUT, stable), goodbyes).await;
+    }
+
+    /// Leaves the fleet, saves the last known good state, and ends the agent.
     pub async fn close(mut self) {
+        self.leave().await;
         self.closing.send_replace(true);
         // If the disk does not respond in time, the previously saved state stays.
         let _ = timeout(CLOSE_TIMEOUT, async { while self.savers.join_next().await.is_some() {} }).await;

@@ -19,7 +19,6 @@ use std::path::{Path, PathBuf};
 use std::result::Result;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use tokio::time::sleep;
 
 /// Interval at which an idle server confirms the state.
 const HEARTBEAT: Duration = Duration::from_secs(30);
@@ -212,6 +211,7 @@ fn plan(folder: &Path) -> AgentPlan {
         allow_empty: false,
         max_stale: None,
         accept_step: String::new(),
+        instance: None,
     }
 }
 

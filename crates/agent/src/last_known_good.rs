@@ -1,5 +1,5 @@
-//! The last known good state: a copy of an environment on disk. It holds the newest configs and, for each target, the
-//! configs from which the target was last written.
+//! The last known good state: a copy of an environment on disk. It holds the newest stable configs and, for each
+//! target, the stable configs from which the target was last written. It never holds a candidate.
 
 use super::board::{Board, Entry};
 use super::target::AgentTarget;
@@ -28,6 +28,9 @@ pub struct LastKnownGood {
     newest: BTreeSet<String>,
     /// The configs of the other targets, whose newest content was rejected.
     older: BTreeMap<String, ConfigsByKey>,
+    /// The change requests whose candidates were rejected, with the reasons.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub rejections: BTreeMap<u64, String>,
 }
 
 impl LastKnownGood {
@@ -46,13 +49,16 @@ impl LastKnownGood {
     fn has_configs_of(&self, other: &Self) -> bool {
         let ReplicaState { origin, configs, retained, .. } = &self.state;
         (origin, configs, retained) == (&other.state.origin, &other.state.configs, &other.state.retained)
-            && (&self.newest, &self.older) == (&other.newest, &other.older)
+            && (&self.newest, &self.older, &self.rejections)
+                == (&other.newest, &other.older, &other.rejections)
     }
 
     fn new(state: &ReplicaState, targets: &[(usize, Arc<AgentTarget>)], entries: &[Entry]) -> Self {
         let mut copy = Self { state: state.clone(), ..Self::default() };
         for (index, target) in targets {
-            let Some(applied) = &entries[*index].applied else { continue };
+            let applied =
+                entries[*index].stable().filter(|configs| !configs.is_empty() || target.allow_empty);
+            let Some(applied) = applied else { continue };
             let path = target.path.display().to_string();
             if **applied == state.select(&target.patterns) {
                 copy.newest.insert(path);
@@ -84,8 +90,11 @@ impl Saver {
             // Read before the replica, which then has the accepted state.
             let is_accepted = self.acceptance.is_applied();
             let replica = self.replica.borrow_and_update().clone();
-            if let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) {
-                let copy = LastKnownGood::new(state, &self.targets, &entries.borrow_and_update());
+            if let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) {
+                let mut copy = LastKnownGood::new(state, &self.targets, &entries.borrow_and_update());
+                let verdicts = replica.verdicts().iter();
+                copy.rejections =
+                    verdicts.filter_map(|(id, verdict)| Some((*id, verdict.clone().err()?))).collect();
                 // The age of the copy is the time since a server last confirmed the configs.
                 let age = replica.age().unwrap_or_default();
                 let result = if written.as_ref().is_some_and(|written| copy.has_configs_of(written)) {

@@ -5,10 +5,14 @@ mod accept;
 mod api;
 mod board;
 mod command;
+mod conflicts;
+mod contracts;
 mod core;
 mod disk;
+mod enrolment;
 mod format;
 mod inspection;
+mod instance;
 mod keep;
 mod last_known_good;
 mod processes;
@@ -31,7 +35,8 @@ use api::Source;
 use board::TargetState;
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
-use disk::{Attributes, follow_links};
+use conflicts::{refuse_overlap, refuse_split_group};
+use disk::Attributes;
 use futures_util::FutureExt as _;
 use futures_util::future::{join_all, select_all};
 use guardian_cli::context::{Options, Target as Origin};
@@ -41,10 +46,10 @@ use guardian_cli::follow::{Pattern, StateFolder};
 use guardian_cli::output::note;
 use guardian_cli::process::signal_status;
 use guardian_client::Client;
+use instance::InstancePlan;
 use processes::{Processes, RealProcesses, reap_orphans};
 use settings::AgentSettings;
 use signals::{AgentSignals, SignalRequest};
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::sync::Arc;
@@ -96,7 +101,7 @@ struct Agent {
     origin: Origin,
     /// The client with which the environments are followed.
     client: watch::Sender<Client>,
-    /// The tasks of the local API.
+    /// The tasks of the local API, and those that register contracts.
     _servers: JoinSet<()>,
 }
 
@@ -159,15 +164,16 @@ async fn serve(mut agents: Vec<Agent>, mut signals: AgentSignals) -> Result {
 impl AgentSetup {
     fn read(options: &Options, path: &Path) -> Result<Self> {
         let text = user_files::read_text(path)?;
-        let settings = AgentSettings::parse(&text, path)?;
-        let origin = match &settings.context {
+        let mut settings = AgentSettings::parse(&text, path)?;
+        let mut origin = match &settings.context {
             Some(context) => Origin::of_settings(options, context.clone(), path),
             None => Origin::find(options)?,
         };
         let home = path.parent().unwrap_or(Path::new(""));
-        let plan = plan(&origin, &settings, path)?;
         let state =
             settings.state_dir.as_ref().map_or_else(|| path.with_extension("state"), |path| home.join(path));
+        enrolment::adopt(&mut settings, &mut origin, home, &state)?;
+        let plan = plan(&origin, &settings, path)?;
         Ok(Self { path: path.to_owned(), text, settings, origin, plan, state })
     }
 }
@@ -175,7 +181,9 @@ impl AgentSetup {
 impl Agent {
     /// Starts the agent of a settings file.
     async fn start(setup: AgentSetup, once: bool) -> Result<Self> {
-        let AgentSetup { path, text, settings, origin, plan, state } = setup;
+        let AgentSetup { path, text, settings, origin, mut plan, state } = setup;
+        // A process that exits at once could not take a candidate back.
+        plan.instance.take_if(|_| once);
         let home = path.parent().unwrap_or(Path::new(""));
         let unusable =
             |error| Failure::usage(format!("the folder {} cannot be used: {error}", state.display()));
@@ -190,13 +198,17 @@ impl Agent {
         let processes: Arc<dyn Processes> = Arc::new(RealProcesses);
         let core = RunningAgent::start(&plan, &folder, &processes, |environment, selection| {
             let (project, environment) = (project.clone(), environment.to_owned());
-            Ok(RenewableUpstream { client: client.subscribe(), project, environment, selection })
+            let instance = plan.instance.as_ref().map(|instance| instance.options.clone());
+            Ok(RenewableUpstream { client: client.subscribe(), project, environment, selection, instance })
         })?;
         let (followed, board) = (core.followed.clone(), core.board.clone());
         let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale });
         let mut servers = JoinSet::new();
         for listener in listeners {
             servers.spawn(api::serve(listener, source.clone()));
+        }
+        for contract in plan.instance.iter().flat_map(|instance| &instance.contracts) {
+            servers.spawn(contract.clone().register(client.subscribe(), plan.project.clone()));
         }
         Ok(Self { core, source, settings: (path, text), origin, client, _servers: servers })
     }
@@ -268,56 +280,16 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
         served,
         allow_empty: settings.api.as_ref().is_some_and(|api| api.allow_empty),
         max_stale: settings.max_stale_seconds.map(Duration::from_secs),
+        instance: settings
+            .instance
+            .clone()
+            .map(|instance| InstancePlan::new(instance, origin.environment_name(), home))
+            .transpose()?,
         accept_step: format!(
             "run: guardian agent --config {}",
             std::path::absolute(path).as_deref().unwrap_or(path).display()
         ),
     })
-}
-
-/// Fails if a reload has `all_or_nothing`, but not all targets of its application can be held back together.
-fn refuse_split_group(targets: &[Arc<AgentTarget>], default_environment: &str) -> Result {
-    let environment =
-        |target: &AgentTarget| target.environment.as_deref().unwrap_or(default_environment).to_owned();
-    for target in targets {
-        let Some(reload) = target.reload.as_ref().filter(|reload| reload.all_or_nothing) else { continue };
-        for other in targets {
-            let difference = match other.reload.as_ref().filter(|other| other.has_effect_of(reload)) {
-                Some(other) if other != reload => "the same settings in `reload`",
-                // Each environment has its own watch, so the agent cannot tell when it has all of a transaction.
-                Some(_) if environment(other) != environment(target) => "the same environment",
-                _ => continue,
-            };
-            let (one, other) = (target.path.display(), other.path.display());
-            return Err(Failure::usage(format!(
-                "the targets {one} and {other} share a reload with `all_or_nothing`, so they need {difference}"
-            )));
-        }
-    }
-    Ok(())
-}
-
-/// Fails if two targets would overwrite each other.
-fn refuse_overlap(targets: &[Arc<AgentTarget>]) -> Result {
-    let refusal = |inner: &Path, outer: &Path| {
-        let (outer, inner) = (outer.display(), inner.display());
-        Failure::usage(format!("the target {inner} is the same as the target {outer}, or inside it"))
-    };
-    let mut paths: Vec<&PathBuf> = targets.iter().map(|target| &target.path).collect();
-    paths.sort_unstable();
-    // A folder is replaced as a whole, so it must not contain another target.
-    if let Some(pair) = paths.windows(2).find(|pair| pair[1].starts_with(pair[0])) {
-        return Err(refusal(pair[1], pair[0]));
-    }
-    let mut by_real_path = BTreeMap::new();
-    for path in paths {
-        let real = Path::new(".").join(follow_links(path).unwrap_or_else(|_| path.clone()));
-        let in_real_folder = || Some(real.parent()?.canonicalize().ok()?.join(real.file_name()?));
-        if let Some(other) = by_real_path.insert(in_real_folder().unwrap_or(real), path) {
-            return Err(refusal(path, other));
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use super::format::TargetFormat;
 use guardian_cli::context::Context;
 use guardian_cli::failure::Result;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use user_files::Syntax;
@@ -20,6 +21,10 @@ pub struct AgentSettings {
     pub max_stale_seconds: Option<u64>,
     /// The local API.
     pub api: Option<ApiSettings>,
+    /// Makes the agent report to the fleet and take part in rollouts.
+    pub instance: Option<InstanceSettings>,
+    /// Replaces the API key with short-lived tokens. Implies `instance`.
+    pub enrolment: Option<EnrolmentSettings>,
     /// Configs that are written to files.
     #[serde(default, rename = "file")]
     pub files: Vec<TargetSettings>,
@@ -29,6 +34,50 @@ pub struct AgentSettings {
     /// Templates that are written to files.
     #[serde(default, rename = "template")]
     pub templates: Vec<TargetSettings>,
+}
+
+/// The agent as an instance.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct InstanceSettings {
+    /// Default: the host name.
+    pub id: Option<String>,
+    /// The labels by which the stage of a rollout selects instances.
+    pub labels: BTreeMap<String, String>,
+    /// The contracts to register.
+    #[serde(rename = "contract")]
+    pub contracts: Vec<ContractSettings>,
+    /// A command that must succeed as long as a candidate runs.
+    pub health: Vec<String>,
+    /// The time limit of the command.
+    pub health_timeout_ms: Option<u64>,
+    /// How long the command may fail before its first success with a candidate.
+    pub health_start_ms: u64,
+}
+
+/// What the application can read of one config.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ContractSettings {
+    pub key: String,
+    /// The name of the application, usually with its release.
+    pub consumer: String,
+    /// A file with a JSON Schema.
+    pub schema: PathBuf,
+    /// The environment. Default: the environment of the context.
+    pub environment: Option<String>,
+}
+
+/// How the agent gets short-lived tokens: by a join token, or under a trust rule.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct EnrolmentSettings {
+    /// A file with a join token. It is not needed once the agent is enrolled.
+    pub join_token_file: Option<PathBuf>,
+    /// The name of a trust rule of the project.
+    pub trust_rule: Option<String>,
+    /// The file with the token to exchange under the rule.
+    pub token_file: Option<PathBuf>,
 }
 
 /// The local API.

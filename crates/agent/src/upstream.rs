@@ -3,22 +3,29 @@
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
 use guardian_cli::failure::Failure;
-use guardian_cli::follow::{Events, Upstream};
-use guardian_client::{Client, EnvironmentClient, Error, Selection};
+use guardian_cli::follow::{ClusterUpstream, Events, Upstream};
+use guardian_client::{Client, EnvironmentClient, Error, InstanceOptions, InstanceReporter, Selection};
 use tokio::sync::watch;
 
 /// The selected configs of an environment, from the newest client.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct RenewableUpstream {
     pub client: watch::Receiver<Client>,
     pub project: String,
     pub environment: String,
     pub selection: Selection,
+    /// Present if the agent takes part in rollouts.
+    pub instance: Option<InstanceOptions>,
 }
 
 impl RenewableUpstream {
-    fn current(&self) -> (EnvironmentClient, Selection) {
-        (self.client.borrow().environment(&self.project, &self.environment), self.selection.clone())
+    fn environment(&self) -> EnvironmentClient {
+        self.client.borrow().environment(&self.project, &self.environment)
+    }
+
+    fn current(&self) -> ClusterUpstream {
+        let (selection, instance) = (self.selection.clone(), self.instance.clone());
+        ClusterUpstream { environment: self.environment(), selection, instance }
     }
 }
 
@@ -31,6 +38,12 @@ impl Upstream for RenewableUpstream {
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {
         let current = self.current();
         async move { current.obstacle().await }.boxed()
+    }
+
+    fn reporter(&self) -> Result<Option<InstanceReporter>, Error> {
+        let own = self.clone();
+        let start = |options| InstanceReporter::start(options, &self.selection, move || own.environment());
+        self.instance.as_ref().map(start).transpose()
     }
 
     fn renewed(&self) -> BoxFuture<'_, ()> {

@@ -1,10 +1,13 @@
 //! `guardian agent` as a real process: files, the local API, and every kind of fault between Guardian, the agent and the
 //! disk.
 
+mod candidates;
 mod certificates;
 mod daemon;
 mod files;
+mod fleet;
 mod groups;
+mod instances;
 mod kills;
 pub mod link;
 mod local_api;
@@ -13,3 +16,4 @@ mod outages;
 mod paths;
 mod rejections;
 mod restores;
+mod supervised;

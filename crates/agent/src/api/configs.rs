@@ -70,10 +70,11 @@ async fn get(
         let config = served.get(key);
         let tag = entity_tag(config);
         let is_known = known.split(',').any(|known| known.trim() == tag);
+        let awaits_targets = !followed.all_or_nothing.is_empty() || !newest.running().is_empty();
         let changed = async {
             tokio::select! {
                 changed = replica.changed() => changed,
-                changed = entries.changed(), if !followed.all_or_nothing.is_empty() => changed,
+                changed = entries.changed(), if awaits_targets => changed,
             }
         };
         if is_known && timeout_at(until, changed).await.is_ok_and(|changed| changed.is_ok()) {

@@ -1,5 +1,6 @@
 //! The configs that the local API serves. They are the newest ones, except for those of targets with `all_or_nothing`:
 //! the application gets these as they are in its files, so that it never reads a value that was held back.
+//! A candidate is served only once all targets have taken it.
 
 use super::Source;
 use super::answer::Refusal;
@@ -31,9 +32,15 @@ impl<'a> ServedConfigs<'a> {
         replica: &Replica,
         wanted: &Pattern,
     ) -> Result<Self, Refusal> {
-        let (newest, age) = source.current(replica)?;
+        let (mut newest, age) = source.current(replica)?;
         let entries = source.board.subscribe();
         let entries = entries.borrow();
+        let running = replica.running();
+        let mut taken = running.clone();
+        taken.retain(|id| followed.targets.iter().all(|at| entries[*at].handled_requests.contains(id)));
+        if taken != running {
+            newest = replica.state_with(&taken).unwrap_or(newest);
+        }
         let mut accepted = Vec::new();
         for (index, target) in &followed.all_or_nothing {
             if !target.patterns.iter().any(|pattern| pattern.overlaps(wanted)) {

@@ -32,6 +32,18 @@ pub struct EnvironmentStatus {
     pub reason: Option<String>,
     /// The configs that the agent retains although the server no longer has them, each with the reason.
     pub retained: Vec<String>,
+    /// The rollouts whose cohort the agent is in.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub candidates: Vec<CandidateStatus>,
+}
+
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct CandidateStatus {
+    pub change_request: u64,
+    /// `pending`, `applied` or `rejected`.
+    pub state: String,
+    /// Why it was rejected.
+    pub reason: Option<String>,
 }
 
 impl Status {
@@ -49,6 +61,15 @@ impl Status {
 
 fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
     let retained = replica.state.iter().flat_map(|state| &state.retained);
+    let untried = replica.untried().into_iter().map(|id| (id, "pending", None));
+    let tried = replica.verdicts().iter().map(|(id, verdict)| {
+        (*id, if verdict.is_ok() { "applied" } else { "rejected" }, verdict.clone().err())
+    });
+    let candidate = |(change_request, state, reason): (u64, &str, _)| CandidateStatus {
+        change_request,
+        state: state.to_owned(),
+        reason,
+    };
     EnvironmentStatus {
         name: name.to_owned(),
         cluster_id: replica.state.as_ref().map(|state| state.origin.cluster_id.clone()).unwrap_or_default(),
@@ -56,6 +77,7 @@ fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
         stale_for_ms: replica.age().map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
         reason: replica.trouble.as_ref().map(|trouble| trouble.message().to_owned()),
         retained: retained.map(|(key, retained)| retained.explain(key)).collect(),
+        candidates: tried.chain(untried).map(candidate).collect(),
     }
 }
 

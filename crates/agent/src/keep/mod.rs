@@ -1,7 +1,9 @@
 //! Keeps targets up to date, and repairs those that another process has changed. Targets that share a reload with
 //! `all_or_nothing` have one keeper and change together; every other target has its own.
 
-use super::board::{Board, TargetState, UpdateOutcome};
+mod fallback;
+
+use super::board::{Board, CandidateUse, TargetState, UpdateOutcome};
 use super::inspection::Inspection;
 use super::processes::Processes;
 use super::reload::Reloader;
@@ -9,8 +11,9 @@ use super::replacement::{TargetWrite, WriteFailure, write_all};
 use super::target::AgentTarget;
 use futures_util::FutureExt as _;
 use futures_util::future::select_all;
-use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState};
+use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
 use guardian_cli::output::note;
+use std::collections::BTreeSet;
 use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,6 +40,12 @@ pub struct Keeper {
     pub refresh: watch::Receiver<()>,
     /// How to accept a cluster; see [`ReplicaState::retained_among`].
     pub accept_step: String,
+    /// The sender of `replica`, through which candidates are rejected.
+    pub verdicts: watch::Sender<Replica>,
+    /// The folder for the fallback.
+    pub folder: Arc<StateFolder>,
+    /// The change requests whose candidates are in the targets.
+    pub written: BTreeSet<u64>,
 }
 
 /// A target, and what its keeper knows about its content.
@@ -46,6 +55,8 @@ pub struct KeptTarget {
     index: usize,
     /// The configs of the last accepted content.
     applied: Option<Arc<ConfigsByKey>>,
+    /// While the targets may have candidates: the stable configs that were accepted before. Empty if there were none.
+    fallback: Option<Arc<ConfigsByKey>>,
     /// Whether this process has checked that the content on disk matches the configs.
     verified: bool,
     inspection: Inspection,
@@ -62,13 +73,18 @@ struct BlockingTarget {
 impl Keeper {
     /// Keeps the targets up to date until the replica's channel closes.
     pub async fn run(mut self) {
+        self.recover().await;
         self.restore().await;
         let mut pause = RETRY_MIN;
         loop {
             let replica = self.replica.borrow_and_update().clone();
             let outcomes = self.update(&replica).await;
             let rejected = outcomes.iter().any(|outcome| outcome.state == TargetState::Rejected);
-            self.board.set(self.targets.iter().map(|kept| kept.index).zip(outcomes));
+            let outcomes = self.targets.iter().zip(outcomes).map(|(kept, outcome)| {
+                let (written, fallback) = (self.written.clone(), kept.fallback.clone());
+                (kept.index, (outcome, CandidateUse { handled: replica.running(), written, fallback }))
+            });
+            self.board.set(outcomes);
             if !rejected {
                 pause = RETRY_MIN;
             }
@@ -133,8 +149,8 @@ impl Keeper {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return vec![outcome(TargetState::Pending, reason); self.targets.len()];
         };
-        let wanted: Vec<_> = self.targets.iter().map(|kept| kept.select(state)).collect();
-        let blocking = self.apply(state, &wanted, replica.is_confirmed()).await.err();
+        let blocking = self.follow(replica, state).await.err();
+        let wanted = self.targets.iter().map(|kept| kept.select(state));
         let outcomes =
             self.targets.iter().zip(wanted).enumerate().map(|(at, (kept, configs))| match &blocking {
                 Some(own) if own.at == at => outcome(own.state, Some(own.reason.clone())),
@@ -152,13 +168,9 @@ impl Keeper {
         outcomes.collect()
     }
 
-    /// Gives each target the content for its `wanted` configs, or none of them.
-    async fn apply(
-        &mut self,
-        state: &ReplicaState,
-        wanted: &[Arc<ConfigsByKey>],
-        is_confirmed: bool,
-    ) -> Result<(), BlockingTarget> {
+    /// Gives each target the content for its configs in `state`, or none of them.
+    async fn apply(&mut self, state: &ReplicaState, is_confirmed: bool) -> Result<(), BlockingTarget> {
+        let wanted: &Vec<_> = &self.targets.iter().map(|kept| kept.select(state)).collect();
         let is_change = self.targets.iter().zip(wanted).any(|(kept, configs)| !kept.is_made_from(configs));
         let mut due = Vec::new();
         for (at, (kept, configs)) in self.targets.iter().zip(wanted).enumerate() {
@@ -185,7 +197,9 @@ impl Keeper {
                     "it differs from the saved copy, and is kept until a node can be reached".to_owned(),
                 );
             }
-            due.push((at, kept.write(configs, true)));
+            // The way back from a candidate must not depend on a check, which may need the failed application.
+            let was_accepted = kept.fallback.as_ref() == Some(configs) && !kept.target.has_template();
+            due.push((at, kept.write(configs, !was_accepted)));
         }
         let changed = match self.write(due).await {
             Ok(changed) => changed,
@@ -244,7 +258,7 @@ impl Keeper {
 impl KeptTarget {
     /// `applied` has the configs that the previous run wrote.
     pub fn new(target: Arc<AgentTarget>, index: usize, applied: Option<Arc<ConfigsByKey>>) -> Self {
-        Self { target, index, applied, verified: false, inspection: Inspection::default() }
+        Self { target, index, applied, fallback: None, verified: false, inspection: Inspection::default() }
     }
 
     /// The target's configs in a state. Equal configs keep their `Arc`, because changes are detected by its address.

@@ -1,0 +1,66 @@
+//! `guardian run` as an instance.
+
+use super::fleet::Operator;
+use crate::shell::Shell;
+use crate::supervision::supervisor::{Supervisor, shell, wrote};
+use serde_json::json;
+
+/// Runs a command that logs its value, and exits once there is a file `crash.VALUE`.
+async fn started() -> (Shell, Operator, Supervisor) {
+    let shell = shell().await;
+    let wait = "while [ -e config.toml ] && [ ! -e crash.$WEB ]; do sleep 0.05; done";
+    shell.write("app.sh", format!("echo $WEB >> started; {wait}; exit 3"));
+    let line = "exec $G run --instance=web-1 --label zone=a --state-dir state -k web -- sh app.sh";
+    let (operator, run) = (Operator::of(&shell).await, Supervisor::start(&shell, line));
+    assert_eq!(operator.sees_current(1).await["labels"], json!({"zone": "a"}));
+    (shell, operator, run)
+}
+
+#[tokio::test]
+async fn a_command_that_exits_on_a_candidate_rejects_it_and_starts_again_on_stable() {
+    let (shell, operator, mut run) = started().await;
+    let id = operator.roll_out(json!({"web": 2})).await;
+    operator.sees_candidate(id, "applied").await;
+    wrote(&shell, "started", "1\n2\n").await;
+    let copy = shell.path(&format!("state/values.{}.default", shell.variable("GUARDIAN_PROJECT")));
+    assert!(std::fs::read_to_string(copy).expect("the copy").contains("\"content\":1"));
+    shell.write("crash.2", "");
+    assert_eq!(operator.sees_candidate(id, "rejected").await, "the command exited with status 3");
+    wrote(&shell, "started", "1\n2\n1\n").await;
+    operator.step(id, "abort").await;
+
+    let id = operator.roll_out(json!({"web": null})).await;
+    assert_eq!(operator.sees_candidate(id, "rejected").await, "there is no config web");
+    run.signal("TERM");
+    run.end().await;
+    operator.sees_nobody().await;
+    assert_eq!(wrote(&shell, "started", "").await, "1\n2\n1\n");
+}
+
+#[tokio::test]
+async fn an_abort_restarts_the_command_and_a_failure_on_stable_ends_the_run() {
+    let (shell, operator, mut run) = started().await;
+    let id = operator.roll_out(json!({"web": 2})).await;
+    wrote(&shell, "started", "1\n2\n").await;
+    operator.step(id, "abort").await;
+    wrote(&shell, "started", "1\n2\n1\n").await;
+    shell.write("crash.1", "");
+    assert_eq!(run.end().await.code(), Some(3));
+    assert_eq!(operator.instances().await.len(), 1, "it has said no goodbye");
+}
+
+#[tokio::test]
+async fn invalid_instances_are_refused_with_the_reason() {
+    let shell = shell().await;
+    for (options, status, reason) in [
+        ("--instance=", 125, "the instance id \"\""),
+        ("--instance --label Zone=a", 125, "the label name \"Zone\""),
+        ("--instance --label a=1 --label a=2", 125, "given twice"),
+        ("--instance --label zone", 2, "NAME=VALUE"),
+        ("--label zone=a", 2, "--instance"),
+        ("--instance --signal HUP", 2, "cannot be used with"),
+    ] {
+        let refused = shell.run_line(&format!("run {options} -k web -- true")).fails(status);
+        assert!(refused.contains(reason), "{options}: {refused}");
+    }
+}
