@@ -1,18 +1,21 @@
-//! One HTTP/1.1 request on an open connection. Only the status of the response is used, and no error quotes the peer.
+//! One HTTP/1.1 request on an open connection. A response is bounded, and no error quotes the peer.
 
 use crate::dialer::DialedStream;
 use crate::endpoint::ParsedEndpoint;
 use crate::signature;
 use application::ports::{EgressError, OutgoingMessage};
-use hyper::Request;
+use hyper::body::{Body as _, Incoming};
 use hyper::client::conn::http1;
 use hyper::header::{CONNECTION, CONTENT_TYPE, HOST, USER_AGENT};
+use hyper::http::request::Builder;
+use hyper::{Method, Request};
 use hyper_util::rt::TokioIo;
 use rustls::pki_types::ServerName;
 use rustls::{CertificateError, ClientConfig};
 use rustls_platform_verifier::BuilderVerifierExt as _;
+use std::future::poll_fn;
 use std::io;
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use tokio_rustls::TlsConnector;
 use url::Host;
@@ -21,21 +24,39 @@ use url::Host;
 const HEAD_BYTES_MAX: usize = 64 * 1024;
 const AGENT: &str = concat!("guardian/", env!("CARGO_PKG_VERSION"));
 
+/// What an endpoint responded.
+pub(crate) struct EndpointReply {
+    pub(crate) status: u16,
+    /// Empty if it was not read.
+    pub(crate) body: Vec<u8>,
+}
+
+/// A request with the headers that all have.
+pub(crate) fn head(method: Method, endpoint: &ParsedEndpoint) -> Builder {
+    Request::builder()
+        .method(method)
+        .uri(endpoint.target.clone())
+        .header(HOST, &endpoint.authority)
+        .header(USER_AGENT, AGENT)
+        .header(CONNECTION, "close")
+}
+
+/// The error of a request with a value that no header can have.
+pub(crate) fn malformed_header(_: hyper::http::Error) -> EgressError {
+    EgressError::Unreachable("the request cannot be built: a header is malformed".to_owned())
+}
+
 /// The signed request for a message.
 pub(crate) fn request(
     endpoint: &ParsedEndpoint,
     message: &OutgoingMessage,
 ) -> Result<Request<String>, EgressError> {
     let failed = |why: &str| EgressError::Unreachable(format!("the request cannot be built: {why}"));
-    let mut request = Request::post(endpoint.target.clone())
-        .header(HOST, &endpoint.authority)
-        .header(USER_AGENT, AGENT)
-        .header(CONNECTION, "close")
-        .header(CONTENT_TYPE, "application/json");
+    let mut request = head(Method::POST, endpoint).header(CONTENT_TYPE, "application/json");
     for (name, value) in signature::headers(message).ok_or_else(|| failed("the secret is malformed"))? {
         request = request.header(name, value);
     }
-    request.body(message.body.clone()).map_err(|_| failed("a header is malformed"))
+    request.body(message.body.clone()).map_err(malformed_header)
 }
 
 /// The TLS client that trusts the CAs of the operating system, or those in `SSL_CERT_FILE`. Blocks on disk I/O.
@@ -81,29 +102,50 @@ fn tls_cause(error: &io::Error) -> &'static str {
     }
 }
 
-/// Sends the request, and closes the connection as soon as the status is known.
+/// Sends the request, and closes the connection. Reads a body only if there is `bytes_max` and the status is 200.
 pub(crate) async fn send(
     stream: Box<dyn DialedStream>,
     request: Request<String>,
-) -> Result<u16, EgressError> {
-    let exchange = async {
-        let (mut sender, connection) =
-            http1::Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream)).await?;
-        let mut response = pin!(sender.send_request(request));
-        tokio::select! {
-            biased;
-            response = &mut response => return response,
-            _ = connection => {}
-        }
-        // The ended connection has left its response or its error.
-        response.await
-    };
-    exchange.await.map(|response| response.status().as_u16()).map_err(|error| {
+    bytes_max: Option<usize>,
+) -> Result<EndpointReply, EgressError> {
+    let unanswered = |error: hyper::Error| {
         let why = if error.is_parse() {
             "the response is not valid HTTP/1.1, or its headers are too large"
         } else {
             "the endpoint closed the connection without a response"
         };
         EgressError::Unreachable(why.to_owned())
-    })
+    };
+    let handshake = http1::Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream));
+    let (mut sender, connection) = handshake.await.map_err(unanswered)?;
+    let response = sender.send_request(request);
+    let mut reply = pin!(async move {
+        let response = response.await.map_err(unanswered)?;
+        let status = response.status().as_u16();
+        let body = match bytes_max {
+            Some(bytes_max) if status == 200 => read_body(response.into_body(), bytes_max).await?,
+            _ => Vec::new(),
+        };
+        Ok(EndpointReply { status, body })
+    });
+    tokio::select! {
+        biased;
+        reply = &mut reply => return reply,
+        _ = connection => {}
+    }
+    // The ended connection has left its response or its error.
+    reply.await
+}
+
+async fn read_body(mut body: Incoming, bytes_max: usize) -> Result<Vec<u8>, EgressError> {
+    let mut bytes = Vec::new();
+    while let Some(frame) = poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await {
+        let frame = frame.map_err(|_| EgressError::Unreachable("the response is incomplete".to_owned()))?;
+        let Some(data) = frame.data_ref() else { continue };
+        if data.len() > bytes_max - bytes.len() {
+            return Err(EgressError::Unreachable(format!("the response has more than {bytes_max} bytes")));
+        }
+        bytes.extend_from_slice(data);
+    }
+    Ok(bytes)
 }

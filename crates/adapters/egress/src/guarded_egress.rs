@@ -2,11 +2,14 @@
 
 use crate::dialer::{Dialer, SystemDialer, connect_any};
 use crate::endpoint::ParsedEndpoint;
+use crate::exchange::EndpointReply;
 use crate::guard::AddressGuard;
 use crate::{IpRange, exchange, signature};
 use application::ports::{DetachedTask, Egress, EgressError, OutgoingMessage};
 use async_trait::async_trait;
 use domain::WebhookSecret;
+use hyper::header::ACCEPT;
+use hyper::{Method, Request};
 use std::fmt;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,7 +24,7 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of addresses of one host that an attempt tries.
 const ADDRESSES_MAX: usize = 16;
 
-/// Posts signed messages to public and allowed addresses. Uses no proxy, and one connection for each message.
+/// Sends requests to public and allowed addresses. Uses no proxy, and one connection for each request.
 pub struct GuardedEgress {
     guard: AddressGuard,
     dialer: Arc<dyn Dialer>,
@@ -78,16 +81,44 @@ impl GuardedEgress {
         })
     }
 
+    /// Reads a JSON document of at most `bytes_max` bytes. Any status but 200 is an error, also a redirect.
+    pub async fn get(&self, url: &str, bytes_max: usize, limit: Duration) -> Result<Vec<u8>, EgressError> {
+        let endpoint = ParsedEndpoint::parse(url)?;
+        let request = exchange::head(Method::GET, &endpoint).header(ACCEPT, "application/json");
+        let request = request.body(String::new()).map_err(exchange::malformed_header)?;
+        match self.send(&endpoint, request, Some(bytes_max), limit).await? {
+            EndpointReply { status: 200, body } => Ok(body),
+            EndpointReply { status, .. } => Err(EgressError::Unreachable(format!(
+                "{} responded with status {status}",
+                endpoint.authority
+            ))),
+        }
+    }
+
+    /// One request within a time limit. Reads a body only if there is `bytes_max` and the status is 200.
+    pub(crate) async fn send(
+        &self,
+        endpoint: &ParsedEndpoint,
+        request: Request<String>,
+        bytes_max: Option<usize>,
+        limit: Duration,
+    ) -> Result<EndpointReply, EgressError> {
+        let mut awaited = "answer from the name server";
+        let result = timeout(limit, self.attempt(endpoint, request, bytes_max, &mut awaited)).await;
+        result.unwrap_or_else(|_| {
+            Err(EgressError::Unreachable(format!("no {awaited} within {} s", limit.as_secs_f64())))
+        })
+    }
+
     /// One attempt without a deadline. `awaited` names what the attempt waits for.
     async fn attempt(
         &self,
-        url: &str,
-        message: &OutgoingMessage,
+        endpoint: &ParsedEndpoint,
+        request: Request<String>,
+        bytes_max: Option<usize>,
         awaited: &mut &str,
-    ) -> Result<u16, EgressError> {
-        let endpoint = ParsedEndpoint::parse(url)?;
-        let request = exchange::request(&endpoint, message)?;
-        let addresses = self.addresses(&endpoint).await?;
+    ) -> Result<EndpointReply, EgressError> {
+        let addresses = self.addresses(endpoint).await?;
         *awaited = "connection";
         let mut stream = connect_any(&*self.dialer, &addresses).await.map_err(|error| {
             EgressError::Unreachable(format!("cannot connect to {}: {}", endpoint.authority, error.kind()))
@@ -97,7 +128,7 @@ impl GuardedEgress {
             stream = exchange::secure(self.tls().await?, &endpoint.host, stream).await?;
         }
         *awaited = "response";
-        exchange::send(stream, request).await
+        exchange::send(stream, request, bytes_max).await
     }
 }
 
@@ -115,11 +146,9 @@ impl Egress for GuardedEgress {
     }
 
     async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError> {
-        let mut awaited = "answer from the name server";
-        let result = timeout(message.timeout, self.attempt(url, message, &mut awaited)).await;
-        result.unwrap_or_else(|_| {
-            Err(EgressError::Unreachable(format!("no {awaited} within {} s", message.timeout.as_secs_f64())))
-        })
+        let endpoint = ParsedEndpoint::parse(url)?;
+        let request = exchange::request(&endpoint, message)?;
+        Ok(self.send(&endpoint, request, None, message.timeout).await?.status)
     }
 
     fn detach(&self, task: DetachedTask) {

@@ -10,6 +10,9 @@ pub struct IpRange {
 }
 
 impl IpRange {
+    /// All addresses of both families.
+    pub(crate) const ALL: [Self; 2] = [Self::v4([0; 4], 0), Self::v6([0; 2], 0)];
+
     pub(crate) const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u32) -> Self {
         Self { first: IpAddr::V4(Ipv4Addr::new(a, b, c, d)), prefix_bits }
     }

@@ -1,4 +1,4 @@
-//! Requests to endpoints that users name, such as webhooks.
+//! Requests to endpoints that users name, such as webhooks, and to the Prometheus servers of the operator.
 //!
 //! A URL is hostile input. The guard judges the IP address to which a connection is opened, so neither the spelling of
 //! a URL nor a name server can lead a request into the operator's network. This crate knows no events and never retries.
@@ -9,9 +9,11 @@ mod exchange;
 mod guard;
 mod guarded_egress;
 mod ip_range;
+mod prometheus;
 mod signature;
 #[cfg(test)]
 mod tests;
 
 pub use guarded_egress::GuardedEgress;
 pub use ip_range::IpRange;
+pub use prometheus::{PrometheusServer, PrometheusSource};

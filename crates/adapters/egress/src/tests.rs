@@ -2,6 +2,7 @@
 
 mod exchange;
 mod guard;
+mod reading;
 
 use crate::dialer::{DialedStream, Dialer};
 use crate::{GuardedEgress, IpRange};
@@ -97,10 +98,14 @@ impl Dialer for MemoryDialer {
 
 async fn read_request(stream: &mut dyn DialedStream) -> io::Result<String> {
     let mut request = Vec::new();
-    while !request.ends_with(BODY.as_bytes()) {
+    while !request.ends_with(b"\r\n\r\n") {
         request.push(stream.read_u8().await?);
     }
-    Ok(String::from_utf8_lossy(&request).into_owned())
+    let head = String::from_utf8_lossy(&request).into_owned();
+    let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    let mut body = vec![0; length.unwrap_or(0)];
+    stream.read_exact(&mut body).await?;
+    Ok(head + &String::from_utf8_lossy(&body))
 }
 
 fn message() -> OutgoingMessage {

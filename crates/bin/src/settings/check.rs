@@ -83,8 +83,10 @@ fn convert(value: &mut Value, schema: &Json) {
             value.clone().into_string().ok().map(ValueKind::String)
         }
         // The items of other lists may contain commas.
-        (ValueKind::String(text), Some("array")) if schema["items"]["format"] == formats::IP_RANGE => {
-            Some(ValueKind::Array(text.split_terminator(',').map(|range| range.trim().into()).collect()))
+        (ValueKind::String(text), Some("array"))
+            if matches!(schema["items"]["format"].as_str(), Some(formats::IP_RANGE | formats::PROJECT)) =>
+        {
+            Some(ValueKind::Array(text.split_terminator(',').map(|item| item.trim().into()).collect()))
         }
         _ => None,
     };
@@ -140,7 +142,8 @@ fn list(schema: &Json) -> String {
     match (schema["minItems"].as_u64(), schema["maxItems"].as_u64()) {
         (Some(min), Some(max)) => format!("{of}, {min} to {max}"),
         (None, Some(max)) => format!("{of}, at most {max}"),
-        _ => of,
+        (Some(min), None) => format!("{of}, at least {min}"),
+        (None, None) => of,
     }
 }
 

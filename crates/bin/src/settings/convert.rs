@@ -83,5 +83,6 @@ fn limit_rules(limits: &LimitsSection) -> LimitRules {
         watch_open: limit(limits.watch_open_per_second, 1),
         sign_in: limit(limits.sign_in_per_minute, 60),
         anonymous: limit(limits.anonymous_per_second, 1),
+        cluster_wide: limits.cluster_wide,
     }
 }

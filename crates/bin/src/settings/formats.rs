@@ -19,6 +19,7 @@ pub(super) const MEMBER_ID: &str = "member-id";
 pub(super) const NAME: &str = "name";
 pub(super) const ORIGIN: &str = "origin";
 pub(super) const PATH: &str = "path";
+pub(super) const PROJECT: &str = "project";
 pub(super) const PUBLIC_URL: &str = "public-url";
 pub(super) const SCOPE: &str = "scope";
 pub(super) const PLACE: &str = "place";
@@ -77,6 +78,7 @@ pub(super) const FORMATS: &[SettingFormat] = &[
         is_public_url,
         "an http or https URL such as https://example.com/guardian, whose path has only letters, digits and -._/, and does not start like a path of Guardian",
     ),
+    format(PROJECT, |text| text == "*" || ProjectName::parse(text).is_ok(), "the name of a project, or *"),
     format(PATH, |_| true, "a path"),
     format(PLACE, |_| true, "a path, or a bucket such as s3://backups/prod"),
     format(SHA256, is_sha256, "64 hexadecimal digits: the SHA-256 of the secret, never the secret itself"),
@@ -116,7 +118,7 @@ fn is_host_and_port(text: &str) -> bool {
     host_is_valid && port.parse::<u16>().is_ok_and(|port| port > 0)
 }
 
-fn is_http_url(text: &str) -> bool {
+pub(super) fn is_http_url(text: &str) -> bool {
     Url::parse(text).is_ok_and(|url| {
         matches!(url.scheme(), "http" | "https")
             && url.host().is_some()

@@ -3,7 +3,7 @@
 use super::fault::Faults;
 use super::{IdentitySection, ProviderEntry, Settings};
 use adapter_oidc::{OidcSettings, ProviderSettings};
-use adapter_security::{SecretRule, SecretSource, SecretSources, Secrets};
+use adapter_security::{ClusterKeys, SecretRule, SecretSource, SecretSources, Secrets};
 use application::identity::{IdentityRules, RegistrationMode};
 use domain::{Digest, GroupName, ProviderName};
 use reqwest::Url;
@@ -82,6 +82,16 @@ pub(super) fn identity(
         providers,
         public_url: settings.http.public_url.clone(),
     })
+}
+
+/// The cluster keys of a node without an identity database. Such a node needs them only for enrolment, so missing
+/// secrets are no error.
+pub(super) fn cluster_keys(
+    settings: &Settings,
+    folder: &Path,
+    environment: &BTreeMap<String, String>,
+) -> Option<ClusterKeys> {
+    secrets(&mut Faults::default(), &settings.identity, folder, environment).map(|secrets| secrets.cluster)
 }
 
 /// The database URL. A relative path in it is relative to the settings' folder.
@@ -163,7 +173,7 @@ fn secrets(
 }
 
 /// Reads a secret from a file and trims surrounding whitespace.
-fn secret(faults: &mut Faults, key: &str, name: &str, folder: &Path) -> Option<SecretString> {
+pub(super) fn secret(faults: &mut Faults, key: &str, name: &str, folder: &Path) -> Option<SecretString> {
     match SecretSource::file(key, &folder.join(name)).read() {
         Ok(text) if text.expose_secret().is_empty() => {
             faults.add(key, format!("{} is empty", folder.join(name).display()));

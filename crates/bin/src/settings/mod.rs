@@ -11,8 +11,10 @@ mod egress;
 mod fault;
 mod formats;
 mod identity;
+mod limits;
 mod load;
 mod members;
+mod prometheus;
 mod provider;
 mod redact;
 mod reference;
@@ -27,11 +29,13 @@ pub use backup::BackupSection;
 pub use egress::EgressSection;
 pub use fault::{Fault, SettingsError};
 pub use identity::IdentitySettings;
+pub use limits::LimitsSection;
 pub use load::{ENV_PREFIX, load, load_with};
+pub use prometheus::PrometheusEntry;
 pub use provider::ProviderEntry;
 pub use reference::reference;
 pub use sections::{
-    BootstrapSection, ClusterSection, HttpSection, IdentitySection, LimitsSection, LogSection, MemberEntry,
+    BootstrapSection, ClusterSection, HttpSection, IdentitySection, LogSection, MemberEntry,
     NodeSection, PeerSection, RaftSection, Settings, ShutdownSection, StorageSection, TlsSection,
 };
 pub use upgrade::UpgradeSection;

@@ -327,6 +327,37 @@ fn allowed_ranges_come_from_the_file_or_from_a_list_with_commas() {
 }
 
 #[test]
+fn prometheus_servers_come_from_the_file_or_from_flags() {
+    let entry =
+        "allow = []\n[[egress.prometheus]]\nname = 'main'\nurl = 'http://p:9090'\nprojects = ['shop']";
+    let case = case("allow = []", entry);
+    let load = |pairs: &[(&str, &str)]| {
+        let flags = pairs.iter().map(|(key, value)| (format!("egress.prometheus{key}"), (*value).to_owned()));
+        load_with(&case.file, Some(environment(&[])), &flags.collect::<Vec<_>>())
+    };
+    let second = |name| [("[1].name", name), ("[1].url", "https://q/prom"), ("[1].projects", "*")];
+    let source = load(&second("all")).expect("valid settings").metric_source();
+    let serves = |server, name| source.serves(server, &domain::ProjectName::parse(name).expect(name));
+    assert!(serves("main", "shop") && !serves("main", "bank") && serves("all", "bank"));
+    assert_eq!(fault_keys(load(&second("main"))), ["egress.prometheus[1].name"]);
+    for wrong in [
+        ("[0].url", "http://user:word@p"),
+        ("[0].projects", ""),
+        ("[0].projects", "shop,Not A Name"),
+        ("[0].bearer_token_file", "nowhere"),
+    ] {
+        assert_eq!(fault_keys(load(&[wrong])), [format!("egress.prometheus{}", wrong.0)]);
+    }
+    let file = case.file.with_file_name("bearer");
+    let with_file = |text: &[u8]| {
+        crate::private_file::replace(&file, text).expect("written");
+        load(&[("[0].bearer_token_file", "bearer")])
+    };
+    assert!(with_file(b"abc\n").expect("valid settings").prometheus[0].bearer_token.is_some());
+    assert_eq!(fault_keys(with_file(b"abc\ndef")), ["egress.prometheus[0].bearer_token_file"]);
+}
+
+#[test]
 fn links_begin_with_the_public_url_or_the_url_of_the_node() {
     let case = case("allow = []", "");
     let origin =

@@ -3,16 +3,20 @@
 
 use super::fault::Faults;
 use super::formats::client_key;
-use super::identity::{IdentitySettings, identity};
+use super::identity::{IdentitySettings, cluster_keys, identity};
 use super::members::members;
+use super::prometheus::servers;
 use super::{Fault, Settings, TlsSection};
 use crate::peer_certificate::PeerFiles;
+use adapter_egress::{PrometheusServer, PrometheusSource};
 use adapter_pki::{ClientTls, ClientTlsRules};
 use adapter_raft::NodeMember;
 use adapter_raft::network::{PeerIdentity, PeerTls};
 use adapter_raft::type_config::PeerInfo;
+use adapter_security::ClusterKeys;
 use adapter_telemetry::{LogFormat, check_log_filter};
 use application::backups::BackupSchedule;
+use application::ports::MetricSource;
 use backup_files::Keys;
 use domain::{ClusterId, Digest};
 use rustls::version::{TLS12, TLS13};
@@ -52,13 +56,22 @@ pub struct ServerSettings {
     pub log_format: LogFormat,
     /// Identity settings; `None` without a database, which disables sign-in.
     pub identity: Option<IdentitySettings>,
+    /// The keys for the credentials of enrolled instances; `None` without `identity.secrets_dir`.
+    pub cluster_keys: Option<ClusterKeys>,
     /// The schedule of backups; `None` without a folder for them.
     pub backups: Option<BackupSchedule>,
     /// `backup.key_file`.
     pub backup_keys: Option<Arc<Keys>>,
+    /// `egress.prometheus`.
+    pub prometheus: Vec<PrometheusServer>,
 }
 
 impl ServerSettings {
+    /// The source of the metrics that rollouts check.
+    pub(crate) fn metric_source(&self) -> Arc<dyn MetricSource> {
+        Arc::new(PrometheusSource::new(self.prometheus.clone()))
+    }
+
     /// The start of links to the console, without a final slash: `http.public_url`, or else the URL of this node.
     pub(crate) fn link_origin(&self) -> String {
         let own = self.members.iter().find(|member| member.id == self.node_id);
@@ -91,6 +104,11 @@ impl Settings {
         }
         let cluster_id = faults.check("cluster.id", ClusterId::parse(&self.cluster.id));
         let identity = identity(&mut faults, self, folder, environment);
+        let cluster_keys = match &identity {
+            Some(identity) => Some(identity.secrets.cluster.clone()),
+            None => cluster_keys(self, folder, environment),
+        };
+        let prometheus = servers(&mut faults, &self.egress.prometheus, folder);
         let client_tls = client_tls(&mut faults, &self.http.tls, folder);
         let redirect_listen = self.http.redirect_listen.parse().ok();
         if redirect_listen.is_some() && self.http.tls.cert_file.is_empty() {
@@ -125,6 +143,8 @@ impl Settings {
                     admin_key_hash,
                     log_format,
                     identity,
+                    cluster_keys,
+                    prometheus,
                 })
             }
             _ => Err(faults.0),
@@ -134,9 +154,11 @@ impl Settings {
 
 fn client_tls(faults: &mut Faults, tls: &TlsSection, folder: &Path) -> Option<ClientTls> {
     if tls.cert_file.is_empty() && tls.key_file.is_empty() {
-        for (key, is_set) in
-            [("client_ca_file", !tls.client_ca_file.is_empty()), ("client_keys", !tls.client_keys.is_empty())]
-        {
+        for (key, is_set) in [
+            ("client_ca_file", !tls.client_ca_file.is_empty()),
+            ("client_keys", !tls.client_keys.is_empty()),
+            ("instance_certificates", tls.instance_certificates),
+        ] {
             if is_set {
                 faults.add(format!("http.tls.{key}"), "needs http.tls.cert_file");
             }

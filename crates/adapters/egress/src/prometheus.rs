@@ -1,0 +1,156 @@
+//! The port `MetricSource`: instant queries of the Prometheus HTTP API.
+//!
+//! The operator names the servers, so they may have any address. Users write only the query, which is sent in the body.
+
+use crate::dialer::{Dialer, SystemDialer};
+use crate::endpoint::ParsedEndpoint;
+use crate::exchange::{self, EndpointReply};
+use crate::{GuardedEgress, IpRange};
+use application::ports::{DetachedTask, EgressError, MetricSource};
+use async_trait::async_trait;
+use domain::ProjectName;
+use hyper::Method;
+use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use secrecy::{ExposeSecret as _, SecretString};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::value::RawValue;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+use url::form_urlencoded;
+
+/// Maximum size of a response, in bytes: a few thousand series.
+const RESPONSE_BYTES_MAX: usize = 1024 * 1024;
+const NOT_A_RESULT: &str = "the response is not the result of a Prometheus query";
+
+/// A server with the query API of Prometheus.
+#[derive(Clone, Debug)]
+pub struct PrometheusServer {
+    /// The name in rollout plans.
+    pub name: String,
+    /// The URL before `/api/v1/query`.
+    pub url: String,
+    /// The projects that may query it; `None` for all.
+    pub projects: Option<BTreeSet<ProjectName>>,
+    pub bearer_token: Option<SecretString>,
+}
+
+/// Queries the Prometheus servers of a node's settings. Follows no redirect.
+#[derive(Debug)]
+pub struct PrometheusSource {
+    servers: Vec<PrometheusServer>,
+    egress: GuardedEgress,
+}
+
+impl PrometheusSource {
+    pub fn new(servers: Vec<PrometheusServer>) -> Self {
+        Self::on(Arc::new(SystemDialer::default()), servers)
+    }
+
+    /// As [`Self::new`], on another network.
+    pub(crate) fn on(dialer: Arc<dyn Dialer>, servers: Vec<PrometheusServer>) -> Self {
+        Self { servers, egress: GuardedEgress::on(dialer, IpRange::ALL.into(), None) }
+    }
+
+    fn server(&self, name: &str) -> Option<&PrometheusServer> {
+        self.servers.iter().find(|server| server.name == name)
+    }
+
+    async fn send(
+        &self,
+        server: &PrometheusServer,
+        query: &str,
+        timeout: Duration,
+    ) -> Result<EndpointReply, EgressError> {
+        let endpoint = ParsedEndpoint::parse(&format!("{}/api/v1/query", server.url.trim_end_matches('/')))?;
+        let mut request = exchange::head(Method::POST, &endpoint)
+            .header(ACCEPT, "application/json")
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        if let Some(token) = &server.bearer_token {
+            request = request.header(AUTHORIZATION, format!("Bearer {}", token.expose_secret()));
+        }
+        // With `timeout`, the server stops working on a query whose result nobody awaits.
+        let form = form_urlencoded::Serializer::new(String::new())
+            .append_pair("query", query)
+            .append_pair("timeout", &format!("{}ms", timeout.as_millis()))
+            .finish();
+        let request = request.body(form).map_err(exchange::malformed_header)?;
+        self.egress.send(&endpoint, request, Some(RESPONSE_BYTES_MAX), timeout).await
+    }
+}
+
+#[async_trait]
+impl MetricSource for PrometheusSource {
+    fn serves(&self, server: &str, project: &ProjectName) -> bool {
+        self.server(server)
+            .is_some_and(|server| server.projects.as_ref().is_none_or(|all| all.contains(project)))
+    }
+
+    async fn query(&self, server: &str, query: &str, timeout: Duration) -> Result<Vec<f64>, String> {
+        let Some(server) = self.server(server) else {
+            return Err(format!("the setting egress.prometheus of the leader has no server {server}"));
+        };
+        let reply = self.send(server, query, timeout).await.map_err(|error| error.to_string())?;
+        let why = match reply.status {
+            200 => return samples(&reply.body).map_err(str::to_owned),
+            300..=399 => "the server redirects, and redirects are not followed",
+            400 => "the query is not valid PromQL",
+            401 | 403 => "the server refuses the node's credential",
+            404 | 405 => "the server has no query API at its URL",
+            422 => "the query cannot be evaluated",
+            503 => "the server is not ready, or the query took too long",
+            _ => "the server failed",
+        };
+        Err(format!("{why} (status {})", reply.status))
+    }
+
+    fn detach(&self, task: DetachedTask) {
+        tokio::spawn(task);
+    }
+}
+
+#[derive(Deserialize)]
+struct QueryResponse<'a> {
+    status: &'a str,
+    #[serde(borrow)]
+    data: QueryData<'a>,
+}
+
+#[derive(Deserialize)]
+struct QueryData<'a> {
+    #[serde(rename = "resultType")]
+    kind: &'a str,
+    #[serde(borrow)]
+    result: &'a RawValue,
+}
+
+/// A time, and a number as text.
+type TimedSample = (IgnoredAny, String);
+
+#[derive(Deserialize)]
+struct VectorElement {
+    /// A native histogram has none.
+    value: Option<TimedSample>,
+}
+
+/// The samples of a response. The errors of the JSON parser are dropped, because they quote the response.
+fn samples(body: &[u8]) -> Result<Vec<f64>, &'static str> {
+    let QueryResponse { status, data } = serde_json::from_slice(body).map_err(|_| NOT_A_RESULT)?;
+    // `NaN`, `+Inf` and `-Inf` are parsed as such.
+    let number = |(_, text): TimedSample| text.parse().map_err(|_| NOT_A_RESULT);
+    match (status, data.kind) {
+        ("success", "scalar") => {
+            Ok(vec![number(serde_json::from_str(data.result.get()).map_err(|_| NOT_A_RESULT)?)?])
+        }
+        ("success", "vector") => {
+            let elements: Vec<VectorElement> =
+                serde_json::from_str(data.result.get()).map_err(|_| NOT_A_RESULT)?;
+            let histogram = "the result has a histogram: use a function such as histogram_quantile";
+            elements.into_iter().map(|element| number(element.value.ok_or(histogram)?)).collect()
+        }
+        ("success", "matrix") => Err("the result is a range vector: use a function such as rate"),
+        ("success", "string") => Err("the result is a string, not a number"),
+        _ => Err(NOT_A_RESULT),
+    }
+}
