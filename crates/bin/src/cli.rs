@@ -167,9 +167,14 @@ pub struct DevArgs {
     /// can be turned on only when the folder is created.
     #[arg(long)]
     pub tls: bool,
-    /// Adds the project `shop` of a small company, with services, schemas, users and a history.
+    /// Adds the project `shop` of a small company, with services, schemas, users and a history. Runs 36 simulated
+    /// instances, for trying rollouts.
     #[arg(long)]
     pub demo: bool,
+    /// A Prometheus server that the checks of all rollouts may query, such as `main=http://127.0.0.1:9090`. May be
+    /// repeated.
+    #[arg(long, value_name = "NAME=URL", value_parser = crate::settings::PrometheusEntry::of_flag)]
+    pub prometheus: Vec<crate::settings::PrometheusEntry>,
     /// Stops when this parent process exits.
     #[arg(long, hide = true, value_name = "PID")]
     pub die_with_parent: Option<i32>,

@@ -2,11 +2,20 @@
 
 use super::CONTEXT_FILE;
 use super::folder::{DevFolder, quoted};
+use super::instances;
 use super::nodes::Pids;
 use anyhow::Context as _;
 use std::fmt::Write as _;
 
 const SCHEMA: &str = r#"{"type": "object", "required": ["port"], "properties": {"port": {"type": "integer", "maximum": 65535}}}"#;
+
+/// What runs of the demo.
+#[derive(Debug)]
+pub(super) enum DemoState {
+    Absent,
+    Running,
+    WithoutInstances(anyhow::Error),
+}
 
 /// Composes the text. `leader` is the id of the current leader.
 pub(super) fn text(
@@ -14,7 +23,7 @@ pub(super) fn text(
     pids: &Pids,
     leader: &str,
     console: Option<&str>,
-    demo: bool,
+    demo: &DemoState,
 ) -> anyhow::Result<String> {
     let leads = |id: u64| id.to_string() == leader;
     let leading =
@@ -35,19 +44,31 @@ pub(super) fn text(
         };
         writeln!(text, "\nOpen the web console.{note}:\n\n  {link}")?;
     }
-    if demo {
+    if !matches!(demo, DemoState::Absent) {
         writeln!(
             text,
             "\nThe demo is the project shop: add `-p shop -e prod` to a command. Its users, such as"
         )?;
         writeln!(text, "ben@example.com, have the password of the administrator.")?;
     }
+    if let DemoState::WithoutInstances(error) = demo {
+        writeln!(text, "Its simulated instances are not running: {error:#}")?;
+    }
     let guardian = folder.program();
     writeln!(
         text,
         "\nIn another terminal, first run this line. Then no command needs an address or a key:\n"
     )?;
-    writeln!(text, "export GUARDIAN_CONFIG={}\n", quoted(&folder.dir.join(CONTEXT_FILE)))?;
+    writeln!(text, "export GUARDIAN_CONFIG={}\n", quoted(folder.dir.join(CONTEXT_FILE)))?;
+    if matches!(demo, DemoState::Running) {
+        writeln!(
+            text,
+            "See a bad change stopped. The demo runs {} simulated instances. This timeout satisfies",
+            instances::COUNT
+        )?;
+        writeln!(text, "the schema, but the first instances reject it, and the others never get it:\n")?;
+        writeln!(text, "{guardian} {}\n", instances::bad_change())?;
+    }
     writeln!(text, "1. Create a schema, and a config that must satisfy it:\n")?;
     writeln!(text, "{guardian} schema set web '{SCHEMA}'")?;
     writeln!(text, "{guardian} set web '{{\"port\": 8080}}' --schema web\n")?;

@@ -8,7 +8,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-const PROJECT: &str = "shop";
+pub(super) const PROJECT: &str = "shop";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

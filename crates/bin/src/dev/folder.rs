@@ -6,7 +6,7 @@ use crate::cli::DevArgs;
 use crate::cluster_files::{self, ClusterPlan, MemberPlan, SETTINGS_FILE};
 use crate::console::random_text;
 use crate::private_file;
-use crate::settings::{IdentitySection, load};
+use crate::settings::{IdentitySection, PrometheusEntry, load};
 use anyhow::{Context as _, bail};
 use domain::Digest;
 use serde::{Deserialize, Serialize};
@@ -37,18 +37,19 @@ pub(super) struct DevNode {
     /// The URL for browsers. Security keys need a host name.
     pub(super) public_url: String,
     pub(super) has_console: bool,
-    /// Whether the settings of the node have their own `egress.allow`.
-    has_egress_list: bool,
+    /// The settings that override those of its file.
+    overrides: Vec<(String, String)>,
     pub(super) http: SocketAddr,
     pub(super) peer: SocketAddr,
 }
 
 impl DevNode {
-    /// The flags that give the node its public URL, and let webhooks reach this machine. They need no quotes in a shell.
+    /// The flags that give the node its public URL and its Prometheus servers, and let webhooks reach this machine.
     pub(super) fn flags(&self) -> Vec<String> {
-        let egress = (!self.has_egress_list).then(|| format!("egress.allow={LOOPBACK}"));
-        let settings = [format!("http.public_url={}", self.public_url)].into_iter().chain(egress);
-        settings.flat_map(|setting| ["--set".to_owned(), setting]).collect()
+        self.overrides
+            .iter()
+            .flat_map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")])
+            .collect()
     }
 }
 
@@ -98,7 +99,7 @@ impl DevFolder {
             Ok(text) => Some(serde_json::from_slice(&text).context(ADMIN_FILE)?),
             Err(_) => None,
         };
-        let nodes = read_nodes(&dir)?;
+        let nodes = read_nodes(&dir, &args.prometheus)?;
         check_unchanged(args, &dir, &nodes)?;
         let ca_file = Some(dir.join(tls::CA_FILE)).filter(|file| file.exists());
         if args.tls && ca_file.is_none() {
@@ -127,8 +128,8 @@ impl DevFolder {
     /// The shell command that starts a node.
     pub(super) fn command(&self, name: &str) -> String {
         let node = self.nodes.iter().find(|node| node.name == name);
-        let flags = node.map(|node| format!(" {}", node.flags().join(" "))).unwrap_or_default();
-        format!("{} server --config {}{flags}", self.program(), quoted(&self.settings_file(name)))
+        let flags: Vec<String> = node.into_iter().flat_map(DevNode::flags).map(quoted).collect();
+        format!("{} server --config {} {}", self.program(), quoted(self.settings_file(name)), flags.join(" "))
     }
 
     /// The last lines of a node's log.
@@ -176,7 +177,7 @@ fn create(dir: &Path, args: &DevArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn read_nodes(dir: &Path) -> anyhow::Result<Vec<DevNode>> {
+fn read_nodes(dir: &Path, prometheus: &[PrometheusEntry]) -> anyhow::Result<Vec<DevNode>> {
     let files =
         (1..).map(|at| dir.join(format!("node{at}")).join(SETTINGS_FILE)).take_while(|file| file.exists());
     let mut nodes = Vec::new();
@@ -187,10 +188,16 @@ fn read_nodes(dir: &Path) -> anyhow::Result<Vec<DevNode>> {
         let http = &settings.values.http;
         let scheme = if http.tls.cert_file.is_empty() { "http" } else { "https" };
         let own_url = Some(http.public_url.trim_end_matches('/').to_owned()).filter(|url| !url.is_empty());
+        let public_url = own_url.unwrap_or_else(|| format!("{scheme}://localhost:{}", http.listen.port()));
+        let egress = &settings.values.egress;
+        let mut overrides = vec![("http.public_url".to_owned(), public_url.clone())];
+        overrides.extend(egress.allow.is_empty().then(|| ("egress.allow".to_owned(), LOOPBACK.to_owned())));
+        overrides
+            .extend(prometheus.iter().zip(egress.prometheus.len()..).flat_map(|(one, at)| one.overrides(at)));
         nodes.push(DevNode {
-            public_url: own_url.unwrap_or_else(|| format!("{scheme}://localhost:{}", http.listen.port())),
+            public_url,
             has_console: http.console,
-            has_egress_list: !settings.values.egress.allow.is_empty(),
+            overrides,
             id: own.id,
             name: own.name,
             url: own.api_url,
@@ -228,10 +235,10 @@ fn in_path(program: &Path) -> bool {
     })
 }
 
-/// Quotes a path for the shell.
-pub(super) fn quoted(path: &Path) -> String {
-    let text = path.display().to_string();
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+".contains(&byte);
+/// Quotes a path or another word for the shell.
+pub(super) fn quoted(path: impl AsRef<Path>) -> String {
+    let text = path.as_ref().display().to_string();
+    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+=:,".contains(&byte);
     if text.bytes().all(plain) { text } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
@@ -240,7 +247,15 @@ mod tests {
     use super::*;
 
     fn args(dir: &Path, nodes: Option<u16>, port: Option<u16>) -> DevArgs {
-        DevArgs { nodes, data_dir: dir.to_owned(), port, tls: false, demo: false, die_with_parent: None }
+        DevArgs {
+            nodes,
+            data_dir: dir.to_owned(),
+            port,
+            tls: false,
+            demo: false,
+            prometheus: Vec::new(),
+            die_with_parent: None,
+        }
     }
 
     #[test]

@@ -6,6 +6,7 @@ mod company;
 mod demo;
 mod dev_file;
 mod folder;
+mod instances;
 mod nodes;
 mod ports;
 mod tls;
@@ -14,9 +15,11 @@ use crate::cli::DevArgs;
 use crate::lifecycle::StopSignals;
 use crate::{parent_process, terminal};
 use anyhow::Context as _;
+use banner::DemoState;
 use client::AdminClient;
 use demo::{ENVIRONMENT, PROJECT};
 use folder::{ADMIN_KEY_FILE, DevFolder};
+use instances::DemoInstances;
 use nodes::{NodeProcesses, Pids};
 use std::time::Duration;
 
@@ -44,8 +47,10 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     let folder = DevFolder::open(args)?;
     let mut nodes = NodeProcesses::start(&folder)?;
     let pids = nodes.pids().clone();
+    let mut instances = DemoInstances::default();
+    let demo = args.demo.then_some(&mut instances);
     let started = tokio::select! {
-        started = tokio::time::timeout(READY_TIMEOUT, make_ready(&folder, &pids, args.demo)) => {
+        started = tokio::time::timeout(READY_TIMEOUT, Box::pin(make_ready(&folder, &pids, demo))) => {
             started.unwrap_or_else(|_| Err(anyhow::anyhow!("the cluster was not ready within {READY_TIMEOUT:?}")))
         }
         ended = nodes.next_exit() => Err(anyhow::anyhow!("{ended}\n{}", folder.last_lines(&ended.name))),
@@ -75,6 +80,7 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     }
     terminal::print("Stopping all nodes…");
     let removed = dev_file::remove(&folder.dir);
+    instances.stop().await;
     nodes.stop().await;
     removed?;
     terminal::print(format_args!(
@@ -99,7 +105,11 @@ fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
 }
 
 /// Waits for every node, creates the first project, and writes the context and `dev.json`. Returns the banner.
-async fn make_ready(folder: &DevFolder, pids: &Pids, demo: bool) -> anyhow::Result<String> {
+async fn make_ready(
+    folder: &DevFolder,
+    pids: &Pids,
+    demo: Option<&mut DemoInstances>,
+) -> anyhow::Result<String> {
     let client = AdminClient::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {
         client.wait_until_ready(&node.url).await;
@@ -109,15 +119,21 @@ async fn make_ready(folder: &DevFolder, pids: &Pids, demo: bool) -> anyhow::Resu
     if let Some(admin) = &folder.admin {
         client.ensure_admin(url, admin).await?;
     }
-    if demo {
+    let mut shown = DemoState::Absent;
+    if let Some(instances) = demo {
         let admin =
             folder.admin.as_ref().context("--demo needs a cluster with users: use another --data-dir")?;
         company::create(&client, url, &admin.password).await.context("cannot create the demo")?;
+        // The user may have deleted their environment in an earlier run.
+        shown = instances
+            .start(folder, &client)
+            .await
+            .map_or_else(DemoState::WithoutInstances, |()| DemoState::Running);
     }
     let leader = client.leader_id(url).await?;
     store_context(folder)?;
     let console = console_link(folder, &client, &leader).await;
-    let banner = banner::text(folder, pids, &leader, console.as_deref(), demo)?;
+    let banner = banner::text(folder, pids, &leader, console.as_deref(), &shown)?;
     // This must be the last step: programs use the cluster and its files as soon as `dev.json` exists.
     dev_file::write(folder, pids, console.as_deref())?;
     Ok(banner)

@@ -21,7 +21,8 @@ pub(super) fn create(dir: &Path, cluster_id: &ClusterId, members: &[MemberPlan])
     let own = ca.issue_server(&NAMES)?;
     fs::create_dir(dir.join("tls"))?;
     fs::write(dir.join(CA_FILE), &ca.credentials().cert_pem)?;
-    fs::write(dir.join("tls/cert.pem"), &own.cert_pem)?;
+    // A join token pins the last certificate of the chain.
+    fs::write(dir.join("tls/cert.pem"), format!("{}{}", own.cert_pem, ca.credentials().cert_pem))?;
     private_file::create(&dir.join("tls/key.pem"), own.key_pem.as_bytes())?;
     for member in members {
         let file = dir.join(&member.name).join(SETTINGS_FILE);
