@@ -99,14 +99,7 @@ paths:
         schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
         example: demo
       - $ref: '#/components/parameters/EnvironmentQuery'
-      - name: key
-        in: query
-        description: A config of the environment.
-        schema:
-          type: string
-          maxLength: 255
-          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
-        example: checkout.limits
+      - $ref: '#/components/parameters/SingleKeyQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       responses:
@@ -148,6 +141,64 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/SignInResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '401 `sign_in_failed`; 403 `user_locked`'}
+      security: []
+  /api/v1/auth/enrol:
+    post:
+      tags: [auth]
+      summary: Enrol an instance
+      description: |-
+        Spends a use of a join token on a public key. A retry with the same id and key gets the same response. Another key
+        raises an alert if the token is spent, or if the token has enrolled this id.
+      operationId: enrol_instance
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Enrol'}}}, required: true}
+      responses:
+        '200':
+          description: The enrolment
+          content: {application/json: {schema: {$ref: '#/components/schemas/EnrolledInstance'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_name`; 403 `quota_exceeded`; 409 `enrolment_unavailable`, `join_token_spent`, `instance_enrolled`; 503 `read_only`; 507 `disk_full`
+      security: []
+  /api/v1/auth/exchange:
+    post:
+      tags: [auth]
+      summary: Exchange the token of a pod or a CI job
+      description: A JWT that satisfies the trust rule gets a token for 15 minutes, with the rule's permissions.
+      operationId: exchange_token
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/TokenExchange'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/ShortLivedTokenResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_name`; 409 `enrolment_unavailable`; 503 `provider_unavailable`
+      security: []
+  /api/v1/auth/instance-certificate:
+    post:
+      tags: [auth]
+      summary: Get a client certificate for an enrolled instance
+      description: The certificate is for the enrolled key and lasts 24 hours. Needs the setting `http.tls.instance_certificates`.
+      operationId: create_instance_certificate
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/InstanceAssertion'}}}
+        required: true
+      responses:
+        '200':
+          description: The certificate
+          content: {application/json: {schema: {$ref: '#/components/schemas/InstanceCertificate'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '409 `enrolment_unavailable`'}
+      security: []
+  /api/v1/auth/instance-token:
+    post:
+      tags: [auth]
+      summary: Get a token for an enrolled instance
+      description: The token lasts 15 minutes, on every node. Needs neither a leader nor the identity database.
+      operationId: create_instance_token
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/InstanceAssertion'}}}
+        required: true
+      responses:
+        '200': {$ref: '#/components/responses/ShortLivedTokenResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '409 `enrolment_unavailable`'}
       security: []
   /api/v1/auth/login:
     post:
@@ -1105,6 +1156,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
@@ -1112,7 +1165,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`; 422 `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Update a project
@@ -1129,6 +1182,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ProjectChange'}}}, required: true}
       responses:
@@ -1139,7 +1194,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/activity:
     get:
       tags: [configs]
@@ -1343,8 +1398,8 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - name: state
         in: query
-        description: Only requests in this state; `closed` is every state but `open`.
-        schema: {type: string, pattern: '^(open|closed|applied|rejected|withdrawn|expired)$'}
+        description: Only requests in this state; `open` includes `rolling`, and `closed` is every other state.
+        schema: {type: string, pattern: '^(open|rolling|closed|applied|aborted|rejected|withdrawn|expired)$'}
         example: open
       - name: environment
         in: query
@@ -1381,7 +1436,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1406,11 +1461,47 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 404 `change_not_found`; 409 `contended`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/changes/{change}/abort:
+    post:
+      tags: [changes]
+      summary: Abort a rollout
+      description: Every instance gets the stable configs again. Works in a freeze and on a read-only cluster. `message` is the reason.
+      operationId: abort_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
+  /api/v1/projects/{project}/changes/{change}/advance:
+    post:
+      tags: [changes]
+      summary: Release a manual stage
+      description: Only after its bake time. The stage then ends as soon as it is healthy.
+      operationId: advance_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
   /api/v1/projects/{project}/changes/{change}/apply:
     post:
       tags: [changes]
       summary: Apply a change request
-      description: Its documents are validated again, and its approvals are counted against the present policies.
+      description: |-
+        Its documents are validated again, and its approvals are counted against the present policies. If it has a plan,
+        its rollout starts instead, and the last stage applies it.
       operationId: apply_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1422,7 +1513,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/changes/{change}/approvals:
     post:
       tags: [changes]
@@ -1456,6 +1547,23 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`; 404 `change_not_found`'}
+  /api/v1/projects/{project}/changes/{change}/pause:
+    post:
+      tags: [changes]
+      summary: Pause a rollout
+      description: It stays in its stage. A failure still aborts it.
+      operationId: pause_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
   /api/v1/projects/{project}/changes/{change}/reject:
     post:
       tags: [changes]
@@ -1471,6 +1579,23 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '404 `change_not_found`; 409 `change_closed`'}
+  /api/v1/projects/{project}/changes/{change}/resume:
+    post:
+      tags: [changes]
+      summary: Resume a rollout
+      description: A paused rollout goes on.
+      operationId: resume_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -1533,6 +1658,44 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `future_revision`; 404 `environment_not_found`; 410 `history_pruned`
+  /api/v1/projects/{project}/enrolled-instances:
+    get:
+      tags: [api-keys]
+      summary: List enrolled instances
+      description: Sorted by id. Instances under a trust rule are not enrolled one by one, and are not listed.
+      operationId: list_enrolled_instances
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of enrolled instances
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/EnrolledInstanceList'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+  /api/v1/projects/{project}/enrolled-instances/{instance}:
+    delete:
+      tags: [api-keys]
+      summary: Deregister an instance
+      description: Its tokens, certificates and watches end immediately. The id can then be enrolled again.
+      operationId: deregister_instance
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/InstancePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deregistered}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `instance_not_found`; 409 `enrolment_unavailable`
   /api/v1/projects/{project}/environments:
     get:
       tags: [projects]
@@ -1567,6 +1730,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewEnvironment'}}}
@@ -1582,7 +1747,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}:
     get:
       tags: [projects]
@@ -1623,6 +1788,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
@@ -1630,7 +1797,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`; 422 `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Change an environment
@@ -1655,6 +1822,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentChange'}}}
@@ -1669,7 +1838,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/bindings:
     post:
       tags: [configs]
@@ -1692,6 +1861,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Bindings'}}}, required: true}
       responses:
@@ -1699,7 +1870,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -1732,6 +1903,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
         '200':
@@ -1767,6 +1939,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
         '200':
@@ -1809,6 +1982,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ConfigPut'}}}, required: true}
       responses:
@@ -1817,7 +1992,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -1835,6 +2010,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
@@ -1842,7 +2019,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -1863,6 +2040,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content:
@@ -1876,7 +2055,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `patch_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -1921,6 +2100,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
         '200':
@@ -1933,6 +2113,64 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `future_revision`; 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 410 `history_pruned`; 503 `too_many_watchers`
+  /api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}:
+    get:
+      tags: [fleet]
+      summary: Read a contract
+      operationId: get_contract
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/KeyPath'
+      - $ref: '#/components/parameters/ConsumerPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The contract
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Contract'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `contract_not_found`; 409 `contended`'}
+    put:
+      tags: [fleet]
+      summary: Register a contract
+      description: |-
+        From then on, a change is refused if the consumer could not read the effective document. The present document and
+        its candidates must satisfy the schema; the config need not exist yet. Needs format version 3.
+      operationId: put_contract
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/KeyPath'
+      - $ref: '#/components/parameters/ConsumerPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ContractPut'}}}, required: true}
+      responses:
+        '200':
+          description: The contract
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ContractResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 409 `contended`; 413 `document_too_large`; 422 `contract_violated`, `invalid_schema`, `schema_check_too_expensive`; 429 `schema_checks_busy`
+    delete:
+      tags: [fleet]
+      summary: Delete a contract
+      operationId: delete_contract
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/KeyPath'
+      - $ref: '#/components/parameters/ConsumerPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `contract_not_found`'}
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/diff:
     get:
       tags: [configs]
@@ -2051,6 +2289,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Rollback'}}}, required: true}
       responses:
@@ -2059,7 +2299,31 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/environments/{environment}/contracts:
+    get:
+      tags: [fleet]
+      summary: List contracts
+      description: Those of the configs that the caller may read, sorted by key and consumer, on one page.
+      operationId: list_contracts
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - name: key
+        in: query
+        description: Only the contracts of this config.
+        schema:
+          type: string
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The contracts
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ContractList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/projects/{project}/environments/{environment}/export:
     get:
       tags: [transfer]
@@ -2077,6 +2341,97 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/environments/{environment}/instances:
+    get:
+      tags: [fleet]
+      summary: List instances
+      description: |-
+        Sorted by id, without those that said goodbye. Needs the permission to read the environment or all its configs; with
+        `key`, to read that config. Reports reach other nodes within a second. `consistency` concerns the configs that they
+        are compared with, and defaults to `linearizable-or-stale`.
+      operationId: list_instances
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - name: state
+        in: query
+        description: Only instances in this state.
+        schema: {type: string, pattern: '^(current|behind|rejected|lost)$'}
+        example: current
+      - name: label
+        in: query
+        schema:
+          type: array
+          items: {type: string, examples: ['zone=a'], pattern: '^[a-z][a-z0-9._-]{0,62}=[ -~]{1,128}$'}
+          maxItems: 16
+      - $ref: '#/components/parameters/SingleKeyQuery'
+        description: Only the readers of this config, each with `runs`.
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of instances
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/InstanceList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/environments/{environment}/instances/{instance}:
+    get:
+      tags: [fleet]
+      summary: Read an instance
+      description: |-
+        If several credentials report with this id: the caller's own instance, or else the one that reported last.
+        `consistency` defaults to `linearizable-or-stale`.
+      operationId: get_instance
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - {$ref: '#/components/parameters/InstancePath', description: 'The instance''s id.'}
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The instance
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Instance'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `instance_not_found`'}
+    put:
+      tags: [fleet]
+      summary: Report the state of an instance
+      description: |-
+        Send it to any node every 15 seconds, and after each change. It replaces the previous report, is kept only in
+        memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
+      operationId: report_instance
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - {$ref: '#/components/parameters/InstancePath', description: 'The instance''s id.'}
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/InstanceReport'}}}
+        required: true
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: Stored}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
+    delete:
+      tags: [fleet]
+      summary: Say goodbye, or forget an instance
+      description: |-
+        An instance sends this on a clean stop, so that it counts neither as lost nor as restarted. A caller with
+        `project:enrolment:write` and no instance of this id forgets the instances of all credentials. Their next report
+        brings them back. An unknown id is no error.
+      operationId: delete_instance
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - {$ref: '#/components/parameters/InstancePath', description: 'The instance''s id.'}
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: The instance has left}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `upgrade_incomplete`; 422 `invalid_body`; 504 `outcome_unknown`
   /api/v1/projects/{project}/environments/{environment}/policy:
     get:
       tags: [changes]
@@ -2117,6 +2472,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/PolicyPut'}}}, required: true}
       responses:
@@ -2129,7 +2486,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`; 412 `version_conflict`; 503 `identity_unavailable`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`; 503 `identity_unavailable`
     delete:
       tags: [changes]
       summary: Delete the policy of an environment
@@ -2150,6 +2507,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
@@ -2157,7 +2516,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`; 412 `version_conflict`; 422 `invalid_body`
+          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/environments/{environment}/rollback:
     post:
       tags: [configs]
@@ -2180,6 +2539,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentRollback'}}}
@@ -2189,7 +2550,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -2207,6 +2568,8 @@ paths:
         after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
         the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
         be resumed at another node.
+
+        For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
       operationId: watch_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2225,6 +2588,7 @@ paths:
           `reset`, in one line of any length.
         schema: {type: string, pattern: '^(many|one)$'}
         example: many
+      - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/LastEventIDHeader'
       responses:
         '200':
@@ -2302,6 +2666,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         description: 'An export: the `export` line first, then the other lines'
@@ -2323,7 +2689,89 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `upgrade_incomplete`; 422 `import_refused`; 429 `schema_checks_busy`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `upgrade_incomplete`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 504 `outcome_unknown`
+  /api/v1/projects/{project}/join-tokens:
+    get:
+      tags: [api-keys]
+      summary: List join tokens
+      description: Sorted by id, without their texts. A spent or expired token is listed while it has enrolled instances.
+      operationId: list_join_tokens
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of join tokens
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/JoinTokenList'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+    post:
+      tags: [api-keys]
+      summary: Create a join token
+      description: A host spends it to enrol a key pair of its own. Only this response contains the text, as `token`.
+      operationId: create_join_token
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewJoinToken'}}}, required: true}
+      responses:
+        '201':
+          description: The join token with its text
+          headers:
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+            Location: {$ref: '#/components/headers/Location'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/CreatedJoinTokenResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`, `quota_exceeded`; 404 `environment_not_found`; 409 `enrolment_unavailable`, `api_key_exists`, `secret_shown_once`
+  /api/v1/projects/{project}/join-tokens/{join_token}:
+    get:
+      tags: [api-keys]
+      summary: Read a join token
+      description: Without its text.
+      operationId: get_join_token
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/JoinTokenPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The join token
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/JoinToken'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `join_token_not_found`; 409 `enrolment_unavailable`, `upgrade_incomplete`
+    delete:
+      tags: [api-keys]
+      summary: Delete a join token
+      description: No further instance can enrol with it. Those that have enrolled stay, unless `deregister` is set.
+      operationId: delete_join_token
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/JoinTokenPath'
+      - name: deregister
+        in: query
+        description: '`true`: also deregister all instances that the token has enrolled.'
+        schema: {type: boolean}
+        example: false
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `join_token_not_found`; 409 `enrolment_unavailable`
   /api/v1/projects/{project}/matrix:
     get:
       tags: [configs]
@@ -2423,7 +2871,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/PlanCheckResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/policies:
     get:
       tags: [changes]
@@ -2462,6 +2910,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Promotion'}}}, required: true}
       responses:
@@ -2469,7 +2919,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `promotion_conflicts`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -2488,6 +2938,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Purge'}}}, required: true}
       responses:
@@ -2498,7 +2950,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/purge-policy:
     get:
       tags: [projects]
@@ -2528,6 +2980,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/PurgePolicyChange'}}}
@@ -2540,7 +2994,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/schemas:
     get:
       tags: [schemas]
@@ -2570,6 +3024,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewSchema'}}}, required: true}
       responses:
@@ -2583,7 +3039,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `schema_exists`, `approval_required`, `frozen`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/schemas/{schema}:
     get:
       tags: [schemas]
@@ -2623,6 +3079,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/SchemaChange'}}}, required: true}
       responses:
@@ -2635,7 +3093,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `contended`, `approval_required`, `frozen`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
     delete:
       tags: [schemas]
       summary: Delete a schema
@@ -2656,6 +3114,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
@@ -2663,7 +3123,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`; 412 `schema_version_conflict`; 422 `invalid_body`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `schema_version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/schemas/{schema}/configs:
     get:
       tags: [schemas]
@@ -2809,6 +3269,8 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}, required: true}
       responses:
@@ -2816,7 +3278,86 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
+  /api/v1/projects/{project}/trust-rules:
+    get:
+      tags: [api-keys]
+      summary: List trust rules
+      description: Sorted by id.
+      operationId: list_trust_rules
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: A page of trust rules
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/TrustRuleList'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `enrolment_unavailable`, `upgrade_incomplete`
+    post:
+      tags: [api-keys]
+      summary: Create a trust rule
+      description: |-
+        A pod or a CI job whose own token satisfies the rule can exchange it for a short-lived token. The issuer is not
+        contacted before the first exchange.
+      operationId: create_trust_rule
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewTrustRule'}}}, required: true}
+      responses:
+        '201':
+          description: The trust rule
+          headers:
+            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+            Location: {$ref: '#/components/headers/Location'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/TrustRuleResult'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`, `quota_exceeded`; 404 `environment_not_found`; 409 `enrolment_unavailable`, `api_key_exists`, `trust_rule_exists`
+  /api/v1/projects/{project}/trust-rules/{trust_rule}:
+    get:
+      tags: [api-keys]
+      summary: Read a trust rule
+      description: Without the issuer's keys.
+      operationId: get_trust_rule
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/TrustRulePath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The trust rule
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/TrustRule'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `trust_rule_not_found`; 409 `enrolment_unavailable`, `upgrade_incomplete`
+    delete:
+      tags: [api-keys]
+      summary: Delete a trust rule
+      description: The tokens that it has issued end immediately, and so do their watches.
+      operationId: delete_trust_rule
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/TrustRulePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `trust_rule_not_found`; 409 `enrolment_unavailable`
   /api/v1/projects/{project}/webhooks:
     get:
       tags: [webhooks]
@@ -3314,6 +3855,9 @@ components:
             - project:policy:write
             - project:alert:acknowledge
             - project:webhook:write
+            - fleet:instance:report
+            - config:contract:write
+            - project:enrolment:write
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -3397,14 +3941,21 @@ components:
       properties:
         acknowledged_by: {type: string, description: The user who acknowledged it.}
         actor: {type: string, description: The actor that caused it.}
+        change_request:
+          type: integer
+          format: int64
+          description: The id of the change request that it concerns.
+          minimum: 0
         count: {type: integer, format: int64, description: How often it was caused while it was open., minimum: 0}
         created_at: {type: string, format: date-time, description: When it opened.}
         environment: {type: string, description: The environment that it concerns.}
         id: {type: integer, format: int64, description: The number within the project., minimum: 0}
-        kind: {type: string, description: '`emergency_change` or `webhook_disabled`. Later releases may add kinds.'}
-        message:
+        kind:
           type: string
-          description: The reason of the last emergency change, or why the webhook was disabled.
+          description: |-
+            `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
+            `instances_rejecting`, `instances_lost` or `instances_behind`. Later releases may add kinds.
+        message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
           type: object
           description: Names of actors such as `user:<id>`, as far as the caller may see them.
@@ -3796,6 +4347,21 @@ components:
       - {$ref: '#/components/schemas/UserCaller', description: A user.}
       - {$ref: '#/components/schemas/ApiKeyCaller', description: An API key.}
       description: 'The caller: a user or an API key.'
+    CandidateReport:
+      type: object
+      description: What an instance did with the candidate of a change request.
+      required: [id, state]
+      properties:
+        id:
+          type: integer
+          format: int64
+          description: The id of the change request.
+          maximum: 9223372036854775807
+          minimum: 1
+        reason: {type: [string, 'null'], description: 'Why it was rejected, in at most 500 bytes.', maxLength: 500}
+        state: {$ref: '#/components/schemas/CandidateState', description: 'An `applied` may later become `rejected`.'}
+      additionalProperties: false
+    CandidateState: {type: string, description: Whether an instance runs a candidate., enum: [applied, rejected]}
     ChainAnchor:
       type: object
       description: The last pruned entry of the audit chain.
@@ -3812,7 +4378,7 @@ components:
         detail: {type: string, description: The result as a sentence.}
         name:
           type: string
-          description: '`current`, `valid`, `approvals`, `freeze` or `window`. Later releases may add checks.'
+          description: '`current`, `valid`, `approvals`, `freeze`, `window` or `plan`. Later releases may add checks.'
         passed: {type: boolean, description: Whether the condition holds now.}
         problem:
           $ref: '#/components/schemas/Problem'
@@ -3844,7 +4410,9 @@ components:
         actions:
           type: array
           items: {type: string}
-          description: 'What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`.'
+          description: |-
+            What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`, `pause`, `resume`, `advance`,
+            `abort`.
         applied_revision: {type: integer, format: int64, description: The revision that applied it., minimum: 0}
         approvals:
           type: array
@@ -3864,7 +4432,9 @@ components:
         console_path: {type: string, description: The path of its page in the console.}
         created_at: {type: string, format: date-time, description: When it was submitted.}
         created_by: {type: string, description: The author.}
-        digest: {type: string, description: SHA-256 of the content and the window. An approval names it.}
+        digest:
+          type: string
+          description: SHA-256 of the content, the window, the plan and the waivers. An approval names it.
         effects:
           type: array
           items: {$ref: '#/components/schemas/Effect'}
@@ -3887,21 +4457,31 @@ components:
           type: string
           format: date-time
           description: The start of the window. From then on, the cluster applies the request by itself once it is approved.
+        plan: {$ref: '#/components/schemas/RolloutPlan', description: The plan of its rollout.}
         project: {type: string}
         ready: {type: boolean, description: 'Whether approvals, freezes and the window allow it to be applied now.'}
         reason: {type: string, description: 'Why it ended, if a reason was given.'}
         replaces: {type: integer, format: int64, description: The request that it replaces., minimum: 0}
+        rollout:
+          $ref: '#/components/schemas/Rollout'
+          description: The progress, once its rollout has started. Absent in lists.
+        stage:
+          type: integer
+          format: int32
+          description: The present or last stage of its rollout, from 1.
+          minimum: 0
         stale:
           type: boolean
           description: Whether the request is open and what it changes has changed since the submission. It can then never be applied.
         state:
           type: string
-          description: '`open`, `applied`, `rejected`, `withdrawn` or `expired`. Later releases may add states.'
+          description: '`open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.'
         target_count: {type: integer, format: int64, description: The number of things that it changes., minimum: 0}
         targets:
           type: array
           items: {$ref: '#/components/schemas/ChangeTarget'}
           description: The first 100 things that it changes.
+        waive: {type: array, items: {type: string}, description: The consumers whose contracts it may break.}
       example:
         approvals: []
         comment_count: 0
@@ -4002,6 +4582,34 @@ components:
         device: {type: string, description: 'The name of the device; control characters are removed.', maxLength: 256}
       additionalProperties: false
       example: {code: AUhT8}
+    CohortCounts:
+      type: object
+      description: Numbers of the instances that read a key of a rollout.
+      required: [applied, pending, rejected, lost, restarted, stable]
+      properties:
+        applied: {type: integer, format: int32, description: They run the candidate., minimum: 0}
+        lost: {type: integer, format: int32, description: They went silent in the cohort., minimum: 0}
+        pending:
+          type: integer
+          format: int32
+          description: They are in the cohort, and have not answered.
+          minimum: 0
+        rejected: {type: integer, format: int32, description: They have refused the candidate., minimum: 0}
+        restarted:
+          type: integer
+          format: int32
+          description: They restarted in the cohort without a goodbye.
+          minimum: 0
+        stable: {type: integer, format: int32, description: They are outside the cohort., minimum: 0}
+    CohortInstance:
+      type: object
+      description: One instance in a rollout.
+      required: [id, environment, state]
+      properties:
+        environment: {type: string, description: The environment that it reads.}
+        id: {type: string, description: The id of the instance.}
+        reason: {type: string, description: What it said about its rejection.}
+        state: {type: string, description: '`applied`, `pending`, `rejected`, `lost`, `restarted` or `stable`.'}
     Comment:
       type: object
       description: One comment of a discussion.
@@ -4175,6 +4783,10 @@ components:
           format: int64
           description: The number of changes to this key, including deletions. The `ETag` is this number in quotes.
           minimum: 0
+        change_request:
+          type: integer
+          format: int64
+          description: 'For a candidate, which only an instance reads: its change request.'
     ConfigName:
       type: object
       description: The name of a config in its project.
@@ -4212,6 +4824,60 @@ components:
       additionalProperties: false
       example: {content: {max_items: 20}, message: raise, schema: {name: limits}}
     ConfigResult: {allOf: [{$ref: '#/components/schemas/Config'}, {$ref: '#/components/schemas/DryRun'}]}
+    Contract:
+      type: object
+      description: What one consumer of a config can read.
+      required: [environment, key, consumer, permanent, suspended, revision, updated_at, updated_by]
+      properties:
+        consumer: {type: string, description: 'The name of the consumer, usually with its release.'}
+        environment: {type: string}
+        key: {type: string, description: The config key.}
+        permanent: {type: boolean, description: Whether it stays without a live instance.}
+        revision: {type: integer, format: int64, description: The revision of its registration., minimum: 0}
+        schema: {description: 'The schema; absent in lists.'}
+        suspended:
+          type: boolean
+          description: Whether a waiver or an emergency change broke it. It is in force again once a document satisfies it.
+        updated_at: {type: string, format: date-time, description: When it was registered.}
+        updated_by: {type: string, description: The actor that registered it.}
+      example:
+        consumer: proxy-2.4
+        environment: prod
+        key: checkout.limits
+        permanent: false
+        revision: 1042
+        suspended: false
+        updated_at: 2026-11-21T09:30:00.125Z
+        updated_by: api-key:0198c0de
+    ContractList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Contract'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    ContractPut:
+      type: object
+      description: A new or changed contract.
+      required: [schema]
+      properties:
+        permanent:
+          type: [boolean, 'null']
+          description: 'Whether it stays without a live instance. Default: false, so it is retired after 24 hours without one.'
+        schema:
+          description: A JSON Schema without references to other schemas. The consumer can read every document that satisfies it.
+      additionalProperties: false
+      example: {schema: {properties: {max_items: {maximum: 200}}, type: object}}
+    ContractResult: {allOf: [{$ref: '#/components/schemas/Contract'}, {$ref: '#/components/schemas/DryRun'}]}
+    ContractVerdict:
+      type: object
+      description: What a change does to one contract.
+      required: [environment, key, consumer, result]
+      properties:
+        consumer: {type: string}
+        environment: {type: string}
+        key: {type: string, description: The config key.}
+        result: {type: string, description: '`satisfied`, or `suspended` if the change breaks it and may do so.'}
     CreatedApiKey:
       allOf:
       - $ref: '#/components/schemas/ApiKey'
@@ -4232,6 +4898,19 @@ components:
         properties:
           token: {type: string, description: The token for the registration. Only this response contains it.}
       description: An invitation with its token.
+    CreatedJoinToken:
+      allOf:
+      - $ref: '#/components/schemas/JoinToken'
+      - type: object
+        required: [token]
+        properties:
+          token:
+            type: string
+            description: The text for the host. Only this response contains it.
+            example: gdn_jt_…
+      description: A new join token with its text.
+    CreatedJoinTokenResult:
+      allOf: [{$ref: '#/components/schemas/CreatedJoinToken'}, {$ref: '#/components/schemas/DryRun'}]
     Diagnostics:
       type: object
       description: The diagnostics of a node, for support.
@@ -4397,6 +5076,59 @@ components:
         environments: {type: integer, format: int64, description: Environments., minimum: 0}
         schemas: {type: integer, format: int64, description: Versions of schemas., minimum: 0}
       additionalProperties: false
+    Enrol:
+      type: object
+      description: The enrolment of an instance.
+      required: [token, instance, public_key]
+      properties:
+        instance:
+          type: string
+          description: The id of the instance, unique in the project.
+          maxLength: 128
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}$
+        public_key: {type: string, description: An Ed25519 or P-256 public key in PEM.}
+        token: {type: string, description: The join token.}
+      additionalProperties: false
+      example:
+        instance: web-1
+        public_key: |
+          -----BEGIN PUBLIC KEY-----
+          MCowBQYDK2VwAyEAlMEOcsmzUBvUjyzkEHIrMndsyv1niQcMMQyojw7G50M=
+          -----END PUBLIC KEY-----
+        token: gdn_jt_…
+    EnrolledInstance:
+      allOf:
+      - $ref: '#/components/schemas/EntryAccess'
+      - type: object
+        required: [id, subject, join_token, public_key, enrolled_at]
+        properties:
+          enrolled_at: {type: string, format: date-time, description: When it enrolled.}
+          id: {type: string, description: The id of the instance.}
+          join_token: {type: string, description: The id of the join token that enrolled it.}
+          public_key:
+            type: string
+            description: 'Its public key: the `SubjectPublicKeyInfo` in base64, as in the body of a PEM file.'
+          subject: {type: string, description: 'The claim `sub` of its assertions.'}
+      description: An enrolled instance.
+      example:
+        access_ends_at: null
+        enrolled_at: 2026-11-20T08:10:00.000Z
+        environments: [production]
+        id: web-1
+        join_token: 0198c0de
+        key_prefixes: null
+        labels: {zone: a}
+        permissions: ['config:document:read']
+        project: demo
+        public_key: MCowBQYDK2VwAyEAlMEOcsmzUBvUjyzkEHIrMndsyv1niQcMMQyojw7G50M=
+        subject: demo/0198c0de/web-1/1042
+    EnrolledInstanceList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/EnrolledInstance'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     Enrolment:
       type: object
       description: A second factor that is not confirmed yet.
@@ -4416,6 +5148,30 @@ components:
           maxLength: 256
       additionalProperties: false
       example: {password: seven quiet otters by the river}
+    EntryAccess:
+      type: object
+      description: What the credentials of a join token or a trust rule may do.
+      required: [project, permissions, environments, key_prefixes, labels, access_ends_at]
+      properties:
+        access_ends_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the access ends; `null` for never.
+        environments:
+          type: [array, 'null']
+          items: {type: string}
+          description: The environments in scope; `null` for all.
+        key_prefixes:
+          type: [array, 'null']
+          items: {type: string}
+          description: The prefixes of config keys in scope; `null` for all.
+        labels:
+          type: object
+          description: The fixed labels.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        permissions: {type: array, items: {type: string}}
+        project: {type: string}
     Environment:
       type: object
       description: An environment.
@@ -4737,6 +5493,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/PolicyDemand'}
           description: The policies of these environments.
+        readers: {$ref: '#/components/schemas/Readers', description: 'For a change to documents: who reads them.'}
     ImportCounts:
       type: object
       description: The counts of one kind of item.
@@ -4781,6 +5538,172 @@ components:
         revision: 1042
         schemas: {created: 1, deleted: 0, unchanged: 0, updated: 0}
     ImportReportResult: {allOf: [{$ref: '#/components/schemas/ImportReport'}, {$ref: '#/components/schemas/DryRun'}]}
+    Instance:
+      type: object
+      description: A process that reads configs and reports.
+      required:
+      - id
+      - credential
+      - labels
+      - state
+      - enrolled
+      - duplicate
+      - boot_id
+      - applied_revision
+      - last_contact_at
+      - silent_ms
+      - restarts
+      properties:
+        applied_revision: {type: integer, format: int64, description: The revision that it has processed., minimum: 0}
+        boot_id: {type: string, description: The boot id of the last report.}
+        changes:
+          type: array
+          items: {$ref: '#/components/schemas/CandidateReport'}
+          description: What it did with candidates, as far as the caller may read them.
+        credential: {type: string, description: The actor that reports it.}
+        duplicate: {type: boolean, description: Whether two processes report with this id.}
+        enrolled: {type: boolean, description: Whether a join token or a trust rule fixed its id and labels.}
+        id: {type: string, description: The id. It is unique for one credential.}
+        keys:
+          type: array
+          items: {type: string}
+          description: The keys that it reads; all, if this and `prefixes` are absent.
+        labels:
+          type: object
+          description: Its labels. They are only claims, unless it is enrolled.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        last_contact_at:
+          type: string
+          format: date-time
+          description: When it last reported, by the clock of this node.
+        prefixes: {type: array, items: {type: string}, description: The prefixes of the keys that it reads.}
+        rejected:
+          type: array
+          items: {$ref: '#/components/schemas/RejectedKey'}
+          description: The stable configs that it refuses, as far as the caller may read them.
+        restarts:
+          type: integer
+          format: int32
+          description: How often it had a new boot id without a goodbye.
+          minimum: 0
+        runs:
+          $ref: '#/components/schemas/RunningVersion'
+          description: 'In a list with `key`: what it runs of that config.'
+        silent_ms: {type: integer, format: int64, description: 'The time since then, in milliseconds.', minimum: 0}
+        state: {type: string, description: '`current`, `behind`, `rejected` or `lost`. Later releases may add states.'}
+      example:
+        applied_revision: 1042
+        boot_id: 7f3a9c
+        credential: api-key:0198c0de
+        duplicate: false
+        enrolled: false
+        id: web-1
+        labels: {zone: a}
+        last_contact_at: 2026-11-21T09:30:00.125Z
+        restarts: 0
+        silent_ms: 1200
+        state: current
+    InstanceAssertion:
+      type: object
+      description: The proof that an instance has its private key.
+      required: [assertion]
+      properties:
+        assertion:
+          type: string
+          description: |-
+            A JWT that the key has signed with `EdDSA` or `ES256`. Its claims are `sub`, the subject of the enrolment, and
+            `iat`, within five minutes of the server's clock.
+      additionalProperties: false
+      example: {assertion: 'eyJ…'}
+    InstanceCertificate:
+      type: object
+      description: A client certificate for 24 hours.
+      required: [certificate, expires_at]
+      properties:
+        certificate: {type: string, description: 'The certificate for the key of the instance, in PEM.'}
+        expires_at: {type: string, format: date-time, description: When it expires.}
+      example: {certificate: '-----BEGIN CERTIFICATE-----…', expires_at: '2026-11-21T08:10:00.000Z'}
+    InstanceCounts:
+      type: object
+      description: Numbers of instances by state.
+      required: [current, behind, rejected, lost]
+      properties:
+        behind: {type: integer, format: int64, description: They have not applied a change yet., minimum: 0}
+        current: {type: integer, format: int64, description: They run the newest configs., minimum: 0}
+        lost: {type: integer, format: int64, description: They have been silent for 45 seconds., minimum: 0}
+        rejected: {type: integer, format: int64, description: They refuse a config or a candidate., minimum: 0}
+    InstanceList:
+      type: object
+      description: A page of the instances of an environment.
+      required: [items, next_page_token, counts, silent_watchers, complete]
+      properties:
+        complete:
+          type: boolean
+          description: False while this node has just started or hears nothing from another member.
+        counts:
+          $ref: '#/components/schemas/InstanceCounts'
+          description: The instances on all pages, whatever `state` selects.
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/Instance'}
+          description: The instances, sorted by id.
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+        silent_watchers:
+          type: integer
+          format: int64
+          description: The watchers of the environment that do not report.
+          minimum: 0
+      example:
+        complete: true
+        counts: {behind: 0, current: 0, lost: 0, rejected: 0}
+        items: []
+        next_page_token: ''
+        silent_watchers: 0
+    InstanceReport:
+      type: object
+      description: The whole state of an instance. It replaces the previous report.
+      required: [boot_id, applied_revision]
+      properties:
+        applied_revision:
+          type: integer
+          format: int64
+          description: The instance has processed all changes up to this revision, and runs those that it does not list as rejected.
+          maximum: 9223372036854775807
+          minimum: 0
+        boot_id: {type: string, description: Differs at each start of the process., maxLength: 64, minLength: 1}
+        changes:
+          type: array
+          items: {$ref: '#/components/schemas/CandidateReport'}
+          description: What it did with the candidates that it has.
+          maxItems: 16
+        consumers:
+          type: array
+          items: {type: string}
+          description: 'The consumers whose contracts it relies on. Default: all contracts of its keys.'
+          maxItems: 16
+        keys:
+          type: array
+          items: {type: string}
+          description: 'The keys that it reads. Without `keys` and `prefixes`: all that its credential may read.'
+          maxItems: 100
+        labels:
+          type: object
+          description: The same labels as in `Guardian-Instance`.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        prefixes:
+          type: array
+          items: {type: string}
+          description: The prefixes of the keys that it reads.
+          maxItems: 100
+        rejected:
+          type: array
+          items: {$ref: '#/components/schemas/RejectedKey'}
+          description: The stable configs that it refuses at present.
+          maxItems: 16
+      additionalProperties: false
+      example: {applied_revision: 1042, boot_id: 7f3a9c, labels: {zone: a}}
     Invitation:
       type: object
       description: An invitation, without its token.
@@ -4900,6 +5823,43 @@ components:
           description: What the run did, or why it failed; `null` if there is nothing to tell.
         result: {type: string, description: '`ok` or `failed`.'}
         started_at: {type: string, format: date-time, description: When the run began.}
+    JoinToken:
+      allOf:
+      - $ref: '#/components/schemas/EntryAccess'
+      - type: object
+        required: [id, name, uses, used, enrolled, expires_at, created_at, created_by]
+        properties:
+          created_at: {type: string, format: date-time, description: When the token was created.}
+          created_by: {type: string, description: The actor that created the token.}
+          enrolled: {type: integer, format: int64, description: How many of those are not deregistered., minimum: 0}
+          expires_at: {type: string, format: date-time, description: Until when instances can enrol.}
+          id: {type: string, description: 'The id in URLs. Its instances act as `api-key:<id>`.'}
+          name: {type: string, description: The display name.}
+          used: {type: integer, format: int32, description: How many have enrolled., minimum: 0}
+          uses: {type: integer, format: int32, description: How many instances can enrol in total., minimum: 0}
+      description: A join token, without its text.
+      example:
+        access_ends_at: null
+        created_at: 2026-11-20T08:00:00.000Z
+        created_by: system
+        enrolled: 1
+        environments: [production]
+        expires_at: 2026-11-20T09:00:00.000Z
+        id: 0198c0de
+        key_prefixes: null
+        labels: {zone: a}
+        name: web hosts
+        permissions: ['config:document:read']
+        project: demo
+        used: 1
+        uses: 3
+    JoinTokenList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/JoinToken'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     JsonPatch:
       type: array
       items: {$ref: '#/components/schemas/PatchOperation'}
@@ -5113,6 +6073,51 @@ components:
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
       additionalProperties: false
       example: {role: editor}
+    MetricCheck:
+      type: object
+      description: A Prometheus query whose every result must stay within bounds. Three failures in a row abort the rollout.
+      required: [name, server, query]
+      properties:
+        interval_seconds:
+          type: [integer, 'null']
+          format: int32
+          description: 'The time between two queries. Default: 10.'
+          maximum: 3600
+          minimum: 1
+        max:
+          type: [number, 'null']
+          format: double
+          description: The highest value that passes. A check needs `max` or `min`.
+        min: {type: [number, 'null'], format: double, description: The lowest value that passes.}
+        name:
+          type: string
+          description: The name in the progress and in the reason of an abort.
+          maxLength: 63
+          minLength: 1
+        query:
+          type: string
+          description: |-
+            An instant query. `${project}` and `${change}` are replaced; `${environments}` and `${instances}`, the cohort,
+            by regular expressions for use within double quotes.
+          maxLength: 2000
+          minLength: 1
+        server:
+          type: string
+          description: A Prometheus server from the settings of the nodes.
+          maxLength: 63
+          minLength: 1
+      additionalProperties: false
+    MetricResult:
+      type: object
+      description: The last result of a metric check.
+      required: [name, query, state, failures]
+      properties:
+        detail: {type: string, description: Why there is no data.}
+        failures: {type: integer, format: int32, description: The failures in a row., minimum: 0}
+        name: {type: string, description: The name of the check.}
+        query: {type: string, description: 'The query as it was sent, cut after 2000 bytes.'}
+        state: {type: string, description: '`passing`, `failing`, `no_data`, or `pending` before the first result.'}
+        value: {type: number, format: double, description: The result that is worst for the bounds.}
     NamedEnvironmentChange:
       type: object
       description: A change to an environment, with the name of the environment.
@@ -5190,6 +6195,9 @@ components:
             - project:policy:write
             - project:alert:acknowledge
             - project:webhook:write
+            - fleet:instance:report
+            - config:contract:write
+            - project:enrolment:write
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -5231,12 +6239,22 @@ components:
           description: 1 to 2,000 operations, as in a transaction.
           maxItems: 2000
           minItems: 1
+        plan:
+          oneOf:
+          - $ref: '#/components/schemas/RolloutPlan'
+            description: 'The plan of a rollout, which `apply` starts. Default: the `min_plan` of the policy, or none.'
+          - type: 'null'
         replaces:
           type: [integer, 'null']
           format: int64
           description: An earlier request of the same author. It is withdrawn; its comments carry over and its approvals do not.
           maximum: 9223372036854775807
           minimum: 1
+        waive:
+          type: array
+          items: {type: string}
+          description: The consumers whose contracts the change may break.
+          maxItems: 50
       additionalProperties: false
       example:
         message: raise the limit
@@ -5295,6 +6313,55 @@ components:
         role: {oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]}
       additionalProperties: false
       example: {email: 'ada@example.com', role: {project: demo, role: editor}}
+    NewJoinToken:
+      type: object
+      description: A new join token.
+      required: [name]
+      properties:
+        access_ends_at:
+          type: [string, 'null']
+          format: date-time
+          description: 'When its instances lose their access. Default: never.'
+        environments:
+          type: [array, 'null']
+          items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+          description: The environments in scope; all if left out.
+          maxItems: 64
+        expires_at:
+          type: [string, 'null']
+          format: date-time
+          description: 'Until when instances can enrol, at most 366 days ahead. Default: for one hour.'
+        key_prefixes:
+          type: [array, 'null']
+          items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
+          description: The prefixes of config keys in scope; all if left out.
+          maxItems: 64
+        labels:
+          type: object
+          description: The labels of its instances, at most 16. They cannot claim others.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        name:
+          type: string
+          description: The display name, at most 100 bytes.
+          maxLength: 100
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        permissions:
+          type: [array, 'null']
+          items: {type: string}
+          description: |-
+            What its instances may do: the permissions of a viewer, `fleet:instance:report` and `config:contract:write` are
+            possible. Default: `config:document:read` and `fleet:instance:report`.
+          minItems: 1
+        uses:
+          type: [integer, 'null']
+          format: int32
+          description: 'How many instances can enrol. Default: 1.'
+          maximum: 20000
+          minimum: 1
+      additionalProperties: false
+      example: {labels: {zone: a}, name: web hosts, uses: 3}
     NewMember:
       type: object
       description: A node to add. It must be running, with `cluster.join` and an empty data folder.
@@ -5381,6 +6448,104 @@ components:
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
       additionalProperties: false
       example: {credential: {id: 4hT8}, name: laptop}
+    NewTrustRule:
+      type: object
+      description: A new trust rule.
+      required: [name, issuer, audience, claims, permissions]
+      properties:
+        access_ends_at:
+          type: [string, 'null']
+          format: date-time
+          description: 'When the rule stops giving access. Default: never.'
+        audience: {type: string, description: 'A value that the claim `aud` must have.', maxLength: 500, minLength: 1}
+        claims:
+          type: object
+          description: |-
+            The values that 1 to 16 further claims must have. A name that begins with `/` is a JSON Pointer. A value that ends in `*`
+            is a prefix.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        environments:
+          type: [array, 'null']
+          items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+          description: The environments in scope; all if left out.
+          maxItems: 64
+        issuer:
+          type: string
+          description: The claim `iss` of the tokens. Without `keys`, a URL under which the issuer's discovery document is.
+          maxLength: 500
+          minLength: 1
+        key_prefixes:
+          type: [array, 'null']
+          items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
+          description: The prefixes of config keys in scope; all if left out.
+          maxItems: 64
+        keys:
+          type: [object, 'null']
+          description: The issuer's public keys as a JWK set, for an issuer that the nodes cannot reach. At most 16 KiB.
+        labels:
+          type: object
+          description: The labels of its instances, at most 16. They cannot claim others.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+        name:
+          type: string
+          description: The name in URLs and in exchanges.
+          maxLength: 63
+          minLength: 1
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        permissions:
+          type: array
+          items:
+            type: string
+            enum:
+            - cluster:member:read
+            - cluster:member:write
+            - config:document:delete
+            - config:document:read
+            - config:document:write
+            - config:schema:delete
+            - config:schema:read
+            - config:schema:write
+            - project:environment:delete
+            - project:environment:read
+            - project:environment:write
+            - audit:record:read
+            - platform:group:read
+            - platform:group:write
+            - platform:organisation:read
+            - platform:organisation:write
+            - platform:role:read
+            - platform:role:write
+            - platform:user:read
+            - platform:user:write
+            - project:member:read
+            - project:member:write
+            - platform:quota:write
+            - project:key:read
+            - project:key:write
+            - project:project:create
+            - project:project:delete
+            - project:project:read
+            - project:project:write
+            - change:request:propose
+            - change:request:approve
+            - change:emergency:write
+            - project:policy:write
+            - project:alert:acknowledge
+            - project:webhook:write
+            - fleet:instance:report
+            - config:contract:write
+            - project:enrolment:write
+          description: The permissions. The caller must have all of them.
+          minItems: 1
+      additionalProperties: false
+      example:
+        audience: guardian
+        claims: {sub: 'repo:acme/shop:*'}
+        issuer: https://ci.example.com
+        name: deploy
+        permissions: ['config:document:read']
     NewUser:
       type: object
       description: A new user.
@@ -5652,6 +6817,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Freeze'}
           description: The times in which nothing may change.
+        min_plan:
+          $ref: '#/components/schemas/RolloutPlan'
+          description: Changes to documents need a rollout whose plan is at least as careful as this one.
         names:
           type: object
           description: Names of actors such as `user:<id>`, as far as the caller may see them.
@@ -5689,6 +6857,9 @@ components:
           description: The ids of the only users whose approvals count; absent if every user with the permission counts.
         environment: {type: string, description: The protected environment.}
         freeze: {$ref: '#/components/schemas/Freeze', description: The freeze that is in force.}
+        min_plan:
+          $ref: '#/components/schemas/RolloutPlan'
+          description: Changes to documents need a rollout whose plan is at least as careful as this one.
     PolicyList:
       type: object
       description: A page of a list.
@@ -5704,7 +6875,7 @@ components:
         approvals:
           type: integer
           format: int32
-          description: How many users must approve a change. With 0, changes need no request, and only freezes apply.
+          description: How many users must approve a change. With 0 and no `min_plan`, changes need no request.
           maximum: 10
           minimum: 0
         approvers:
@@ -5717,6 +6888,11 @@ components:
           items: {$ref: '#/components/schemas/Freeze'}
           description: The times in which nothing may change.
           maxItems: 50
+        min_plan:
+          oneOf:
+          - $ref: '#/components/schemas/RolloutPlan'
+            description: Changes to documents need a rollout whose plan is at least as careful as this one.
+          - type: 'null'
       additionalProperties: false
       example: {approvals: 1}
     PolicyResult: {allOf: [{$ref: '#/components/schemas/Policy'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -5882,6 +7058,8 @@ components:
           items: {type: string}
           description: The first 10 schemas that refer to the schema (`schema_in_use`).
         approvals_needed: {type: integer, description: 'The number of missing approvals (`approval_required`).'}
+        change_request: {type: integer, description: The change request whose rollout or candidate is the cause.}
+        consumer: {type: string, description: 'The consumer whose contract would break (`contract_violated`).'}
         until: {type: string, description: 'The end of the freeze (`frozen`).'}
         not_before: {type: string, description: 'The start of the window (`change_not_due`).'}
         state: {type: string, description: 'How the change request has ended (`change_closed`).'}
@@ -6220,6 +7398,25 @@ components:
         read_only: {type: boolean, description: '`true`: refuse changes for maintenance. `false`: accept them.'}
       additionalProperties: false
       example: {read_only: true}
+    Readers:
+      type: object
+      description: The readers that a change reaches.
+      required: [instances, silent_watchers]
+      properties:
+        contracts:
+          type: array
+          items: {$ref: '#/components/schemas/ContractVerdict'}
+          description: The contracts of the changed configs, as far as the caller may read them.
+        instances: {type: integer, format: int32, description: The live instances that read a changed key., minimum: 0}
+        silent_watchers:
+          type: integer
+          format: int64
+          description: The watchers in these environments that cannot take part in a rollout.
+          minimum: 0
+        stages:
+          type: array
+          items: {type: integer, format: int32, minimum: 0}
+          description: 'With a plan: the instances in the cohort of each stage.'
     RecoveryCodes:
       type: object
       description: Backup codes for a lost second factor.
@@ -6289,6 +7486,14 @@ components:
         invitation: gdn_inv_4hT8
         name: Ann
         password: seven quiet otters by the river
+    RejectedKey:
+      type: object
+      description: A config that an instance refuses.
+      required: [key, reason]
+      properties:
+        key: {type: string, description: The config key.}
+        reason: {type: string, description: 'Why, in at most 500 bytes.', maxLength: 500}
+      additionalProperties: false
     Retention:
       type: object
       description: |-
@@ -6374,6 +7579,91 @@ components:
         to_version: {type: integer, format: int64, description: The version whose document to restore., minimum: 1}
       additionalProperties: false
       example: {message: back to what worked, to_version: 3}
+    Rollout:
+      type: object
+      description: The progress of a rollout.
+      required: [started_at, started_by, revision, stage, phase, detail, stages, counts, instances, checks]
+      properties:
+        bake_ends_at: {type: string, format: date-time, description: When the bake of the stage ends.}
+        checks:
+          type: array
+          items: {$ref: '#/components/schemas/MetricResult'}
+          description: The last result of each check.
+        counts:
+          $ref: '#/components/schemas/CohortCounts'
+          description: The instances that read a changed key. After the end, as the last stage left them.
+        deadline_at: {type: string, format: date-time, description: 'When it aborts, if it still waits.'}
+        detail: {type: string, description: 'What happens now, as a sentence.'}
+        instances:
+          type: array
+          items: {$ref: '#/components/schemas/CohortInstance'}
+          description: 'At most 200 of them: failed ones first, then the rest of the cohort. After the end, the failed ones.'
+        phase:
+          type: string
+          description: |-
+            `waiting` for instances or metrics, `baking`, `manual`, `paused`, `blocked` by a policy or the cluster, or
+            `ended`. Later releases may add phases.
+        revision:
+          type: integer
+          format: int64
+          description: The revision of the start. Its candidates have this revision.
+          minimum: 0
+        stage: {type: integer, format: int32, description: 'The present or last stage, from 1.', minimum: 0}
+        stages: {type: array, items: {$ref: '#/components/schemas/StageProgress'}, description: All stages of the plan.}
+        started_at: {type: string, format: date-time, description: When it started.}
+        started_by: {type: string, description: The actor that started it.}
+    RolloutPlan:
+      type: object
+      description: How a change reaches the instances, stage by stage.
+      required: [stages]
+      properties:
+        abort_after_failures:
+          type: [integer, 'null']
+          format: int32
+          description: 'The rollout aborts when this many instances of the cohort reject it, are lost or restart. Default: 1.'
+          maximum: 10000
+          minimum: 1
+        checks:
+          type: array
+          items: {$ref: '#/components/schemas/MetricCheck'}
+          description: Prometheus queries that must stay within their bounds.
+          maxItems: 5
+        enrolled_only:
+          type: [boolean, 'null']
+          description: 'Whether only enrolled instances take part. Default: false.'
+        stages:
+          type: array
+          items: {$ref: '#/components/schemas/Stage'}
+          description: The stages in order. Unless the last one is everyone, such a stage is added, with the same bake time.
+          maxItems: 11
+          minItems: 1
+        timeout_seconds:
+          type: [integer, 'null']
+          format: int32
+          description: 'The rollout aborts when a stage has waited this long for instances or for metrics. Default: 600.'
+          maximum: 86400
+          minimum: 1
+      additionalProperties: false
+      example: {stages: [{bake_seconds: 300, percent: 5}, {bake_seconds: 300, percent: 100}]}
+    RunningVersion:
+      type: object
+      description: What an instance runs of one config.
+      properties:
+        change_request:
+          type: integer
+          format: int64
+          description: The change request whose candidate it runs instead.
+          minimum: 0
+        revision:
+          type: integer
+          format: int64
+          description: The revision of that version. Inherited configs differ only in this.
+          minimum: 0
+        version:
+          type: integer
+          format: int64
+          description: The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it.
+          minimum: 0
     SchemaChange:
       type: object
       description: A new version of a schema.
@@ -6673,6 +7963,15 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Session'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    ShortLivedToken:
+      type: object
+      description: A token for 15 minutes.
+      required: [access_token, expires_in, expires_at]
+      properties:
+        access_token: {type: string, description: 'The value for `Authorization: Bearer`.'}
+        expires_at: {type: string, format: date-time, description: 'When it expires, by the server''s clock.'}
+        expires_in: {type: integer, format: int64, description: 'Its lifetime, in seconds.', minimum: 0}
+      example: {access_token: 'gdn_st_…', expires_at: '2026-11-20T08:25:00.000Z', expires_in: 900}
     SignIn:
       type: object
       description: A completed sign-in.
@@ -6724,6 +8023,60 @@ components:
       - {$ref: '#/components/schemas/SignIn', description: The sign-in is complete.}
       - {$ref: '#/components/schemas/SecondFactorChallenge', description: The second factor is required.}
       description: The result of the first step of a sign-in.
+    Stage:
+      type: object
+      description: One stage of a plan. Its cohort includes those of the earlier stages.
+      required: [bake_seconds]
+      properties:
+        bake_seconds:
+          type: integer
+          format: int32
+          description: How long the whole cohort must run the change before the stage ends.
+          maximum: 604800
+          minimum: 0
+        manual: {type: [boolean, 'null'], description: 'Whether the stage ends only after `advance`. Default: false.'}
+        percent:
+          type: [integer, 'null']
+          format: int32
+          description: 'The share of the selected instances, rounded up. Default: 100.'
+          maximum: 100
+          minimum: 1
+        selector:
+          type: object
+          description: The labels that an instance must have.
+          additionalProperties: {type: string}
+          propertyNames: {type: string}
+      additionalProperties: false
+    StageProgress:
+      type: object
+      description: The progress of one stage.
+      required: [state, expected]
+      properties:
+        expected:
+          type: integer
+          format: int32
+          description: The instances in its cohort when it began; for a pending stage, an estimate.
+          minimum: 0
+        started_at: {type: string, format: date-time, description: When it began.}
+        state: {type: string, description: '`pending`, `running`, `passed`, or `stopped` if the rollout ended in it.'}
+    TokenExchange:
+      type: object
+      description: The exchange of another system's token.
+      required: [project, rule, token]
+      properties:
+        project:
+          type: string
+          description: The project of the trust rule.
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        rule:
+          type: string
+          description: The name of the trust rule.
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        token: {type: string, description: The JWT of the pod or the job.}
+      additionalProperties: false
+      example: {project: demo, rule: deploy, token: 'eyJ…'}
     Transaction:
       type: object
       description: A transaction.
@@ -6832,6 +8185,50 @@ components:
           pattern: ^[1-9][0-9]{0,18}$
       additionalProperties: false
       example: {to: '4611686018427387904'}
+    TrustRule:
+      allOf:
+      - $ref: '#/components/schemas/EntryAccess'
+      - type: object
+        required: [id, name, issuer, audience, claims, has_keys, created_at, created_by]
+        properties:
+          audience: {type: string, description: 'A value that the claim `aud` must have.'}
+          claims:
+            type: object
+            description: The values that further claims must have.
+            additionalProperties: {type: string}
+            propertyNames: {type: string}
+          created_at: {type: string, format: date-time, description: When the rule was created.}
+          created_by: {type: string, description: The actor that created the rule.}
+          has_keys:
+            type: boolean
+            description: Whether the rule contains the issuer's keys. Otherwise the nodes fetch them.
+          id: {type: string, description: 'Its tokens act as `api-key:<id>`.'}
+          issuer: {type: string, description: 'The claim `iss` of the tokens.'}
+          name: {type: string, description: The name in URLs and in exchanges.}
+      description: A trust rule.
+      example:
+        access_ends_at: null
+        audience: guardian
+        claims: {sub: 'repo:acme/shop:*'}
+        created_at: 2026-11-20T08:00:00.000Z
+        created_by: system
+        environments: [production]
+        has_keys: false
+        id: 0198c0de
+        issuer: https://ci.example.com
+        key_prefixes: null
+        labels: {zone: a}
+        name: deploy
+        permissions: ['config:document:read']
+        project: demo
+    TrustRuleList:
+      type: object
+      description: A page of a list.
+      required: [items, next_page_token]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/TrustRule'}}
+        next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    TrustRuleResult: {allOf: [{$ref: '#/components/schemas/TrustRule'}, {$ref: '#/components/schemas/DryRun'}]}
     UpdatedSchema:
       allOf:
       - $ref: '#/components/schemas/SchemaVersion'
@@ -6998,7 +8395,12 @@ components:
         For `bookmark` and `synced`: everything up to the revision was sent. For `reset`: the snapshot at the revision
         follows.
       required: [revision]
-      properties: {revision: {type: integer, format: int64, minimum: 0}}
+      properties:
+        revision: {type: integer, format: int64, minimum: 0}
+        change_requests:
+          type: array
+          items: {type: integer}
+          description: 'In the `reset` of an instance: the change requests whose candidates it has.'
     WatchDelete:
       allOf: [{$ref: '#/components/schemas/WatchMeta'}]
       description: 'The data of `delete`: a deleted config. `version` is the deletion''s version.'
@@ -7040,6 +8442,10 @@ components:
         updated_at: {type: string, format: date-time, description: When the change was made.}
         updated_by: {type: string, description: The actor of the change., example: 'api-key:0198c0de'}
         version: {type: integer, format: int64, description: The version that the change made., minimum: 0}
+        change_request:
+          type: integer
+          format: int64
+          description: 'For a candidate, which only an instance reads: its change request.'
     WatchPut:
       allOf:
       - $ref: '#/components/schemas/WatchMeta'
@@ -7054,6 +8460,10 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/WatchPut'}, description: 'The configs, sorted by key.'}
         revision: {type: integer, format: int64, minimum: 0}
+        change_requests:
+          type: array
+          items: {type: integer}
+          description: 'In the `reset` of an instance: the change requests whose candidates it has.'
     Webhook:
       type: object
       description: An endpoint that receives the events of a project.
@@ -7251,6 +8661,9 @@ components:
     SessionListResponse:
       description: The sessions
       content: {application/json: {schema: {$ref: '#/components/schemas/SessionList'}}}
+    ShortLivedTokenResponse:
+      description: The token
+      content: {application/json: {schema: {$ref: '#/components/schemas/ShortLivedToken'}}}
     SignInResponse:
       description: The session
       content: {application/json: {schema: {$ref: '#/components/schemas/SignIn'}}}
@@ -7341,6 +8754,13 @@ components:
         `Guardian-Consistency` says which was used.
       schema: {type: string, pattern: '^(linearizable|stale|linearizable-or-stale)$'}
       example: linearizable
+    ConsumerPath:
+      name: consumer
+      in: path
+      description: The consumer's name, usually with its release.
+      required: true
+      schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'}
+      example: proxy-2.4
     DryRunQuery:
       name: dry_run
       in: query
@@ -7350,7 +8770,7 @@ components:
     EmergencyQuery:
       name: emergency
       in: query
-      description: The reason for making the change in spite of approvals and freezes. Opens an alert.
+      description: The reason for making the change in spite of approvals, freezes, plans and contracts. Opens an alert.
       schema: {type: string, maxLength: 1000, minLength: 1, pattern: '^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$'}
     EnvironmentListQuery:
       name: environment
@@ -7385,6 +8805,14 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: on-call
+    GuardianInstanceHeader:
+      name: Guardian-Instance
+      in: header
+      description: The id and the labels of an instance that takes part in rollouts
+      schema:
+        type: string
+        pattern: ^"[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}"(;[a-z][a-z0-9._-]{0,62}="([ !#-\[\]-~]|\\["\\]){1,128}"){0,16}$
+      example: '"web-1";zone="a"'
     IdempotencyKeyHeader:
       name: Idempotency-Key
       in: header
@@ -7401,6 +8829,19 @@ components:
       in: header
       description: The client's `ETag`. If it is current, the response is 304
       schema: {type: string}
+    InstancePath:
+      name: instance
+      in: path
+      description: The id of the instance.
+      required: true
+      schema: {type: string, maxLength: 128, pattern: '^[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}$'}
+      example: web-1
+    JoinTokenPath:
+      name: join_token
+      in: path
+      description: The id of the join token, not its text.
+      required: true
+      schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
     KeyPath:
       name: key
       in: path
@@ -7500,6 +8941,11 @@ components:
       in: query
       description: '`next_page_token` of the previous page.'
       schema: {type: string, maxLength: 1024}
+    PlanQuery:
+      name: plan
+      in: query
+      description: 'With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.'
+      schema: {type: string, pattern: '^\{.*\}$'}
     PrefixQuery:
       name: prefix
       in: query
@@ -7572,6 +9018,15 @@ components:
       description: The session's id.
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+    SingleKeyQuery:
+      name: key
+      in: query
+      description: A config of the environment.
+      schema:
+        type: string
+        maxLength: 255
+        pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+      example: checkout.limits
     SinglePrefixQuery:
       name: prefix
       in: query
@@ -7584,6 +9039,13 @@ components:
       description: A user id, or `group:` followed by a group name.
       required: true
       schema: {type: string, maxLength: 69, pattern: '^(group:)?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+    TrustRulePath:
+      name: trust_rule
+      in: path
+      description: The rule's name.
+      required: true
+      schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+      example: deploy
     UntilQuery:
       name: until
       in: query
@@ -7610,6 +9072,14 @@ components:
         stands for a config that does not exist.
       schema: {type: string, pattern: '^((60|[0-5]?[0-9])s|(60000|[0-5]?[0-9]{1,4})ms)$'}
       example: 1s
+    WaiveQuery:
+      name: waive
+      in: query
+      description: 'With `propose=true`: the consumers whose contracts the change may break, separated by commas.'
+      schema:
+        type: string
+        maxLength: 3200
+        pattern: ^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?(,[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?)*$
     WebhookPath:
       name: webhook
       in: path
@@ -7652,7 +9122,8 @@ tags:
 - {name: projects, description: Projects and their environments}
 - {name: schemas, description: JSON Schemas and their versions}
 - {name: configs, description: Config documents and their history}
-- {name: changes, description: 'Policies, change requests and alerts'}
+- {name: changes, description: 'Policies, change requests, rollouts and alerts'}
+- {name: fleet, description: 'The instances that read configs, and their contracts'}
 - {name: webhooks, description: Endpoints that receive events}
 - {name: transfer, description: Export and import of projects and environments}
 - {name: api-keys, description: Credentials of programs}
