@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 const NODE_BYTES_MAX: u64 = 2 * domain::limits::CHANGE_BYTES_PER_PROJECT_MAX;
 
 /// For each environment, the keys whose effective documents change.
-pub(crate) type ChangedKeys = BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>;
+pub(crate) type AffectedKeys = BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>;
 
 /// What one rollout would change.
 #[derive(Debug)]
@@ -22,7 +22,7 @@ pub(crate) struct Candidate {
     pub(crate) number: u64,
     /// The revision of its start.
     pub(crate) start: Revision,
-    pub(crate) keys: ChangedKeys,
+    pub(crate) keys: AffectedKeys,
     /// Its versions may later belong to other documents, so it shares no cache.
     pub(crate) merged: Arc<MergeCache>,
     after: Arc<State>,
@@ -43,8 +43,8 @@ impl Candidate {
 }
 
 /// The effective documents whose layers or binding differ after these events.
-pub(crate) fn changed_keys(before: &State, after: &State, events: &[Event]) -> ChangedKeys {
-    let mut changed = ChangedKeys::new();
+pub(crate) fn changed_keys(before: &State, after: &State, events: &[Event]) -> AffectedKeys {
+    let mut changed = AffectedKeys::new();
     for event in events {
         let layer = match event {
             Event::ConfigPut(new) => &new.id,

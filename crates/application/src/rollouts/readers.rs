@@ -1,6 +1,6 @@
 //! The instances that a change reaches, for dry runs and for the progress of a rollout.
 
-use super::cache::ChangedKeys;
+use super::cache::AffectedKeys;
 use super::cohort::{KeyReader, Survey, SurveyBasis, cohorts, survey};
 use super::judge::RolloutPhase;
 use super::progress::{RolloutProgress, StageNote};
@@ -42,7 +42,7 @@ impl Core {
         &self,
         state: &State,
         project: &ProjectName,
-        changed: &ChangedKeys,
+        changed: &AffectedKeys,
     ) -> Vec<KeyReader> {
         let mut readers = Vec::new();
         for (name, keys) in changed {
@@ -59,7 +59,7 @@ impl Core {
         &self,
         state: &State,
         project: &ProjectName,
-        changed: &ChangedKeys,
+        changed: &AffectedKeys,
         plan: Option<&RolloutPlan>,
     ) -> Readers {
         let readers = self.readers_of(state, project, changed);

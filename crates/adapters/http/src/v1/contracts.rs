@@ -28,7 +28,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ListRefusals: COMMON, READ, IN_ENVIRONMENT;
     ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::Contended];
-    PutRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::DocumentTooLarge,
+    PutRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::SchemaTooLarge,
         Code::InvalidSchema, Code::QuotaExceeded, Code::SchemaCheckTooExpensive, Code::SchemaChecksBusy, Code::UpgradeIncomplete];
     DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::UpgradeIncomplete];
 }
