@@ -9,6 +9,7 @@ mod error;
 mod first_release;
 #[cfg(test)]
 mod fixture;
+mod fleet_serve;
 mod forward;
 mod forward_serve;
 mod handler;
@@ -31,6 +32,7 @@ use std::time::Duration;
 
 pub use self::client::PeerNetwork;
 pub use self::error::{FleetFailure, ForwardError, PeerError};
+pub(crate) use self::fleet_serve::ServedFleet;
 pub use self::handler::{NodeStatus, PeerHandler, ProposeError};
 pub use self::listener::PeerListener;
 pub use self::members::{ChangeError, MembershipReceipt};

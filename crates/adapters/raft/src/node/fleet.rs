@@ -2,23 +2,17 @@
 //! connection of its own. The peer holds a pull until it has something to say.
 
 use super::{NodeState, RaftNode};
-use crate::network::{FleetFailure, PeerError};
+use crate::network::{FleetFailure, PeerError, ServedFleet};
 use crate::type_config::NodeId;
-use application::fleet::{FleetPull, FleetTable, PullReadiness};
-use bytes::Bytes;
+use application::fleet::FleetTable;
 use openraft::async_runtime::WatchReceiver as _;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 
-/// How long changes wait that are not urgent, such as repeated reports.
-const BATCH_INTERVAL: Duration = Duration::from_secs(1);
-/// How long a pull is held if nothing changes.
-const HOLD_MAX: Duration = Duration::from_secs(3);
 /// Time limit of a pull.
 const PULL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause between two pulls, in which urgent changes collect.
@@ -29,26 +23,12 @@ const REFUSAL_PAUSE: Duration = Duration::from_secs(2);
 /// How often the membership is compared with the running pulls.
 const MEMBERSHIP_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The table that a node serves to its peers.
-pub(super) struct ServedFleet {
-    table: Arc<FleetTable>,
-    urgency: watch::Receiver<()>,
-    stop: CancellationToken,
-}
-
 impl RaftNode {
     /// Exchanges the table with those of the other members until the node stops. Only the first call has an effect.
     pub fn exchange_fleet(&self, table: Arc<FleetTable>) {
-        let (wake, urgency) = watch::channel(());
-        if self
-            .shared
-            .fleet
-            .set(ServedFleet { table: table.clone(), urgency, stop: self.stop.clone() })
-            .is_err()
-        {
+        if self.shared.fleet.set(ServedFleet::new(table.clone(), self.stop.clone())).is_err() {
             return;
         }
-        table.on_urgency(move || wake.send_replace(()));
         table.set_peers(&self.shared.other_members());
         let following = follow_members(self.shared.clone(), table, self.tasks.clone());
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(following));
@@ -66,31 +46,6 @@ impl NodeState {
         }
         ids.retain(|id| *id != self.node_id);
         ids
-    }
-}
-
-impl ServedFleet {
-    /// Responds to the pull of a peer, once there is reason to.
-    pub(super) async fn respond(&self, message: &[u8]) -> Result<Bytes, FleetFailure> {
-        let pull = FleetPull::decode(message)?;
-        let (mut urgency, began) = (self.urgency.clone(), Instant::now());
-        let mut next_batch = began + BATCH_INTERVAL;
-        loop {
-            urgency.mark_unchanged();
-            let now = Instant::now();
-            match self.table.readiness(&pull) {
-                PullReadiness::Now => break,
-                PullReadiness::Soon if now >= next_batch => break,
-                _ if now >= began + HOLD_MAX => break,
-                _ if now >= next_batch => next_batch += BATCH_INTERVAL,
-                _ => {}
-            }
-            // A node that stops sends what it has.
-            if self.stop.run_until_cancelled(timeout_at(next_batch, urgency.changed())).await.is_none() {
-                break;
-            }
-        }
-        Ok(self.table.respond(&pull)?.into())
     }
 }
 

@@ -5,7 +5,7 @@ use super::large_commands::LargeCommands;
 use super::log_entries::LogEntries;
 use super::missing::MissingMembers;
 use super::proposal_batches::ProposalBatches;
-use crate::network::Peers;
+use crate::network::{Peers, ServedFleet};
 use crate::observe::Observer;
 use crate::space::Space;
 use crate::state_machine::StateMachine;
@@ -65,7 +65,7 @@ pub(crate) struct NodeState {
     /// The background jobs of this node, which it reports to the other members.
     pub(super) jobs: application::jobs::JobBoard,
     /// The fleet's table, once the node exchanges one.
-    pub(super) fleet: std::sync::OnceLock<super::fleet::ServedFleet>,
+    pub(super) fleet: std::sync::OnceLock<ServedFleet>,
     /// The time at which this node last heard from a leader, in milliseconds after `started`; see
     /// `lifecycle`.
     pub(super) heard_ms: AtomicU64,
