@@ -88,7 +88,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Trusts only these certificate authorities (PEM) instead of those of the system.
+    /// Trusts only these certificate authorities (PEM) instead of those of the system, or those that a join token pins.
     pub fn ca(mut self, pem: impl Into<Vec<u8>>) -> Self {
         self.ca.push(pem.into());
         self
@@ -107,10 +107,13 @@ impl ClientBuilder {
     }
 
     /// Creates the client. It connects at the first call.
-    pub fn build(self) -> Result<Client, Error> {
+    pub fn build(mut self) -> Result<Client, Error> {
         let urls: Vec<String> = self.endpoints.iter().map(|url| endpoint(url)).collect::<Result<_, _>>()?;
         if urls.is_empty() {
             return Err(Error::Invalid("a client needs at least one endpoint".to_owned()));
+        }
+        if let (Credential::ShortLived(source), true) = (&self.credential, self.ca.is_empty()) {
+            self.ca.extend(source.pinned_ca()?.map(String::into_bytes));
         }
         let mut http = reqwest::Client::builder()
             .connect_timeout(CONNECT_TIMEOUT)

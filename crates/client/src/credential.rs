@@ -4,6 +4,7 @@ use crate::error::Error;
 use crate::nodes::Nodes;
 use crate::private_file;
 use crate::session::SessionFile;
+use crate::short_lived::ShortLivedCredential;
 use guardian_api::Secret;
 use std::path::PathBuf;
 use user_files::fs;
@@ -20,6 +21,8 @@ pub enum Credential {
     ApiKeyFile(PathBuf),
     /// A user who has signed in.
     Session(SessionFile),
+    /// An enrolled host, or a pod or a job under a trust rule.
+    ShortLived(ShortLivedCredential),
 }
 
 impl Credential {
@@ -33,6 +36,7 @@ impl Credential {
                 Some(text.trim().into())
             }
             Self::Session(session) => Some(session.access_token(nodes).await?),
+            Self::ShortLived(source) => Some(Box::pin(source.token(nodes, None)).await?),
         })
     }
 
@@ -40,6 +44,7 @@ impl Credential {
     pub(crate) async fn renew(&self, nodes: &Nodes, refused: &Secret) -> Result<bool, Error> {
         match self {
             Self::Session(session) => session.renew(nodes, refused).await.map(|_| true),
+            Self::ShortLived(source) => Box::pin(source.token(nodes, Some(refused))).await.map(|_| true),
             Self::ApiKeyFile(_) => Ok(self.token(nodes).await?.is_some_and(|key| key != *refused)),
             Self::None | Self::ApiKey(_) => Ok(false),
         }

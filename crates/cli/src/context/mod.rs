@@ -4,6 +4,7 @@
 mod commands;
 mod file;
 mod options;
+mod short_lived;
 mod target;
 
 pub use commands::{ContextArgs, run};

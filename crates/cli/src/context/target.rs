@@ -1,12 +1,15 @@
 //! The target of one command. Options override environment variables, which override the context.
 
-use super::{Context, ContextFile, Options};
+use super::{Context, ContextFile, Options, short_lived};
 use crate::failure::{Failure, Result};
 use crate::output::note;
 use guardian_client::api::Secret;
-use guardian_client::{Attempt, Client, Credential, EnvironmentClient, ProjectClient, SessionFile};
+use guardian_client::{
+    Attempt, Client, Credential, EnvironmentClient, ProjectClient, SessionFile, ShortLivedCredential,
+};
 use std::env;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::time::Duration;
 use user_files::fs;
 
@@ -24,6 +27,8 @@ pub struct Target {
     /// The name of the context; `None` without one.
     name: Option<String>,
     context: Context,
+    /// The source of short-lived tokens, which all clients of the command share.
+    short_lived: OnceLock<ShortLivedCredential>,
 }
 
 impl Target {
@@ -32,16 +37,27 @@ impl Target {
         let file = ContextFile::read()?;
         let name = options.context.clone().or_else(|| file.content.current.clone());
         let context = name.as_ref().map(|name| file.get(name).cloned()).transpose()?.unwrap_or_default();
-        Ok(Self { options: options.clone(), file, name, context })
+        Ok(Self { options: options.clone(), file, name, context, short_lived: OnceLock::new() })
     }
 
     /// The target for a settings file with its own context. Paths are relative to the folder of the file.
     pub fn of_settings(options: &Options, context: Context, path: &Path) -> Self {
-        Self { options: options.clone(), file: ContextFile::empty(path.to_owned()), name: None, context }
+        let file = ContextFile::empty(path.to_owned());
+        Self { options: options.clone(), file, name: None, context, short_lived: OnceLock::new() }
+    }
+
+    /// Uses this credential instead of those of the environment variables and the context.
+    pub fn authenticate_with(&mut self, credential: ShortLivedCredential) {
+        self.short_lived = credential.into();
     }
 
     pub fn context_name(&self) -> Option<&str> {
         self.name.as_deref()
+    }
+
+    /// Whether each request is printed.
+    pub fn is_verbose(&self) -> bool {
+        self.options.verbose
     }
 
     /// The file with the contexts.
@@ -106,7 +122,7 @@ impl Target {
 
     /// A client with the credential of the command.
     pub fn client(&self) -> Result<Client> {
-        self.client_as(self.credential())
+        self.client_as(self.credential()?)
     }
 
     /// A client with another credential.
@@ -125,7 +141,7 @@ impl Target {
     fn credential_at(&self, url: &str) -> Result<Credential> {
         let has_tls = |url: &str| url.starts_with("https:");
         let exposes = self.servers()?.iter().all(|server| has_tls(server)) && !has_tls(url);
-        Ok(if exposes { Credential::None } else { self.credential() })
+        if exposes { Ok(Credential::None) } else { self.credential() }
     }
 
     fn client_of(&self, servers: &[String], credential: Credential, seconds: Option<u32>) -> Result<Client> {
@@ -139,8 +155,8 @@ impl Target {
         if self.options.verbose {
             builder = builder.on_attempt(print_attempt);
         }
-        if let Some(path) = &self.context.ca_file {
-            builder = builder.ca(self.read(path)?);
+        if let Some(ca) = self.ca()? {
+            builder = builder.ca(ca);
         }
         if let Some(path) = &self.context.client_certificate_file {
             builder = builder.client_certificate(self.read(path)?);
@@ -156,20 +172,31 @@ impl Target {
         Ok(self.client()?.environment(self.project_name()?, self.environment_name()))
     }
 
-    fn credential(&self) -> Credential {
+    /// The certificate authorities of the context, in PEM.
+    pub fn ca(&self) -> Result<Option<Vec<u8>>> {
+        self.context.ca_file.as_ref().map(|path| self.read(path)).transpose()
+    }
+
+    fn credential(&self) -> Result<Credential> {
+        if let Some(source) = self.short_lived.get() {
+            return Ok(Credential::ShortLived(source.clone()));
+        }
         if let Some(token) = env::var(TOKEN).ok().filter(|token| !token.trim().is_empty()) {
-            return Credential::ApiKey(Secret::from(token.trim()));
+            return Ok(Credential::ApiKey(Secret::from(token.trim())));
         }
         if let Some(path) = env::var_os(TOKEN_FILE).filter(|path| !path.is_empty()) {
-            return Credential::ApiKeyFile(PathBuf::from(path));
+            return Ok(Credential::ApiKeyFile(PathBuf::from(path)));
         }
-        match self.session() {
+        if let Some(source) = short_lived::from_variables(self.project_name())? {
+            return Ok(Credential::ShortLived(self.short_lived.get_or_init(|| source).clone()));
+        }
+        Ok(match self.session() {
             Some(session) if session.path().exists() => Credential::Session(session),
             _ => {
                 let file = self.context.api_key_file.as_ref();
                 file.map_or(Credential::None, |path| Credential::ApiKeyFile(self.file.resolve(path)))
             }
-        }
+        })
     }
 
     /// The session file of the context. The file may not exist.

@@ -15,7 +15,7 @@ pub struct CommandOptions {
     /// Signal and stop only the command, not the processes that it starts
     #[arg(long, requires = "command")]
     pub single_process: bool,
-    /// Remove `GUARDIAN_TOKEN` and `GUARDIAN_TOKEN_FILE` from the environment of the command
+    /// Remove `GUARDIAN_TOKEN` and the other variables with credentials from the environment of the command
     #[arg(long, requires = "command")]
     pub no_credential: bool,
 }

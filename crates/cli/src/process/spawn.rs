@@ -18,7 +18,13 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::PathBuf;
 
 /// The environment variables with the credential of this process.
-const CREDENTIAL: [&str; 2] = ["GUARDIAN_TOKEN", "GUARDIAN_TOKEN_FILE"];
+const CREDENTIAL: [&str; 5] = [
+    "GUARDIAN_TOKEN",
+    "GUARDIAN_TOKEN_FILE",
+    "GUARDIAN_OIDC_TOKEN",
+    "GUARDIAN_OIDC_TOKEN_FILE",
+    "GUARDIAN_ENROLMENT",
+];
 
 /// A command that has not been started.
 #[derive(Debug)]
