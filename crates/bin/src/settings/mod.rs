@@ -35,8 +35,8 @@ pub use prometheus::PrometheusEntry;
 pub use provider::ProviderEntry;
 pub use reference::reference;
 pub use sections::{
-    BootstrapSection, ClusterSection, HttpSection, IdentitySection, LogSection, MemberEntry,
-    NodeSection, PeerSection, RaftSection, Settings, ShutdownSection, StorageSection, TlsSection,
+    BootstrapSection, ClusterSection, HttpSection, IdentitySection, LogSection, MemberEntry, NodeSection,
+    PeerSection, RaftSection, Settings, ShutdownSection, StorageSection, TlsSection,
 };
 pub use upgrade::UpgradeSection;
 pub use validate::ServerSettings;
