@@ -63,7 +63,7 @@ impl Caller for SimCaller {
 }
 
 impl SimCaller {
-    fn http(&self, request: &Request) -> hyper::Request<Full<Bytes>> {
+    pub fn http(&self, request: &Request) -> hyper::Request<Full<Bytes>> {
         let mut http = hyper::Request::builder()
             .method(request.method)
             .uri(&request.path)

@@ -105,6 +105,11 @@ impl LogDisk {
         self.inner().seen.entries.keys().next_back().copied().unwrap_or_default()
     }
 
+    /// The entries in the log from an index on, synced or not.
+    pub fn entries_from(&self, index: u64) -> Vec<LogEntry> {
+        self.inner().seen.entries.range(index..).map(|(_, entry)| entry.clone()).collect()
+    }
+
     /// Simulates a crash and invalidates the open log handle. Returns the number of lost records.
     pub fn crash(&self, crash: Crash, random: &mut StdRng) -> usize {
         let mut inner = self.inner();

@@ -5,6 +5,7 @@ mod audit;
 mod backups;
 mod client;
 mod disk;
+mod driver;
 mod history;
 mod invariants;
 mod large;
@@ -19,6 +20,7 @@ mod operator;
 mod platform;
 mod purges;
 mod reviews;
+mod rollouts;
 mod run;
 mod stage;
 mod trace;
@@ -85,6 +87,11 @@ fn main() -> anyhow::Result<ExitCode> {
 }
 
 fn run_one(args: &RunArgs) -> anyhow::Result<ExitCode> {
+    // Before the seeding and on another thread: how often a name is taken depends on other processes, so choosing one
+    // must not use a random source of the run.
+    let dir = std::thread::spawn(tempfile::tempdir).join().expect("making a folder does not panic");
+    let dir = dir.context("a folder for the nodes")?;
+    mad_turmoil::rand::set_rng(rand_os::rngs::StdRng::seed_from_u64(args.seed));
     if let Some(filter) = &args.log {
         tracing_subscriber::fmt()
             .with_env_filter(filter)
@@ -93,10 +100,9 @@ fn run_one(args: &RunArgs) -> anyhow::Result<ExitCode> {
             .with_writer(std::io::stderr)
             .init();
     }
-    mad_turmoil::rand::set_rng(rand_os::rngs::StdRng::seed_from_u64(args.seed));
     let clocks = SimClocksGuard::init();
     let options = run::Options { seed: args.seed, seconds: args.seconds, nodes: args.nodes };
-    let report = run::run(&options)?;
+    let report = run::run(&options, dir.path())?;
     drop(clocks);
     if let Some(path) = &args.trace {
         std::fs::write(path, &report.trace)

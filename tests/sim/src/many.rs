@@ -1,5 +1,6 @@
 //! Many runs, each in a separate process, because a process has one random source and one clock.
 
+use crate::nemesis::STEP_KILLS;
 use anyhow::Context as _;
 use clap::Args;
 use planted::Fault;
@@ -11,7 +12,8 @@ use std::process::{Child, Command, ExitCode, Stdio};
 
 /// The default duration of faults in a run, in virtual seconds.
 pub const SECONDS: u64 = 30;
-/// In runs with so many virtual seconds of faults in total, every case of protected environments must occur.
+/// In runs with so many virtual seconds of faults in total, every case of protected environments and of
+/// rollouts must occur.
 const COVERAGE_SECONDS: u64 = 20 * SECONDS;
 
 #[derive(Args, Debug)]
@@ -123,6 +125,7 @@ struct Sums {
     numbers: BTreeMap<String, u64>,
     faults: BTreeMap<String, u64>,
     reviews: BTreeMap<String, u64>,
+    rollouts: BTreeMap<String, u64>,
     bad: Vec<u64>,
 }
 
@@ -137,16 +140,24 @@ impl Sums {
                 *self.numbers.entry(name.clone()).or_default() += number;
             }
         }
-        for (group, sums) in [("faults", &mut self.faults), ("reviews", &mut self.reviews)] {
+        for (group, sums) in
+            [("faults", &mut self.faults), ("reviews", &mut self.reviews), ("rollouts", &mut self.rollouts)]
+        {
             for (name, value) in ended.report[group].as_object().into_iter().flatten() {
                 *sums.entry(name.clone()).or_default() += value.as_u64().unwrap_or_default();
             }
         }
     }
 
-    /// The cases of protected environments that never occurred, although the runs were long enough for all.
+    /// The cases of protected environments and rollouts that never occurred, although the runs were long enough for all.
     fn missed(&self, seconds: u64) -> Vec<&str> {
-        let never = self.reviews.iter().filter(|(_, count)| **count == 0).map(|(name, _)| name.as_str());
+        let never = self
+            .reviews
+            .iter()
+            .chain(&self.rollouts)
+            .filter(|(_, count)| **count == 0)
+            .map(|(name, _)| name.as_str());
+        let never = never.chain(STEP_KILLS.into_iter().filter(|name| !self.faults.contains_key(*name)));
         if self.runs * seconds >= COVERAGE_SECONDS { never.collect() } else { Vec::new() }
     }
 }
@@ -175,7 +186,7 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     )?;
     let report = json!({
         "runs": sums.runs, "sums": sums.numbers, "faults": sums.faults, "reviews": sums.reviews,
-        "bad_seeds": sums.bad,
+        "rollouts": sums.rollouts, "bad_seeds": sums.bad,
     });
     if let Some(path) = &args.report {
         std::fs::write(path, report.to_string())?;
@@ -184,7 +195,11 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     for (name, number) in &sums.numbers {
         out(format_args!("{name:<28} {number:>9}"))?;
     }
-    for (title, group) in [("protected environments", &sums.reviews), ("faults injected", &sums.faults)] {
+    for (title, group) in [
+        ("protected environments", &sums.reviews),
+        ("rollouts", &sums.rollouts),
+        ("faults injected", &sums.faults),
+    ] {
         out(format_args!("{title}"))?;
         for (name, number) in group {
             out(format_args!("  {name:<26} {number:>9}"))?;
@@ -192,7 +207,7 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     }
     let missed = sums.missed(args.seconds);
     if !missed.is_empty() {
-        out(format_args!("the clients of protected environments never reached: {}", missed.join(", ")))?;
+        out(format_args!("the runs never reached: {}", missed.join(", ")))?;
     }
     out(format_args!("{:<28} {:>9}", "histories with violations", sums.bad.len()))?;
     let (faults, operations) = (sums.faults.values().sum::<u64>(), sums.numbers.get("operations"));

@@ -4,6 +4,9 @@
 mod members;
 mod network;
 mod race;
+mod steps;
+
+pub use steps::STEP_KILLS;
 
 use crate::disk::Crash;
 use crate::node::Machine;
@@ -19,6 +22,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
+use steps::StepKills;
 use turmoil::Sim;
 
 /// Maximum duration of a flush on a healthy disk.
@@ -56,6 +60,7 @@ pub struct Nemesis {
     cut_at: Option<u64>,
     /// Cut the power of all machines as soon as a leader is elected in a term later than this term.
     election_after: Option<u64>,
+    step_kills: StepKills,
     slow_until: BTreeMap<usize, u64>,
     operator_log: Rc<OperatorLog>,
     /// The members, according to the API responses that the simulated operator received.
@@ -102,6 +107,7 @@ impl Nemesis {
             unanswered_from: None,
             cut_at: None,
             election_after: None,
+            step_kills: StepKills::default(),
             slow_until: BTreeMap::new(),
             operator_log,
             least: members.len(),
@@ -122,6 +128,9 @@ impl Nemesis {
         self.kill_unanswered(sim, trace);
         self.cut_flushes(sim, trace);
         self.end_race(trace);
+        if inject {
+            self.kill_at_step(sim, trace);
+        }
         if inject && trace.now_ms >= self.next_race_ms {
             self.next_race(sim, trace);
         }

@@ -5,6 +5,7 @@ use crate::backups::SimBackups;
 use crate::observer::NodeCounters;
 use crate::platform::{Disks, SkewedClock};
 use crate::reviews::with_users;
+use crate::rollouts::SimMetrics;
 use crate::watch::HEARTBEAT;
 use adapter_http::{
     EdgeRules, FinishedRequest, HttpObserver, HttpPorts, Probes, Readiness, Traffic, WatchRules,
@@ -62,6 +63,7 @@ pub struct Plan {
     pub housekeeping: Duration,
     audit: Arc<AuditPlan>,
     pub backups: Arc<SimBackups>,
+    pub metrics: Arc<SimMetrics>,
 }
 
 /// The host name of a node.
@@ -115,6 +117,7 @@ impl Plan {
             housekeeping,
             audit,
             backups: Arc::default(),
+            metrics: Arc::default(),
         })
     }
 }
@@ -219,10 +222,11 @@ impl Machine {
         *self.node.lock().unwrap_or_else(PoisonError::into_inner) = Arc::downgrade(&node);
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, HTTP_PORT)).await?;
         let app = self.application(&node);
+        node.exchange_fleet(app.fleet.table().clone());
         let pruning = app.housekeeping.clone().with_audit_copy(self.plan.audit.clone());
         let mut jobs = pruning.jobs(self.plan.housekeeping);
         jobs.push(app.cluster.activation_job(Duration::ZERO));
-        jobs.push(app.changes.job());
+        jobs.extend([app.changes.job(), app.changes.rollout_job(), app.contracts.job(), app.fleet.job()]);
         jobs.extend(self.plan.backups.of(self.plan.cluster_id.clone(), &node).jobs());
         let jobs =
             JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &(Arc::new(self.clock.clone()) as _));
@@ -284,6 +288,7 @@ impl Machine {
             backups: node.clone(),
             env: Env { clock: Arc::new(self.clock.clone()), ids: Arc::new(RandomIds) },
         })
+        .with_metrics(self.plan.metrics.clone())
     }
 
     fn router(node: &Arc<RaftNode>, app: Application) -> Router {

@@ -15,6 +15,7 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::time::Duration;
 
 /// The start time of a simulation, in milliseconds after 1970.
 pub const BEGIN_MS: i64 = 1_767_225_600_000;
@@ -83,5 +84,9 @@ impl Clock for SkewedClock {
         let elapsed = turmoil::sim_elapsed().unwrap_or_default().as_millis();
         let elapsed = i64::try_from(elapsed).unwrap_or(i64::MAX);
         Timestamp(BEGIN_MS + elapsed + self.wrong_by_ms.load(Ordering::Relaxed))
+    }
+
+    fn steady(&self) -> Duration {
+        turmoil::sim_elapsed().unwrap_or_default()
     }
 }

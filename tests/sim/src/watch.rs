@@ -2,14 +2,15 @@
 
 use crate::client::SimCaller;
 use crate::node::HTTP_PORT;
-use http_body_util::{BodyExt as _, Empty};
-use hyper::body::{Bytes, Incoming};
+use http_body_util::BodyExt as _;
+use hyper::body::Incoming;
 use hyper_util::rt::TokioIo;
-use proof::Watcher;
+use proof::{Request, Watcher};
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use std::cell::RefCell;
 use std::time::Duration;
+use tokio::task::AbortHandle;
 use tokio::time::{Instant, timeout};
 use turmoil::net::TcpStream;
 
@@ -51,47 +52,61 @@ pub async fn watch(
 
 /// Runs one connection; returns `None` if it failed.
 async fn session(watcher: &RefCell<Watcher>, caller: &SimCaller, until: Instant) -> Option<()> {
-    let connecting = TcpStream::connect((caller.host.as_str(), HTTP_PORT));
-    let stream = timeout(CONNECT_TIMEOUT, connecting).await.ok()?.ok()?;
-    let hands = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
-    let (mut sender, connection) = hands.ok()?;
-    let connection = tokio::spawn(connection);
-    let request = request(watcher, caller);
-    let connected = async {
-        let answer = timeout(ANSWER_TIMEOUT, sender.send_request(request)).await.ok()?.ok()?;
-        if answer.status() != 200 {
-            return None;
-        }
-        watcher.borrow_mut().opened(&caller.host);
-        listen(watcher, answer.into_body(), until).await
-    };
-    let ended = connected.await;
-    connection.abort();
-    ended
-}
-
-fn request(watcher: &RefCell<Watcher>, caller: &SimCaller) -> hyper::Request<Empty<Bytes>> {
-    let watcher = watcher.borrow();
-    let mut request = hyper::Request::builder()
-        .uri(watcher.path())
-        .header("host", &caller.host)
-        .header("authorization", format!("Bearer {}", caller.secret));
-    if let Some(revision) = watcher.resume() {
-        request = request.header("last-event-id", revision);
+    let mut request = Request::new("GET", watcher.borrow().path());
+    if let Some(revision) = watcher.borrow().resume() {
+        request = request.header("last-event-id", revision.to_string());
     }
-    request.body(Empty::new()).expect("the request is well formed")
-}
-
-async fn listen(watcher: &RefCell<Watcher>, mut body: Incoming, until: Instant) -> Option<()> {
-    let mut text = Vec::new();
+    let mut stream = EventStream::open(caller, &request).await?;
+    watcher.borrow_mut().opened(&caller.host);
     while Instant::now() < until {
-        let frame = timeout(SILENCE_MAX, body.frame()).await.ok()??.ok()?;
-        text.extend_from_slice(&frame.into_data().ok()?);
-        while let Some(at) = text.windows(2).position(|two| two == b"\n\n") {
-            let rest = text.split_off(at + 2);
-            let event = std::mem::replace(&mut text, rest);
-            watcher.borrow_mut().hear(&String::from_utf8_lossy(&event));
-        }
+        let event = stream.next().await?;
+        watcher.borrow_mut().hear(&event);
     }
     Some(())
+}
+
+/// The events of one connection.
+pub struct EventStream {
+    body: Incoming,
+    /// The bytes after the last event that was returned.
+    text: Vec<u8>,
+    _connection: ConnectionTask,
+}
+
+/// Closes the connection when it is dropped.
+struct ConnectionTask(AbortHandle);
+
+impl Drop for ConnectionTask {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+impl EventStream {
+    /// Sends the request of a watch; `None` if it fails or is refused.
+    pub async fn open(caller: &SimCaller, request: &Request) -> Option<Self> {
+        let connecting = TcpStream::connect((caller.host.as_str(), HTTP_PORT));
+        let stream = timeout(CONNECT_TIMEOUT, connecting).await.ok()?.ok()?;
+        let hands = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
+        let (mut sender, connection) = hands.ok()?;
+        let connection = ConnectionTask(tokio::spawn(connection).abort_handle());
+        let answer = timeout(ANSWER_TIMEOUT, sender.send_request(caller.http(request))).await.ok()?.ok()?;
+        (answer.status() == 200).then(|| Self {
+            body: answer.into_body(),
+            text: Vec::new(),
+            _connection: connection,
+        })
+    }
+
+    /// The text of the next event; `None` if the connection has ended or is silent.
+    pub async fn next(&mut self) -> Option<String> {
+        loop {
+            if let Some(at) = self.text.windows(2).position(|two| two == b"\n\n") {
+                let rest = self.text.split_off(at + 2);
+                return Some(String::from_utf8_lossy(&std::mem::replace(&mut self.text, rest)).into_owned());
+            }
+            let frame = timeout(SILENCE_MAX, self.body.frame()).await.ok()??.ok()?;
+            self.text.extend_from_slice(&frame.into_data().ok()?);
+        }
+    }
 }

@@ -12,7 +12,7 @@ use axum::http::StatusCode;
 use domain::{
     Actor, BindingChange, BuiltInRole, ChangeKind, ChangeWindow, ConfigId, ConfigKey, Content, Digest,
     EnvironmentName, Grant, Idempotency, KeyLabel, LayerMode, Message, NumberedId, Precondition, ProjectName,
-    Reason, Rejection, ReviewRefusal, RoleName, Timestamp, UserId, UserRights,
+    Reason, Rejection, RequestTerms, ReviewRefusal, RoleName, Timestamp, UserId, UserRights,
 };
 use proof::{REVIEW_ADMINS, REVIEW_PROJECT};
 use serde_json::{Value, json};
@@ -84,7 +84,7 @@ fn context(body: &Value, bytes: &[u8]) -> RequestContext {
         ChangeRoute::Emergency(Reason::parse(reason).expect(VALID))
     } else if body["propose"] == true {
         let window = ChangeWindow { not_before: time("not_before"), not_after: time("not_after") };
-        ChangeRoute::Propose { window, replaces: None }
+        ChangeRoute::Propose(Box::new(RequestTerms { window, ..RequestTerms::default() }))
     } else {
         ChangeRoute::Direct
     };

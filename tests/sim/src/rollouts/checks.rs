@@ -1,0 +1,255 @@
+//! The promises of rollouts, checked against the model: who saw a candidate, which answers each stage had, and how each
+//! change ended. Of the product's state, the checks take only the threshold and the expected count of each stage.
+
+use super::board::{FleetLog, RolloutBoard, Sight, SightSource};
+use super::cases::{CaseCounts, RolloutCase};
+use super::model::{RequestHistory, RolloutModel, keys};
+use super::scene::{Flaw, LayerEdits, LayerSlot, ReaderKind, ServedConfigs, SimReader};
+use domain::{AuditEntry, StageStart};
+
+/// On a healthy cluster, the time from a step to the watches that it concerns, in virtual milliseconds. It is shorter
+/// than the heartbeat, which wakes every watch.
+const PROMPT_MS: u64 = 200;
+
+/// Returns the violations. The board must have observed all `entries`.
+pub fn check_rollouts(board: &RolloutBoard, entries: &[AuditEntry]) -> Vec<String> {
+    let log = board.log.borrow();
+    let mut model = RolloutModel::new(&log, &board.cases);
+    let entries = &entries[..entries.len().min(log.commits.len())];
+    let mut violations: Vec<String> = entries.iter().flat_map(|entry| model.replay(&entry.record)).collect();
+    let judge = RolloutJudge { log: &log, cases: &board.cases, model: &model };
+    let sights = log.sights.iter().filter(|sight| sight.revision <= entries.len() as u64);
+    violations.extend(sights.filter_map(|sight| judge.check_sight(sight).err()));
+    for (number, request) in &model.requests {
+        let stages =
+            (0..request.stages.len()).try_for_each(|index| judge.check_stage(*number, request, index));
+        let verdict = stages.and_then(|()| judge.check_end(*number, request));
+        violations.extend(verdict.err().map(|why| format!("request {number}: {why}")));
+    }
+    violations
+}
+
+struct RolloutJudge<'a> {
+    log: &'a FleetLog,
+    cases: &'a CaseCounts,
+    model: &'a RolloutModel<'a>,
+}
+
+impl RolloutJudge<'_> {
+    /// Whether the reader reads a key of the request.
+    fn is_affected(&self, number: u64, reader: &SimReader) -> bool {
+        self.model.requests[&number].intent.edits.keys().any(|slot| slot.reaches(reader))
+    }
+
+    /// What the leader chose for a stage at the revision that placed it.
+    fn choice(&self, number: u64, index: usize, placed: u64) -> StageStart {
+        let later = self.log.choices.range((number, placed)..(number + 1, 0)).next();
+        *later
+            .and_then(|(_, stages)| stages.get(index))
+            .expect("the row of a request has the stages of its audit")
+    }
+
+    /// Whether the reader is in the cohort of a request at a revision.
+    fn is_in_cohort(&self, number: u64, revision: u64, reader: &SimReader) -> bool {
+        let request = &self.model.requests[&number];
+        let placed = self.model.at(revision).rolling.get(&number).into_iter().flatten();
+        let covers = |(index, placed): (usize, &u64)| {
+            request.intent.stages[index].selects(reader)
+                && rank(request.started, &reader.name) < self.choice(number, index, *placed).threshold
+        };
+        reader.kind == ReaderKind::Instance
+            && self.is_affected(number, reader)
+            && placed.enumerate().any(covers)
+    }
+
+    /// What the reader must get at a revision.
+    fn due(&self, reader: &SimReader, source: SightSource, revision: u64) -> ServedConfigs {
+        let (epoch, stable, mut due) = (self.model.at(revision), LayerEdits::new(), ServedConfigs::default());
+        let is_read = |key: &&str| match source {
+            SightSource::Get(only) => only == *key,
+            SightSource::Watch | SightSource::List => key.starts_with(reader.prefix),
+        };
+        for key in keys().filter(is_read) {
+            let candidate = epoch.rolling.keys().find_map(|number| {
+                let edits = &self.model.requests[number].intent.edits;
+                let is_served =
+                    edits.keys().any(|slot| slot.key == key) && self.is_in_cohort(*number, revision, reader);
+                is_served.then_some((*number, edits))
+            });
+            let number = candidate.map(|(number, _)| number);
+            let edits = candidate.map_or(&stable, |(_, edits)| edits);
+            due.requests.extend(number);
+            let document = epoch.document(LayerSlot::new(reader.environment, key), edits);
+            due.documents.extend(document.map(|document| (key.to_owned(), (document.clone(), number))));
+        }
+        due
+    }
+
+    fn check_sight(&self, sight: &Sight) -> Result<(), String> {
+        let Sight { reader, source, revision, served, .. } = sight;
+        let (due, epoch) = (self.due(reader, *source, *revision), self.model.at(*revision));
+        if *served != due {
+            let marks = served.documents.values().filter_map(|(_, number)| number.as_ref());
+            let what = match served.requests.iter().chain(marks).find(|number| !due.requests.contains(number))
+            {
+                Some(number) if epoch.rolling.contains_key(number) => {
+                    format!("sees the candidate of request {number} outside its cohort")
+                }
+                Some(number) => format!("is not back on stable after the end of request {number}"),
+                None => "has other configs than the model".to_owned(),
+            };
+            let SimReader { name, kind, .. } = &**reader;
+            return Err(format!(
+                "revision {revision}: {name} {what}: {kind:?}, {source:?}: {served:?}, not {due:?}"
+            ));
+        }
+        if !served.requests.is_empty() {
+            let deletes = |number| self.model.requests[number].intent.edits.values().any(Option::is_none);
+            let is_deletion = served.requests.iter().any(deletes);
+            self.cases.count(if is_deletion { RolloutCase::SawDeletion } else { RolloutCase::SawCandidate });
+        } else if epoch
+            .rolling
+            .iter()
+            .any(|(number, stages)| !stages.is_empty() && self.is_affected(*number, reader))
+        {
+            let is_instance = reader.kind == ReaderKind::Instance;
+            self.cases.count(if is_instance {
+                RolloutCase::SawStableOutside
+            } else {
+                RolloutCase::SawStableAsPlain
+            });
+        }
+        let newest = self.log.commits.partition_point(|at_ms| at_ms + PROMPT_MS < sight.at_ms) as u64;
+        if newest > *revision && self.due(reader, *source, newest).requests != served.requests {
+            self.cases.count(RolloutCase::SawOldRevision);
+        }
+        Ok(())
+    }
+
+    /// The cohort has the size of the plan. During the faults, the leader may not know all instances.
+    fn check_cohort(&self, number: u64, index: usize, placed: u64) -> Result<(), String> {
+        let request = &self.model.requests[&number];
+        let (stage, expected) =
+            (request.intent.stages[index], self.choice(number, index, placed).expected as usize);
+        let readers = || self.log.instances.iter().filter(|one| self.is_affected(number, one));
+        let size = readers().filter(|one| self.is_in_cohort(number, placed, one)).count();
+        let share = (readers().filter(|one| stage.selects(one)).count() * stage.percent).div_ceil(100);
+        let fits = expected <= size && (index > 0 || expected <= share);
+        if !fits || (request.intent.is_calm && (expected, size) != (share, share)) {
+            return Err(format!(
+                "stage {} expects {expected} and covers {size}, but its share is {share}",
+                index + 1
+            ));
+        }
+        self.check_delivery(number, request, placed)
+    }
+
+    /// A stage passes only when its cohort has run the candidate for the bake time.
+    fn check_stage(&self, number: u64, request: &RequestHistory<'_>, index: usize) -> Result<(), String> {
+        let (intent, ordinal, mut expected) = (request.intent, index + 1, 0);
+        for placed in &request.stages[index] {
+            self.check_cohort(number, index, *placed)?;
+            expected = self.choice(number, index, *placed).expected as usize;
+        }
+        let applied = request.end.filter(|end| end.is_applied).map(|end| end.revision);
+        let Some(passed) = request.stages.get(ordinal).map(|next| next[0]).or(applied) else { return Ok(()) };
+        let (stage, passed_ms) = (intent.stages[index], self.time_of(passed));
+        let cohort: Vec<_> =
+            self.log.instances.iter().filter(|one| self.is_in_cohort(number, passed - 1, one)).collect();
+        let has_baked = |one: &SimReader| {
+            let applied_ms = self.log.applied.get(&(number, one.name.clone()));
+            applied_ms.is_some_and(|at_ms| at_ms + stage.bake_seconds * 1000 <= passed_ms)
+        };
+        let has_left =
+            |one: &SimReader| self.log.goodbyes.get(&one.name).is_some_and(|at_ms| *at_ms <= passed_ms);
+        let baked = cohort.iter().filter(|one| has_baked(one)).count();
+        if baked == 0 || cohort.iter().filter(|one| has_baked(one) || has_left(one)).count() < expected {
+            return Err(format!(
+                "stage {ordinal} passes on silence at revision {passed}: {baked} of {expected} instances had run the \
+                 candidate for {} s",
+                stage.bake_seconds
+            ));
+        }
+        match intent.flaw {
+            Some(flaw) => {
+                Err(format!("a bad change ({flaw:?}) leaves its first cohort at revision {passed}"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// The cluster stops a bad change only for its flaw, and applies a good one if nothing fails.
+    fn check_end(&self, number: u64, request: &RequestHistory<'_>) -> Result<(), String> {
+        let Some(end) = request.end else { return Ok(()) };
+        self.check_delivery(number, request, end.revision)?;
+        if end.is_applied {
+            return Ok(());
+        }
+        let mut exposed = 0;
+        for one in &self.log.instances {
+            let mut sights =
+                self.watched(one).skip_while(|sight| !sight.served.requests.contains(&number)).peekable();
+            exposed += usize::from(sights.peek().is_some());
+            if sights.any(|sight| sight.revision >= end.revision) {
+                self.cases.count(RolloutCase::BackOnStable);
+            }
+        }
+        match request.intent.flaw {
+            None if request.intent.is_calm => {
+                return Err("a good change is aborted on a healthy cluster".to_owned());
+            }
+            Some(flaw) if end.is_automatic && exposed > 0 => self.cases.count(match flaw {
+                Flaw::Rejected => RolloutCase::StoppedRejected,
+                Flaw::RejectedLater => RolloutCase::StoppedRejectedLater,
+                Flaw::Crashing => RolloutCase::StoppedCrashing,
+                Flaw::Erring => RolloutCase::StoppedErring,
+                Flaw::Hanging => RolloutCase::StoppedHanging,
+                Flaw::Mute => RolloutCase::StoppedMute,
+            }),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// On a healthy cluster, a step promptly reaches every watch whose candidates it changes.
+    fn check_delivery(&self, number: u64, request: &RequestHistory<'_>, step: u64) -> Result<(), String> {
+        for one in self.log.instances.iter().filter(|_| request.intent.is_calm) {
+            let has_candidate =
+                |revision| self.due(one, SightSource::Watch, revision).requests.contains(&number);
+            let arrival_ms = self.watched(one).find(|sight| sight.revision >= step).map(|sight| sight.at_ms);
+            if has_candidate(step - 1) != has_candidate(step)
+                && arrival_ms.is_none_or(|at_ms| at_ms > self.time_of(step) + PROMPT_MS)
+            {
+                return Err(format!(
+                    "the step of revision {step} does not reach {} in {PROMPT_MS} ms",
+                    one.name
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn watched<'a>(&'a self, reader: &'a SimReader) -> impl Iterator<Item = &'a Sight> {
+        self.log
+            .sights
+            .iter()
+            .filter(move |sight| sight.source == SightSource::Watch && *sight.reader == *reader)
+    }
+
+    fn time_of(&self, revision: u64) -> u64 {
+        self.log.commits[usize::try_from(revision - 1).expect("a run has few revisions")]
+    }
+}
+
+/// The place of an instance in the order of a rollout that started at this revision. Members of all releases must
+/// compute the same number, so this copy also keeps it from changing.
+fn rank(started: u64, name: &str) -> u64 {
+    let mut hash = started;
+    for byte in name.bytes().map(u64::from).chain([0, 0]) {
+        for (shift, factor) in [(32, 0x9e37_79b9_7f4a_7c15), (29, 0xbf58_476d_1ce4_e5b9)] {
+            hash = (hash ^ (hash >> shift)).wrapping_mul(factor);
+        }
+        hash ^= byte;
+    }
+    hash >> 1
+}
