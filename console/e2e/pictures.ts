@@ -84,6 +84,45 @@ test('a change request', async ({ page, otherPage: ben, own }) => {
   await inEveryLook(page, 'protected-policy-form');
 });
 
+test('a rollout', async ({ page, own }) => {
+  await own.start(['--demo', '--nodes', '1']);
+  const shop = '/projects/shop';
+  const propose = async (timeout: string, message: string) => {
+    await page.goto(`${own.url}/ui${shop}/edit?env=prod&key=checkout.service`);
+    await field(page, 'timeout_ms').fill(timeout);
+    await button(page, 'Review').click();
+    await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
+    await expect(page.getByRole('group', { name: 'Stage 3' })).toContainText('36 instances');
+    await inEveryLook(page, 'rollout-proposal');
+    await confirm(page, 'Propose', message);
+    await expect(button(page, 'Start rollout')).toBeVisible();
+    await inEveryLook(page, 'rollout-plan');
+    await button(page, 'Start rollout').click();
+    await button(page.getByRole('dialog'), 'Start rollout').click();
+  };
+  await openAs(page, own, 'ana', `${shop}/fleet`);
+  await expect(link(page, /^Current 36/)).toBeVisible();
+  await propose('120', 'Fail fast when the bank is slow');
+  await expect(page.getByRole('heading', { name: 'Stopped in stage 1' })).toBeVisible();
+  await expect(page.locator('.toast')).toBeHidden();
+  await inEveryLook(page, 'rollout-aborted');
+  await page.emulateMedia({ colorScheme: 'light' });
+  await page.setViewportSize({ width: 1280, height: 768 });
+  await page.reload();
+  await expect(page.getByText('Live', { exact: true })).toBeVisible();
+  await settled(page);
+  await page.screenshot({ path: join(ROOT, 'docs/pictures/rollout.png') });
+
+  await propose('3000', 'Give up on the bank a little sooner');
+  await expect(page.getByText(/Baking: 4m 5[0-3]s/)).toBeVisible();
+  await inEveryLook(page, 'rollout-baking');
+  for (const name of ['fleet?key=checkout.service', 'changes?state=all', 'alerts']) {
+    await page.goto(`${own.url}/ui${shop}/${name}`);
+    await settled(page);
+    await inEveryLook(page, `rollout-${name.replace(/\?.*/, '')}`);
+  }
+});
+
 test('every page', async ({ page, demo }) => {
   test.setTimeout(0);
   await page.goto(`${demo.url}/ui/`);

@@ -1,5 +1,5 @@
 // Every page of the console, with the demo's data, and a text that it shows.
-// The demo has no change request and no webhook, so protection.spec.ts checks their pages.
+// The demo has no change request and no webhook, so protection.spec.ts and rollouts.spec.ts check their pages.
 const SHOP = '/projects/shop';
 
 export const PAGES: Record<string, [path: string, text: string]> = {
@@ -8,10 +8,12 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   config: [`${SHOP}/config?env=prod&key=orders.database`, 'Production database'],
   document: [`${SHOP}/config?env=prod&key=orders.database&tab=document`, 'Own layer of prod'],
   history: [`${SHOP}/config?env=prod&key=checkout.service&tab=history`, 'Card checks time out'],
+  contracts: [`${SHOP}/config?env=prod&key=orders.database&tab=contracts`, 'This config has no contracts'],
   editor: [`${SHOP}/edit?env=prod&key=gateway.service`, 'Number of instances.'],
   compare: [`${SHOP}/compare`, 'orders.staging.internal'],
   activity: [`${SHOP}/activity?prefix=payments.`, 'Never retry a charge'],
   changes: [`${SHOP}/changes`, 'No change request is open'],
+  fleet: [`${SHOP}/fleet?env=prod&key=checkout.service&labels=zone%3Da`, 'Who runs which version'],
   inbox: ['/inbox', 'wait for your approval'],
   policies: [`${SHOP}/policies`, 'No policy'],
   alerts: [`${SHOP}/alerts`, 'This project has no alerts'],
@@ -23,6 +25,7 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   members: [`${SHOP}/access`, 'dara@example.com'],
   invitations: [`${SHOP}/access?tab=invitations`, 'Open invitations'],
   'api-keys': [`${SHOP}/access?tab=api-keys`, 'deploy pipeline'],
+  enrolment: [`${SHOP}/access?tab=enrolment`, 'No instance is enrolled'],
   quotas: [`${SHOP}/access?tab=quotas`, 'Versions in the history'],
   audit: [`${SHOP}/audit?action=schema.*`, 'schema.register'],
   users: ['/access', 'chen@example.com'],

@@ -2,6 +2,7 @@
 import type { ReactElement } from 'react';
 import { PageHead, Tabs } from '../ui/layout';
 import { ApiKeys } from './ApiKeys';
+import { Enrolment } from './Enrolment';
 import { Groups } from './Groups';
 import { Invitations } from './Invitations';
 import { Members } from './Members';
@@ -20,6 +21,7 @@ export default function AccessPage({ project }: { project?: string }): ReactElem
             Members: <Members scope={{ project }} />,
             Invitations: <Invitations project={project} />,
             'API keys': <ApiKeys project={project} />,
+            Enrolment: <Enrolment project={project} />,
             Quotas: <Quotas project={project} />,
           }}
         />

@@ -1,6 +1,6 @@
 // The API keys of a project. A secret is shown once.
 import type { ReactElement } from 'react';
-import { usePaged, useRefusals, type Permission } from '../api/queries';
+import { usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
@@ -8,30 +8,10 @@ import { ask, tell } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Notice } from '../ui/states';
 import { Confirmed } from './confirm';
-import { PermissionFields, ScopeFields, permissionsOf, scopeOf, scopeText } from './fields';
+import { KEY_PERMISSIONS, PermissionFields, ScopeFields, permissionsOf, scopeOf, scopeText } from './fields';
 
 const KEYS = '/projects/{project}/api-keys';
 const DAY_MS = 86_400_000;
-/** Only users approve requests and acknowledge alerts, so a key has no use for those permissions. */
-const OFFERED: Permission[] = [
-  'config:document:read',
-  'config:document:write',
-  'config:document:delete',
-  'config:schema:read',
-  'config:schema:write',
-  'config:schema:delete',
-  'project:environment:read',
-  'project:environment:write',
-  'project:environment:delete',
-  'project:project:read',
-  'project:key:read',
-  'project:key:write',
-  'audit:record:read',
-  'change:request:propose',
-  'change:emergency:write',
-  'project:policy:write',
-  'project:webhook:write',
-];
 
 function showSecret({ name, key }: Schemas['CreatedApiKey']): void {
   tell(
@@ -50,7 +30,7 @@ function create(project: string): void {
     content: (
       <>
         <Field label="Name" name="name" required hint="The program that uses it." />
-        <PermissionFields all={OFFERED} chosen={['config:document:read']} />
+        <PermissionFields all={KEY_PERMISSIONS} chosen={['config:document:read']} />
         <ScopeFields />
         <Select
           label="Expires"

@@ -8,6 +8,30 @@ import { Checkbox, Field, Select } from '../ui/controls';
 import type { FormValues } from '../ui/dialogs';
 import { listed } from '../ui/format';
 
+/** Only users approve requests and acknowledge alerts, so a key has no use for those permissions. */
+export const KEY_PERMISSIONS: Permission[] = [
+  'config:document:read',
+  'config:document:write',
+  'config:document:delete',
+  'config:schema:read',
+  'config:schema:write',
+  'config:schema:delete',
+  'config:contract:write',
+  'fleet:instance:report',
+  'project:environment:read',
+  'project:environment:write',
+  'project:environment:delete',
+  'project:project:read',
+  'project:key:read',
+  'project:key:write',
+  'audit:record:read',
+  'change:request:propose',
+  'change:emergency:write',
+  'project:policy:write',
+  'project:webhook:write',
+  'project:enrolment:write',
+];
+
 export interface Limits {
   environments?: string[] | null;
   key_prefixes?: string[] | null;

@@ -1,11 +1,11 @@
-// What needs attention in a project: emergency changes and disabled webhooks.
+// What needs attention in a project, with a link to each cause.
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { POLL_MS, reload, usePaged, useRefusals } from '../api/queries';
 import { request, withQuery, type Schemas } from '../api/request';
 import { send, useActor } from '../api/session';
-import { href, useQueryString } from '../shell/links';
+import { changeHref, fleetHref, href, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { announce, tell } from '../ui/dialogs';
@@ -20,19 +20,34 @@ interface Props {
   alert: Schemas['Alert'];
 }
 
-function Subject({ project, alert: { kind, environment, webhook, count, message } }: Props): ReactElement {
+/** The title of an alert, and the page that shows its cause. */
+function headingOf({ project, alert }: Props): [title: string, path: string] | undefined {
+  const { kind, environment, webhook, change_request, count } = alert;
+  const [root, env] = [`/projects/${project}`, environment ?? ''];
+  const headings: Record<string, [string, string]> = {
+    emergency_change: [
+      count > 1 ? `${count} emergency changes` : 'Emergency change',
+      href(`${root}/activity`, { env }),
+    ],
+    webhook_disabled: [`Webhook ${webhook} is disabled`, href(`${root}/webhooks`, { id: webhook ?? '' })],
+    rollout_aborted: change_request
+      ? [`The rollout of #${change_request} was aborted`, changeHref(project, change_request)]
+      : ['A rollout was aborted', href(`${root}/changes`, { env, state: 'aborted' })],
+    contract_suspended: ['A contract is suspended', href(`${root}/activity`, { env })],
+    join_token_reused: ['A join token was used again', href(`${root}/access`, { tab: 'enrolment' })],
+    instances_rejecting: ['Instances reject a config', fleetHref(project, { env, state: 'rejected' })],
+    instances_lost: ['Instances are lost', fleetHref(project, { env, state: 'lost' })],
+    instances_behind: ['Instances are behind', fleetHref(project, { env, state: 'behind' })],
+  };
+  return headings[kind];
+}
+
+function Subject(props: Props): ReactElement {
+  const [heading, { kind, environment, message }] = [headingOf(props), props.alert];
   return (
     <>
       <div className="row">
-        {kind === 'emergency_change' ? (
-          <Link href={href(`/projects/${project}/activity`, { env: environment ?? '' })}>
-            {count > 1 ? `${count} emergency changes` : 'Emergency change'}
-          </Link>
-        ) : kind === 'webhook_disabled' ? (
-          <Link href={href(`/projects/${project}/webhooks`, { id: webhook ?? '' })}>Webhook {webhook} is disabled</Link>
-        ) : (
-          kind
-        )}
+        {heading ? <Link href={heading[1]}>{heading[0]}</Link> : kind}
         {environment && <EnvironmentBadge name={environment} />}
       </div>
       {message}
@@ -90,7 +105,8 @@ export default function AlertsPage({ project }: { project: string }): ReactEleme
         list={usePaged(call, { pollMs: POLL_MS })}
         empty={
           <Empty title={state ? `No alert is ${state}` : 'This project has no alerts'}>
-            An emergency change opens an alert, and so does a webhook that Guardian has to disable.
+            An emergency change opens an alert, and so do an aborted rollout, failing instances, a suspended contract, a
+            reused join token and a disabled webhook.
           </Empty>
         }
         columns={{

@@ -32,6 +32,7 @@ export function ChangeList({
                   · scheduled for <At time={change.not_before} />
                 </>
               )}
+              {change.state === 'aborted' && change.reason && ` · ${change.reason}`}
               {change.comment_count > 0 && ` · ${counted(change.comment_count, 'comment')}`}
             </small>
           </div>

@@ -7,10 +7,12 @@ import { request } from '../api/request';
 import { useActor } from '../api/session';
 import type { Reply } from '../api/transport';
 import { Diffs, environmentsOf } from '../review/Effects';
+import { Readers } from '../review/readers';
+import { Rollout } from '../rollout/Rollout';
 import { changeHref, configHref, href } from '../shell/links';
 import { At, Button, EnvironmentBadges, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
-import { actorName } from '../ui/format';
+import { actorName, sentence } from '../ui/format';
 import { Facts, PageHead, Section } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Ending } from './actions';
@@ -20,21 +22,45 @@ import { Discussion } from './Discussion';
 import './changes.css';
 
 /** The event stream reports only changes to what a request builds on, and none to the request itself. */
-const BRIEF_POLL_MS = 2000;
+const [BRIEF_POLL_MS, ROLLING_POLL_MS] = [2000, 1000];
 
 /** The differences cost a dry run, so the request is read in full only when its brief form has changed. */
-function useChange(project: string, id: number): UseQueryResult<Reply<ChangeRequest>> {
+function useChange(
+  project: string,
+  id: number,
+): [full: UseQueryResult<Reply<ChangeRequest>>, live: Partial<ChangeRequest>, lost: Error | null] {
   const path = { project, change: id };
   const full = useRead(request('get', CHANGE, { path }));
-  const brief = useRead(request('get', CHANGE, { path, query: { brief: true } }), BRIEF_POLL_MS).data?.body;
+  const isRolling = full.data?.body.state === 'rolling';
+  const polled = useRead(
+    request('get', CHANGE, { path, query: { brief: true } }),
+    isRolling ? ROLLING_POLL_MS : BRIEF_POLL_MS,
+  );
+  const brief = polled.data?.body;
   const digest = (one?: ChangeRequest): string | undefined =>
-    one && JSON.stringify([one.state, one.stale, one.ready, one.approvals, one.comment_count, one.impact]);
+    one &&
+    JSON.stringify([
+      one.state,
+      one.stale,
+      one.ready,
+      one.approvals,
+      one.comment_count,
+      one.impact.environments,
+      one.impact.policies,
+      one.stage,
+      one.rollout?.phase,
+    ]);
   const isBehind = brief && full.data && digest(brief) !== digest(full.data.body);
   const { refetch } = full;
   useEffect(() => {
     if (isBehind) void refetch({ cancelRefetch: false });
   }, [isBehind, brief, refetch]);
-  return full;
+  // The progress changes too often for a full reading.
+  const isNewer = isRolling && brief?.state === 'rolling' && polled.dataUpdatedAt >= full.dataUpdatedAt;
+  const live = isNewer
+    ? { rollout: brief.rollout, stage: brief.stage, ...(brief.actions && { actions: brief.actions }) }
+    : {};
+  return [full, live, isRolling && !full.error ? polled.error : null];
 }
 
 /** The editor, for the author of a request that changes one config. */
@@ -70,12 +96,14 @@ function Stale({ change }: { change: ChangeRequest }): ReactElement {
 
 function Differences({ change }: { change: ChangeRequest }): ReactElement {
   const { effects, impact, targets } = change;
-  const isEffective = change.state === 'open' && !change.stale && !change.checks?.some(({ problem }) => problem);
+  const isEffective =
+    ['open', 'rolling'].includes(change.state) && !change.stale && !change.checks?.some(({ problem }) => problem);
   const changed = environmentsOf(effects ?? []);
   const same = isEffective && changed.length > 0 ? impact.environments.filter((name) => !changed.includes(name)) : [];
   const summary = isEffective ? 'What each environment gets once the request is applied.' : 'What the request writes.';
   return (
     <Section title="Differences" summary={summary}>
+      {!change.rollout && <Readers readers={impact.readers} />}
       <Diffs effects={effects ?? []} />
       {!effects?.length && <Notice>There are no differences to show for {targets.map(targetText).join(', ')}.</Notice>}
       {same.length > 0 && (
@@ -105,6 +133,7 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
     }),
     ...(applied_revision && { Revision: applied_revision }),
     ...(replaces && { Replaces: <Link href={changeHref(project, replaces)}>#{replaces}</Link> }),
+    ...(!!change.waive?.length && { 'Waives the contracts of': change.waive.join(', ') }),
     Digest: <code title={digest}>{digest.slice(0, 16)}</code>,
   };
 }
@@ -128,11 +157,12 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
         {change.state === 'open' && <Ending change={change} />}
       </PageHead>
       {change.stale && <Stale change={change} />}
+      {change.plan && <Rollout change={change} plan={change.plan} />}
       <div className="request">
         <Differences change={change} />
         <div className="stack aside">
           {change.state === 'open' && <Checks change={change} />}
-          <Approvals change={change} />
+          {(!change.rollout || change.approvals.length > 0) && <Approvals change={change} />}
           <Facts facts={facts(change)} />
         </div>
         <Discussion change={change} />
@@ -142,11 +172,12 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
 }
 
 export default function ChangePage({ project, id }: { project: string; id: number }): ReactElement {
-  const change = useChange(project, id);
+  const [change, live, lost] = useChange(project, id);
   return (
     <>
       {!change.data && <PageHead title={`Change request #${id}`} />}
-      <Loaded query={change}>{({ body }) => <Request change={body} />}</Loaded>
+      {lost && <Notice tone="warn">The progress below is not current. {sentence(lost.message)}</Notice>}
+      <Loaded query={change}>{({ body }) => <Request change={{ ...body, ...live }} />}</Loaded>
     </>
   );
 }

@@ -11,9 +11,11 @@ import { CHANGES } from './change';
 import { ChangeList } from './ChangeList';
 
 const STATES: [string, string][] = [
-  ['open', 'Open'],
+  ['open', 'Open or rolling out'],
+  ['rolling', 'Rolling out'],
   ['closed', 'Ended in any way'],
   ['applied', 'Applied'],
+  ['aborted', 'Aborted'],
   ['rejected', 'Rejected'],
   ['withdrawn', 'Withdrawn'],
   ['expired', 'Expired'],
@@ -29,7 +31,10 @@ export default function ChangesPage({ project }: { project: string }): ReactElem
   });
   return (
     <>
-      <PageHead title="Change requests" summary="Changes that wait for approvals or for their time, the newest first.">
+      <PageHead
+        title="Change requests"
+        summary="Changes that wait for approvals or for their time, and rollouts, the newest first."
+      >
         <CopyAs call={call} />
       </PageHead>
       <div className="filters">

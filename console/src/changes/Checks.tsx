@@ -26,7 +26,7 @@ const FAILED: Record<string, string> = {
 const WAITING = ['approvals', 'freeze', 'window'];
 
 /** A sentence of the server, with its times in the zone of the browser. */
-function Detail({ text }: { text: string }): ReactNode {
+export function Detail({ text }: { text: string }): ReactNode {
   return sentence(text)
     .split(/(\d{4}-\d\d-\d\dT[\d:.]+Z)/)
     .map((part, at) => (at % 2 === 1 && !isNaN(Date.parse(part)) ? <At key={at} time={part} /> : part));

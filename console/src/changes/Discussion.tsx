@@ -21,12 +21,13 @@ interface Step {
 
 const ENDS: Record<string, Pick<Step, 'verb' | 'icon' | 'tone'>> = {
   applied: { verb: 'applied the request', icon: 'request', tone: 'passed' },
+  aborted: { verb: 'aborted the rollout', icon: 'close', tone: 'failed' },
   rejected: { verb: 'rejected the request', icon: 'close', tone: 'failed' },
   withdrawn: { verb: 'withdrew the request', icon: 'hidden' },
 };
 
 function stepsOf(change: ChangeRequest): Step[] {
-  const { state, closed_at, closed_by, reason } = change;
+  const { state, closed_at, closed_by, reason, rollout } = change;
   const steps: Step[] = [
     { at: change.created_at, actor: change.created_by, verb: 'proposed the change', icon: 'plus' },
     ...change.approvals.map((one): Step => ({
@@ -44,6 +45,11 @@ function stepsOf(change: ChangeRequest): Step[] {
       text: one.text,
     })),
   ];
+  if (rollout) {
+    steps.push({ at: rollout.started_at, actor: rollout.started_by, verb: 'started the rollout', icon: 'rollout' });
+    for (const [at, { started_at }] of rollout.stages.entries())
+      if (at > 0 && started_at) steps.push({ at: started_at, verb: `Stage ${at + 1} began`, icon: 'rollout' });
+  }
   const end = closed_by && ENDS[state];
   if (closed_at)
     steps.push({

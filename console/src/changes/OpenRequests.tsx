@@ -17,7 +17,7 @@ export function OpenRequests({ place: { project, environment, key } }: { place: 
     <Notice>
       {near.map((change) => (
         <p key={change.id}>
-          An open request changes this config:{' '}
+          {change.state === 'rolling' ? 'A rollout locks this config:' : 'An open request changes this config:'}{' '}
           <Link href={changeHref(project, change.id)}>
             #{change.id} {titleOf(change)}
           </Link>{' '}

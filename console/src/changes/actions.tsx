@@ -38,13 +38,16 @@ function applyRefusal(change: ChangeRequest): string | undefined {
 }
 
 function apply(change: ChangeRequest): void {
+  const { id, plan } = change;
   ask({
-    title: `Apply #${change.id}?`,
-    submit: 'Apply',
-    done: `#${change.id} is applied.`,
+    title: plan ? `Start the rollout of #${id}?` : `Apply #${id}?`,
+    submit: plan ? 'Start rollout' : 'Apply',
+    done: plan ? `The rollout of #${id} has started.` : `#${id} is applied.`,
     content: (
       <>
-        <p>This changes {subject(change)} now.</p>
+        <p>
+          This changes {subject(change)} {plan ? 'stage by stage, and locks it until the end' : 'now'}.
+        </p>
         <EnvironmentBadges names={change.impact.environments} />
       </>
     ),
@@ -75,7 +78,7 @@ export function Advancing({ change }: { change: ChangeRequest }): ReactElement {
           Approve
         </Button>
         <Button tone={notApply ? undefined : 'primary'} refusal={notApply} onClick={() => apply(change)}>
-          Apply
+          {change.plan ? 'Start rollout' : 'Apply'}
         </Button>
       </footer>
     </>

@@ -19,6 +19,9 @@ function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 
   const { state, impact } = change;
   if (state === 'applied') return ['Applied', 'check', 'good'];
   if (state === 'rejected') return ['Rejected', 'close', 'bad'];
+  if (state === 'aborted') return ['Aborted', 'close', 'bad'];
+  if (state === 'rolling')
+    return [`Rolling out: stage ${change.stage} of ${change.plan?.stages.length}`, 'rollout', 'accent'];
   if (state !== 'open') return [state.charAt(0).toUpperCase() + state.slice(1), 'hidden'];
   if (change.stale) return ['Stale', 'alert', 'warn'];
   if (change.ready) return ['Ready', 'request', 'accent'];

@@ -6,11 +6,12 @@ import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
-import { configHref, editorHref, href, useQueryString } from '../shell/links';
+import { configHref, editorHref, fleetHref, href, useQueryString } from '../shell/links';
 import { Button, Copyable, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { Facts, PageHead, Tabs } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
+import { Contracts } from './Contracts';
 import { History } from './History';
 import { useSource, type ConfigSource } from './source';
 import { Values } from './Values';
@@ -76,6 +77,7 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
           </Empty>
         )}
         <History place={place} source={source} />
+        <Contracts place={place} />
       </>
     );
   }
@@ -100,6 +102,9 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
     ),
     Changed: <When at={updated_at} />,
     Revision: revision,
+    Fleet: (
+      <Link href={fleetHref(place.project, { env: place.environment, key: place.key })}>Who runs which version</Link>
+    ),
   };
   const document = (
     <div className="documents stack">
@@ -115,6 +120,7 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
           Values: <Values place={place} />,
           Document: document,
           History: <History place={place} source={source} />,
+          Contracts: <Contracts place={place} document={effective.text} />,
         }}
       />
     </>

@@ -2,9 +2,10 @@
 import type { ReactElement, ReactNode } from 'react';
 import { useEnvironments, usePolicies, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
+import { cohortText } from '../rollout/plan';
 import { At, Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
-import { actorName } from '../ui/format';
+import { actorName, counted } from '../ui/format';
 import { PageHead, Table } from '../ui/layout';
 import { Loaded } from '../ui/states';
 import { askForPolicy, removePolicy } from './edit';
@@ -41,6 +42,17 @@ function Freezes({ policy }: Row): ReactNode {
       </small>
     </div>
   ));
+}
+
+function MinPlan({ policy }: Row): ReactNode {
+  if (!policy?.min_plan) return policy && <span className="muted">Optional</span>;
+  const { stages, checks = [] } = policy.min_plan;
+  return (
+    <>
+      {stages.map(cohortText).join(' → ')}
+      {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
+    </>
+  );
 }
 
 function Actions({ project, name, policy }: Row & { project: string }): ReactElement {
@@ -95,6 +107,7 @@ export default function PoliciesPage({ project }: { project: string }): ReactEle
                 !!policy?.approvals &&
                 (policy.approvers?.map((id) => actorName(`user:${id}`, policy.names)).join(', ') ??
                   'Any user who may approve'),
+              Rollout: (row) => <MinPlan {...row} />,
               Freezes: (row) => <Freezes {...row} />,
               Changed: ({ policy }) =>
                 policy && (

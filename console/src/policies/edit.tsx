@@ -5,6 +5,8 @@ import { subjectOf } from '../access/fields';
 import { useAll, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { review } from '../review/Review';
+import { FIRST_PLAN, planLines, type Plan } from '../rollout/plan';
+import { PlanFields } from '../rollout/PlanFields';
 import { Button, Checkbox, Field } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
@@ -73,6 +75,23 @@ function FreezeFields({ freezes }: { freezes: Schemas['Freeze'][] }): ReactEleme
   );
 }
 
+function MinPlanFields({ first }: { first?: Plan | null }): ReactElement {
+  const [[plan, setPlan], [isDemanded, setDemanded]] = [useState(first ?? FIRST_PLAN), useState(!!first)];
+  return (
+    <fieldset>
+      <legend>Rollouts</legend>
+      <Checkbox
+        name="min_plan"
+        value={JSON.stringify(plan)}
+        checked={isDemanded}
+        onChange={(event) => setDemanded(event.target.checked)}
+        label="Changes to documents need a rollout that is at least this careful"
+      />
+      {isDemanded && <PlanFields value={plan} onChange={setPlan} />}
+    </fieldset>
+  );
+}
+
 function freezesOf({ all }: FormValues): Schemas['Freeze'][] {
   // A time that was not edited keeps its seconds: a shorter freeze would loosen the policy.
   const time = (name: string, at: number): string => {
@@ -93,6 +112,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
           ...(rules.freezes ?? []).map(
             ({ from, until, reason }) => `freeze: ${absolute(from)} to ${absolute(until)}: ${reason}`,
           ),
+          ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
         ];
   return diffArrays(lines(before), lines(after))
     .flatMap(({ added, removed, value }) =>
@@ -116,9 +136,10 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
           max={10}
           required
           defaultValue={policy?.approvals ?? 1}
-          hint="How many users must approve a change. With 0, only freezes apply."
+          hint="How many users must approve a change. With 0, only rollouts and freezes apply."
         />
         <ApproverFields project={project} policy={policy} />
+        <MinPlanFields first={policy?.min_plan} />
         <FreezeFields freezes={policy?.freezes ?? []} />
       </>
     ),
@@ -130,6 +151,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         approvals: Number(values.text('approvals')),
         approvers: approvers.length > 0 ? approvers : undefined,
         freezes: freezesOf(values),
+        min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
       };
       // The review would show this refusal too, but the form would be gone.
       if (body.approvers && approvers.length < body.approvals)

@@ -12,8 +12,9 @@ import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, announce, closeDialog, showDialog } from '../ui/dialogs';
 import { Failure, Loading, Notice } from '../ui/states';
-import { dryRun } from './dryRun';
+import { dryRun, type Bypass } from './dryRun';
 import { Effects, isNothing } from './Effects';
+import { Bypasses, Planning, Readers } from './readers';
 import { Demands, WayFields, useWay } from './ways';
 
 export interface Change {
@@ -60,6 +61,7 @@ function Review(change: Change): ReactElement {
   const { title, submit, done, call, note, replaces, onDone, onConflict } = change;
   const [[key], [, navigate]] = [useState(randomKey), useLocation()];
   const [message, setMessage] = useState(change.message ?? '');
+  const [bypass, setBypass] = useState<Bypass>({ waive: [] });
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
       closeDialog();
@@ -68,12 +70,17 @@ function Review(change: Change): ReactElement {
     throw error;
   };
   const trial = useQuery({
-    queryKey: ['dry run', key],
-    queryFn: () => dryRun(call(), change.isProposal).catch(handOver),
+    queryKey: ['dry run', key, bypass],
+    queryFn: () => {
+      const { waive, isEmergency } = bypass;
+      // The user gives the real reason after the dry run.
+      const query = isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') };
+      return dryRun(withQuery(call(), query), !isEmergency && (change.isProposal || waive.length > 0)).catch(handOver);
+    },
     staleTime: Infinity,
     gcTime: 0,
   });
-  const way = useWay(trial.data, replaces);
+  const way = useWay(trial.data, bypass, replaces);
   const exact = withQuery(call(trial.data?.revision), { message: message.trim(), ...way.query });
   const saving = useMutation({
     mutationFn: () => commit(exact, key).catch(handOver),
@@ -86,8 +93,9 @@ function Review(change: Change): ReactElement {
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
       void reload();
     },
-    // A policy or a freeze has begun since the dry run.
-    onError: (error) => hasCode(error, 'approval_required', 'frozen') && trial.refetch(),
+    // A policy, a freeze, a contract or a rollout has begun since the dry run.
+    onError: (error) =>
+      hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress') && trial.refetch(),
   });
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
   const isLocked = saving.isPending || isUnknown;
@@ -107,14 +115,26 @@ function Review(change: Change): ReactElement {
       >
         {note}
         {trial.error ? (
-          <Failure error={trial.error} />
+          <>
+            <Failure error={trial.error} />
+            <Bypasses
+              error={trial.error}
+              bypass={bypass}
+              onChange={(next) => {
+                saving.reset();
+                setBypass(next);
+              }}
+            />
+          </>
         ) : trial.data ? (
           <Effects result={trial.data.result} diff={change.diff}>
-            <Demands verdict={trial.data} />
+            <Demands verdict={trial.data} bypass={bypass} />
+            <Readers readers={trial.data.result.impact?.readers} />
           </Effects>
         ) : (
           <Loading />
         )}
+        {!refusal && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
         <details>
           <summary>Copy as command or curl</summary>
           <div className="stack">

@@ -12,6 +12,12 @@ export interface Verdict {
   isProposal: boolean;
 }
 
+/** How a change gets past what refuses it: the consumers whose contracts it waives, or an emergency. */
+export interface Bypass {
+  waive: string[];
+  isEmergency?: boolean;
+}
+
 /** A change that the caller may not make is tried again as a proposal. */
 export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verdict> {
   try {
@@ -24,5 +30,8 @@ export async function dryRun(call: ApiRequest, isProposal = false): Promise<Verd
 }
 
 export function mustPropose({ result: { impact }, isProposal }: Verdict): boolean {
-  return isProposal || (!!impact && (impact.approvals_needed > 0 || impact.policies.some(({ freeze }) => freeze)));
+  return (
+    isProposal ||
+    (!!impact && (impact.approvals_needed > 0 || impact.policies.some(({ freeze, min_plan }) => freeze ?? min_plan)))
+  );
 }

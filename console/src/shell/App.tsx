@@ -24,6 +24,7 @@ const SchemaEditorPage = lazy(() => import('../schemas/SchemaEditorPage'));
 const ChangesPage = lazy(() => import('../changes/ChangesPage'));
 const ChangePage = lazy(() => import('../changes/ChangePage'));
 const InboxPage = lazy(() => import('../changes/InboxPage'));
+const FleetPage = lazy(() => import('../fleet/FleetPage'));
 const PoliciesPage = lazy(() => import('../policies/PoliciesPage'));
 const AlertsPage = lazy(() => import('../alerts/AlertsPage'));
 const WebhooksPage = lazy(() => import('../webhooks/WebhooksPage'));
@@ -77,6 +78,9 @@ function ProjectPages({ project }: { project: string }): ReactElement {
         {({ change }) =>
           /^[1-9]\d{0,14}$/.test(change) ? <ChangePage project={project} id={Number(change)} /> : <NotFound />
         }
+      </Route>
+      <Route path={`${root}/fleet`}>
+        <FleetPage project={project} />
       </Route>
       <Route path={`${root}/policies`}>
         <PoliciesPage project={project} />

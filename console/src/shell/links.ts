@@ -25,6 +25,10 @@ export function changeHref(project: string, id: number): string {
   return `/projects/${project}/changes/${id}`;
 }
 
+export function fleetHref(project: string, values: Values): string {
+  return href(`/projects/${project}/fleet`, values);
+}
+
 /** The project of the page that is shown. */
 export function useProjectName(): string | undefined {
   const name = useRoute('/projects/:project/*?')[1]?.project;

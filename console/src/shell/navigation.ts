@@ -20,6 +20,7 @@ export function projectPages(project: string): Destination[] {
     { name: 'Matrix', icon: 'matrix', path: root, also: [`${root}/config`, `${root}/edit`] },
     { name: 'Compare', icon: 'compare', path: `${root}/compare` },
     { name: 'Change requests', icon: 'request', path: `${root}/changes`, also: [`${root}/changes/`] },
+    { name: 'Fleet', icon: 'fleet', path: `${root}/fleet` },
     { name: 'Activity', icon: 'activity', path: `${root}/activity` },
     { name: 'Schemas', icon: 'schema', path: `${root}/schemas`, also: [`${root}/schemas/edit`] },
     { name: 'Policies', icon: 'shield', path: `${root}/policies` },

@@ -72,6 +72,22 @@ export function Field({ label, hint, ...input }: FieldProps): ReactElement {
   );
 }
 
+/** A field for code of several lines. */
+export function TextArea({
+  label,
+  hint,
+  ...input
+}: ComponentProps<'textarea'> & { label: string; hint?: string }): ReactElement {
+  const id = useId();
+  return (
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <textarea id={id} className="code" aria-describedby={hint && `${id}-hint`} spellCheck={false} {...input} />
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
+    </div>
+  );
+}
+
 interface SelectProps extends ComponentProps<'select'> {
   label: string;
   /** Values, or pairs of value and text. */

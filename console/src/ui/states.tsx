@@ -1,8 +1,10 @@
 // The states of a page other than its content: loading, empty and failed.
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
+import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
+import { changeHref, useProjectName } from '../shell/links';
 import { Button, EnvironmentBadge } from './controls';
 import { counted, sentence } from './format';
 import { Icon } from './Icon';
@@ -75,6 +77,7 @@ export function Failures({
 /** A failure, with the server's reason and the id of the request. */
 export function Failure({ error, retry }: { error: Error; retry?: () => unknown }): ReactElement {
   const problem = error instanceof ApiError ? error.problem?.body : undefined;
+  const [project, rolling] = [useProjectName(), problem?.code === 'rollout_in_progress' && problem.change_request];
   // Some reasons continue the name of their field.
   const subject = problem?.field && /^(is|has|must|may|needs) /.test(error.message) ? `${problem.field} ` : '';
   return (
@@ -83,6 +86,11 @@ export function Failure({ error, retry }: { error: Error; retry?: () => unknown 
       <div>
         {problem && problem.code !== 'invalid_body' && <strong>{problem.title}</strong>}
         <p>{sentence(subject + error.message)}</p>
+        {project && rolling && (
+          <p>
+            <Link href={changeHref(project, rolling)}>Open the rollout of #{rolling}</Link>
+          </p>
+        )}
         {problem?.errors && <Violations errors={problem.errors} />}
         {problem?.failures && <Failures failures={problem.failures} total={problem.total} />}
         {problem && (

@@ -13,7 +13,19 @@ export type Webhook = Schemas['Webhook'];
 export const WEBHOOKS = '/projects/{project}/webhooks';
 export const WEBHOOK = '/projects/{project}/webhooks/{webhook}';
 
-const FAMILIES = ['config.*', 'schema.*', 'environment.*', 'policy.*', 'change.*', 'alert.*'];
+const FAMILIES = [
+  'config.*',
+  'schema.*',
+  'environment.*',
+  'policy.*',
+  'change.*',
+  'rollout.*',
+  'contract.*',
+  'alert.*',
+  'instance.*',
+  'join_token.*',
+  'trust_rule.*',
+];
 
 function Choices({
   legend,

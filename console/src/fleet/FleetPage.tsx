@@ -1,0 +1,270 @@
+// The instances of an environment: their states, their labels, and which version of a config each runs.
+import type { ReactElement, ReactNode } from 'react';
+import { Link } from 'wouter';
+import { Confirmed } from '../access/confirm';
+import { useEnvironmentList, usePaged, useRefusals } from '../api/queries';
+import { request, withQuery, type Schemas } from '../api/request';
+import { LABELS, duration, labelsOf, labelsText } from '../rollout/plan';
+import { changeHref, configHref, useQueryString } from '../shell/links';
+import { Badge, Button, EnvironmentBadge, Field, Select } from '../ui/controls';
+import { CopyAs } from '../ui/CopyAs';
+import { counted, isProduction } from '../ui/format';
+import { Icon, type IconName } from '../ui/Icon';
+import { PageHead, PagedList, Table } from '../ui/layout';
+import { Empty, Loaded, Notice } from '../ui/states';
+import './fleet.css';
+
+type Instance = Schemas['Instance'];
+type Counts = Schemas['InstanceCounts'];
+
+const INSTANCES = '/projects/{project}/environments/{environment}/instances';
+const FLEET_POLL_MS = 2000;
+const STATES: Record<keyof Counts, { name: string; meaning: string; icon: IconName; tone: 'good' | 'warn' | 'bad' }> = {
+  current: { name: 'Current', meaning: 'run the newest configs', icon: 'check', tone: 'good' },
+  behind: { name: 'Behind', meaning: 'have not applied a change yet', icon: 'clock', tone: 'warn' },
+  rejected: { name: 'Rejecting', meaning: 'refuse a config or a candidate', icon: 'close', tone: 'bad' },
+  lost: { name: 'Lost', meaning: 'are silent for 45 seconds', icon: 'missing', tone: 'bad' },
+};
+
+function Tiles({ counts }: { counts: Counts }): ReactElement {
+  const { get, link } = useQueryString();
+  return (
+    <nav className="tiles" aria-label="Instances by state">
+      {Object.entries(STATES).map(([state, { name, meaning, icon, tone }]) => {
+        const [count, isChosen] = [counts[state as keyof Counts], get('state') === state];
+        return (
+          <Link
+            key={state}
+            className={`panel ${count > 0 ? tone : ''}`}
+            href={link({ state: isChosen ? '' : state })}
+            aria-current={isChosen || undefined}
+          >
+            <span className="row">
+              <Icon name={icon} /> {name}
+            </span>{' '}
+            <strong>{count.toLocaleString('en')}</strong> <small>{meaning}</small>
+          </Link>
+        );
+      })}
+    </nav>
+  );
+}
+
+function State({ project, instance }: { project: string; instance: Instance }): ReactElement {
+  const { state, rejected, changes } = instance;
+  const look = state in STATES ? STATES[state as keyof Counts] : undefined;
+  return (
+    <>
+      <Badge tone={look?.tone}>
+        {look && <Icon name={look.icon} />}
+        {look?.name ?? state}
+      </Badge>
+      {rejected?.map(({ key, reason }) => (
+        <small key={key}>
+          <code>{key}</code>: {reason}
+        </small>
+      ))}
+      {changes?.map(({ id, state, reason }) => (
+        <small key={id}>
+          {state === 'applied' ? 'Runs' : 'Rejected'} <Link href={changeHref(project, id)}>request #{id}</Link>
+          {reason && `: ${reason}`}
+        </small>
+      ))}
+    </>
+  );
+}
+
+function runsText({ runs, rejected }: Instance, key: string): string {
+  if (runs?.change_request) return `Candidate of #${runs.change_request}`;
+  if (runs?.revision) return `${runs.version ? `v${runs.version}` : 'Inherited'}, revision ${runs.revision}`;
+  return rejected?.some((one) => one.key === key) ? 'Rejects it' : 'No known version';
+}
+
+function Versions({ items, name, hasMore }: { items: Instance[]; name: string; hasMore: boolean }): ReactElement {
+  const counts = new Map<string, number>();
+  for (const text of items.map((one) => runsText(one, name))) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return (
+    <section className="panel versions" aria-label="Versions">
+      <h2>
+        Who runs which version of <code>{name}</code> {hasMore && <small>among the first {items.length}</small>}
+      </h2>
+      <ul>
+        {[...counts]
+          .sort(([, a], [, b]) => b - a)
+          .map(([text, count]) => (
+            <li key={text}>
+              <span>{text}</span>{' '}
+              <span className="share" aria-hidden="true">
+                <span style={{ width: `${(100 * count) / items.length}%` }} />
+              </span>
+              <span className="muted">{counted(count, 'instance')}</span>
+            </li>
+          ))}
+      </ul>
+    </section>
+  );
+}
+
+function Instances({
+  project,
+  environment,
+  items,
+}: {
+  project: string;
+  environment: string;
+  items: Instance[];
+}): ReactNode {
+  const { get, link } = useQueryString();
+  const [key, refusal] = [get('key'), useRefusals({ project, environment })('project:enrolment:write')];
+  const reads = ({ keys = [], prefixes = [] }: Instance): ReactNode => {
+    const all = [...keys, ...prefixes.map((prefix) => `${prefix}*`)];
+    return all.length === 0 ? (
+      'All keys'
+    ) : (
+      <code title={all.join(', ')}>{all.slice(0, 2).join(', ') + (all.length > 2 ? ', …' : '')}</code>
+    );
+  };
+  return (
+    <Table
+      label="Instances"
+      items={items}
+      columns={{
+        Instance: ({ id, credential, enrolled, duplicate }) => (
+          <div className="row">
+            <code title={`Reported by ${credential}`}>{id}</code>
+            {enrolled && <Badge>enrolled</Badge>}
+            {duplicate && <Badge tone="warn">two processes have this id</Badge>}
+          </div>
+        ),
+        State: (instance) => <State project={project} instance={instance} />,
+        ...(key ? { Runs: (instance: Instance) => runsText(instance, key) } : { Reads: reads }),
+        Labels: ({ labels }) => (
+          <div className="row labels">
+            {Object.entries(labels).map(([name, value]) => (
+              <Link key={name} href={link({ labels: labelsText({ ...labelsOf(get('labels')), [name]: value }) })}>
+                {name}={value}
+              </Link>
+            ))}
+          </div>
+        ),
+        ...(!key && { Revision: ({ applied_revision }: Instance) => applied_revision }),
+        'Last contact': ({ last_contact_at, silent_ms, restarts }) => (
+          <>
+            <time dateTime={last_contact_at} title={new Date(last_contact_at).toLocaleString()}>
+              {duration(silent_ms / 1000)} ago
+            </time>
+            {restarts > 0 && <small>{counted(restarts, 'restart')}</small>}
+          </>
+        ),
+        Actions: ({ id, state }) =>
+          state === 'lost' && (
+            <Confirmed
+              verb="Forget"
+              what={id}
+              consequence="It leaves the list and the alerts. If it reports again, it is listed again."
+              refusal={refusal}
+              call={request('delete', `${INSTANCES}/{instance}`, { path: { project, environment, instance: id } })}
+            />
+          ),
+      }}
+    />
+  );
+}
+
+function Fleet({ project, names }: { project: string; names: string[] }): ReactElement {
+  const { get, set, link } = useQueryString();
+  const environment = get('env') || (names.find(isProduction) ?? names[0] ?? '');
+  const [state, labels, key] = [get('state'), get('labels'), get('key')];
+  const label = Object.entries(labelsOf(labels)).map((pair) => pair.join('='));
+  const call = withQuery(request('get', INSTANCES, { path: { project, environment } }), { state, label, key });
+  const list = usePaged(call, { keep: true, pollMs: FLEET_POLL_MS });
+  const [first, isFiltered] = [list.query.data?.pages[0], !!(state || labels || key)];
+  return (
+    <>
+      <PageHead
+        title="Fleet"
+        beside={<EnvironmentBadge name={environment} />}
+        summary="The instances that read this environment, and what they report."
+      >
+        <CopyAs call={call} />
+        {key && <Button to={configHref({ project, environment, key })}>Open the config</Button>}
+      </PageHead>
+      <form
+        key={`${labels}\n${key}`}
+        className="filters"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const typed = new FormData(event.currentTarget);
+          set({ labels: String(typed.get('labels')).trim(), key: String(typed.get('key')).trim() });
+        }}
+      >
+        <Select
+          label="Environment"
+          value={environment}
+          options={[...new Set([...names, environment])]}
+          onChange={(event) => set({ env: event.target.value })}
+        />
+        <Field
+          label="Labels"
+          name="labels"
+          placeholder="zone=a"
+          pattern={LABELS}
+          title="Such as zone=a, tier=web"
+          defaultValue={labels}
+        />
+        <Field label="Readers of the key" name="key" defaultValue={key} />
+        <Button type="submit">Filter</Button>
+        {isFiltered && <Button to={link({ state: '', labels: '', key: '' })}>Show all</Button>}
+      </form>
+      {first && <Tiles counts={first.counts} />}
+      {first?.complete === false && (
+        <Notice tone="warn">
+          Instances may be missing: this node has just started, or does not hear from a member.
+        </Notice>
+      )}
+      <PagedList
+        list={list}
+        empty={
+          isFiltered ? (
+            <Empty title="No instance matches">Only instances that report are listed.</Empty>
+          ) : (
+            <Empty title={`No instance reports in ${environment}`}>
+              An agent reports once its settings have the table <code>[instance]</code>, or once it is enrolled. Its
+              credential needs <code>fleet:instance:report</code>.
+            </Empty>
+          )
+        }
+      >
+        {(items) => (
+          <>
+            {key && !list.query.isPlaceholderData && (
+              <Versions items={items} name={key} hasMore={list.query.hasNextPage} />
+            )}
+            <Instances project={project} environment={environment} items={items} />
+          </>
+        )}
+      </PagedList>
+      {!!first?.silent_watchers && (
+        <p className="muted">
+          Not listed, and in no cohort: {counted(first.silent_watchers, 'watcher')} without reports.
+        </p>
+      )}
+    </>
+  );
+}
+
+export default function FleetPage({ project }: { project: string }): ReactElement {
+  const environments = useEnvironmentList(project);
+  const names = environments.data?.filter((one) => !one.abstract).map(({ name }) => name) ?? [];
+  if (names.length > 0) return <Fleet project={project} names={names} />;
+  return (
+    <>
+      <PageHead title="Fleet" />
+      <Loaded query={environments}>
+        {() => (
+          <Empty title="This project has no environment that instances can read">Create one on the page Matrix.</Empty>
+        )}
+      </Loaded>
+    </>
+  );
+}

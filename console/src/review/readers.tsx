@@ -1,0 +1,118 @@
+// The readers in a review: whom a change reaches, its plan, and the ways past a contract or a rollout.
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { ReactElement, ReactNode } from 'react';
+import { useRefusals } from '../api/queries';
+import { withQuery, type ApiRequest, type Schemas } from '../api/request';
+import { ApiError, hasCode } from '../api/transport';
+import { PlanFields } from '../rollout/PlanFields';
+import { useProjectName } from '../shell/links';
+import { Badge, Button, Checkbox } from '../ui/controls';
+import { counted } from '../ui/format';
+import { Icon } from '../ui/Icon';
+import { Failure } from '../ui/states';
+import { useDebounced } from '../ui/useDebounced';
+import { dryRun, type Bypass } from './dryRun';
+import type { Way } from './ways';
+
+export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): ReactNode {
+  const { instances = 0, silent_watchers = 0, contracts = [] } = readers ?? {};
+  if (instances + silent_watchers + contracts.length === 0) return null;
+  return (
+    <div className="row" role="group" aria-label="Readers">
+      <Icon name="fleet" />
+      <span>
+        Read by <strong>{counted(instances, 'live instance')}</strong>
+        {silent_watchers > 0 && `, and ${counted(silent_watchers, 'watcher')} without reports`}.
+      </span>
+      {contracts.map(({ consumer, environment, key, result }, at) => (
+        <span key={at} title={`${key} in ${environment}`}>
+          <Badge tone={result === 'satisfied' ? 'good' : 'warn'}>
+            <Icon name={result === 'satisfied' ? 'check' : 'alert'} />
+            {consumer} {result === 'satisfied' ? 'can read it' : 'cannot read it'}
+          </Badge>
+        </span>
+      ))}
+    </div>
+  );
+}
+
+/** The plan of a proposal. A second dry run judges it, and counts the instances of its stages. */
+export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; isLocked: boolean }): ReactElement {
+  const { plan, demanding, choice, choose, terms } = way;
+  const settled = useDebounced(JSON.stringify(terms), 400);
+  const trial = useQuery({
+    queryKey: ['dry run', call, settled],
+    queryFn: () => dryRun(withQuery(call, JSON.parse(settled)), true),
+    enabled: plan !== undefined && settled === JSON.stringify(terms),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+  return (
+    <fieldset className="panel planning" disabled={isLocked}>
+      <legend className="unseen">Rollout</legend>
+      <Checkbox
+        label={
+          <span>
+            <strong>Roll out in stages</strong>{' '}
+            <small>
+              {demanding.length > 0
+                ? `The policy of ${demanding.join(' and ')} demands at least this care.`
+                : 'A bad change stops in its first cohort, and undoes itself.'}
+            </small>
+          </span>
+        }
+        checked={plan !== undefined}
+        disabled={demanding.length > 0}
+        onChange={({ target }) =>
+          choose({ isStaged: target.checked, name: choice.name === 'now' ? 'propose' : choice.name })
+        }
+      />
+      {plan && (
+        <>
+          <PlanFields
+            value={plan}
+            cohorts={trial.data?.result.impact?.readers?.stages ?? []}
+            onChange={(next) => choose({ plan: next })}
+          />
+          {trial.error && <Failure error={trial.error} />}
+        </>
+      )}
+    </fieldset>
+  );
+}
+
+/** What a user can do about a change that a contract or a rollout refuses. */
+export function Bypasses({
+  error,
+  bypass,
+  onChange,
+}: {
+  error: Error;
+  bypass: Bypass;
+  onChange: (next: Bypass) => void;
+}): ReactNode {
+  const { consumer, environment, key } = (error instanceof ApiError && error.problem?.body) || {};
+  const refusals = useRefusals({ project: useProjectName(), environment, key: environment && key });
+  if (!hasCode(error, 'contract_violated', 'rollout_in_progress')) return null;
+  return (
+    <>
+      <p className="muted">
+        {consumer
+          ? `Correct the document, or update ${consumer} first. A waiver suspends its contract, and opens an alert.`
+          : 'Wait for the end of that rollout, or abort it. An emergency change aborts it too.'}
+      </p>
+      <div className="row">
+        {consumer && !bypass.waive.includes(consumer) && (
+          <Button onClick={() => onChange({ waive: [...bypass.waive, consumer] })}>
+            Waive the contract of {consumer}
+          </Button>
+        )}
+        {!refusals('change:emergency:write') && (
+          <Button tone="danger" onClick={() => onChange({ waive: [], isEmergency: true })}>
+            Review as an emergency change
+          </Button>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,195 @@
+// The form of a plan. An input changes only its own member, so whatever is not edited stays exactly as it is.
+import { useState, type ReactElement } from 'react';
+import { Button, Checkbox, Field } from '../ui/controls';
+import { counted } from '../ui/format';
+import {
+  DURATION,
+  FAILURES,
+  INTERVAL_SECONDS,
+  LABELS,
+  TIMEOUT_SECONDS,
+  duration,
+  isEveryone,
+  labelsOf,
+  labelsText,
+  secondsOf,
+  type MetricCheck,
+  type Plan,
+  type Stage,
+} from './plan';
+import './plan.css';
+
+const [STAGES_MAX, CHECKS_MAX] = [10, 5];
+
+interface Props<T> {
+  value: T;
+  onChange: (next: T) => void;
+}
+
+const numberOf = (text: string): number | undefined => (text === '' ? undefined : Number(text));
+
+function Duration({ label, value, onChange }: Props<number> & { label: string }): ReactElement {
+  return (
+    <Field
+      label={label}
+      required
+      pattern={DURATION}
+      title="Such as 30s, 5m or 1h 30m"
+      defaultValue={duration(value)}
+      onChange={({ target }) => onChange(secondsOf(target.value))}
+    />
+  );
+}
+
+function StageFields({ value, onChange }: Props<Stage>): ReactElement {
+  return (
+    <>
+      <Field
+        label="Percent"
+        type="number"
+        required
+        min={1}
+        max={100}
+        defaultValue={value.percent ?? 100}
+        onChange={({ target }) => onChange({ ...value, percent: numberOf(target.value) })}
+      />
+      <Field
+        label="Of the labels"
+        placeholder="Any"
+        pattern={value.selector && Object.values(value.selector).some((one) => one.includes(',')) ? undefined : LABELS}
+        title="Such as zone=a, tier=web"
+        defaultValue={labelsText(value.selector)}
+        onChange={({ target }) => onChange({ ...value, selector: labelsOf(target.value) })}
+      />
+      <Duration
+        label="Bake"
+        value={value.bake_seconds}
+        onChange={(bake_seconds) => onChange({ ...value, bake_seconds })}
+      />
+      <Checkbox
+        label="Manual"
+        checked={!!value.manual}
+        onChange={({ target }) => onChange({ ...value, manual: target.checked })}
+      />
+    </>
+  );
+}
+
+function CheckFields({ value, onChange }: Props<MetricCheck>): ReactElement {
+  const text = (label: string, name: 'name' | 'server' | 'query', placeholder: string): ReactElement => (
+    <Field
+      label={label}
+      required
+      placeholder={placeholder}
+      defaultValue={value[name].replace(/[\r\n]+/g, ' ')}
+      onChange={({ target }) => onChange({ ...value, [name]: target.value })}
+    />
+  );
+  const bound = (label: string, name: 'min' | 'max'): ReactElement => (
+    <Field
+      label={label}
+      type="number"
+      step="any"
+      defaultValue={value[name] ?? ''}
+      onChange={({ target }) => onChange({ ...value, [name]: numberOf(target.value) })}
+    />
+  );
+  return (
+    <>
+      {text('Name', 'name', 'errors')}
+      {text('Prometheus server', 'server', 'Its name in the settings')}
+      {text('Query', 'query', 'max(error_ratio{instance=~"${instances}"})')}
+      {bound('At least', 'min')}
+      {bound('At most', 'max')}
+      <Duration
+        label="Every"
+        value={value.interval_seconds ?? INTERVAL_SECONDS}
+        onChange={(interval_seconds) => onChange({ ...value, interval_seconds })}
+      />
+    </>
+  );
+}
+
+/** `cohorts` are the numbers of instances that the stages would have now. */
+export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { cohorts?: number[] }): ReactElement {
+  const { stages, checks = [] } = plan;
+  // The inputs keep their own text, so rows that move are made anew.
+  const [turn, setTurn] = useState(0);
+  const move = (next: Partial<Plan>): void => {
+    setTurn(turn + 1);
+    onChange({ ...plan, ...next });
+  };
+  const addStage = (): void => {
+    const last = stages.at(-1);
+    const at = stages.length - Number(!!last && isEveryone(last));
+    const percent = Math.min(99, 2 * (stages[at - 1]?.percent ?? 5));
+    move({ stages: stages.toSpliced(at, 0, { percent, bake_seconds: last?.bake_seconds ?? 300 }) });
+  };
+  return (
+    <div className="plan">
+      {stages.map((stage, at) => (
+        <div key={`${turn} ${at}`} className="plan-stage" role="group" aria-label={`Stage ${at + 1}`}>
+          <StageFields value={stage} onChange={(next) => onChange({ ...plan, stages: stages.with(at, next) })} />
+          {cohorts && <small>{cohorts[at] !== undefined && counted(cohorts[at], 'instance')}</small>}
+          <Button
+            tone="quiet"
+            icon="close"
+            aria-label={`Remove stage ${at + 1}`}
+            refusal={stages.length === 1 && 'A plan needs a stage.'}
+            onClick={() => move({ stages: stages.toSpliced(at, 1) })}
+          />
+        </div>
+      ))}
+      <div className="row">
+        <Button icon="plus" refusal={stages.length >= STAGES_MAX && 'A plan has at most 10 stages.'} onClick={addStage}>
+          Add a stage
+        </Button>
+        <small>A stage ends once its instances have run the change for its bake time. Everyone comes last.</small>
+      </div>
+      <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
+        <summary>When to abort{checks.length > 0 && `, with ${counted(checks.length, 'metric check')}`}</summary>
+        <div className="plan">
+          <div className="filters">
+            <Field
+              label="Failed instances"
+              type="number"
+              required
+              min={1}
+              max={10_000}
+              defaultValue={plan.abort_after_failures ?? FAILURES}
+              onChange={({ target }) => onChange({ ...plan, abort_after_failures: numberOf(target.value) })}
+            />
+            <Duration
+              label="Longest wait of a stage"
+              value={plan.timeout_seconds ?? TIMEOUT_SECONDS}
+              onChange={(timeout_seconds) => onChange({ ...plan, timeout_seconds })}
+            />
+            <Checkbox
+              label="Only enrolled instances take part"
+              checked={!!plan.enrolled_only}
+              onChange={({ target }) => onChange({ ...plan, enrolled_only: target.checked })}
+            />
+          </div>
+          {checks.map((check, at) => (
+            <div key={`${turn} ${at}`} className="panel plan-check" role="group" aria-label={`Metric check ${at + 1}`}>
+              <CheckFields value={check} onChange={(next) => onChange({ ...plan, checks: checks.with(at, next) })} />
+              <Button aria-label={`Remove check ${at + 1}`} onClick={() => move({ checks: checks.toSpliced(at, 1) })}>
+                Remove
+              </Button>
+            </div>
+          ))}
+          <div className="row">
+            <Button
+              icon="plus"
+              refusal={checks.length >= CHECKS_MAX && 'A plan has at most 5 checks.'}
+              onClick={() => onChange({ ...plan, checks: [...checks, { name: '', server: '', query: '' }] })}
+            >
+              Add a metric check
+            </Button>
+            <small>Three failures in a row abort the rollout.</small>
+          </div>
+        </div>
+      </details>
+    </div>
+  );
+}

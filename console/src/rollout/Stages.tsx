@@ -1,0 +1,72 @@
+// The stages of a plan as a track, with the progress of its rollout once that has started.
+import { useEffect, useState, type ReactElement } from 'react';
+import type { Schemas } from '../api/request';
+import { counted } from '../ui/format';
+import { Icon } from '../ui/Icon';
+import { cohortText, duration, type Plan, type Stage } from './plan';
+
+type Progress = Schemas['Rollout'];
+
+function useNow(isTicking: boolean): number {
+  const [now, setNow] = useState(Date.now);
+  useEffect(() => {
+    if (!isTicking) return;
+    const timer = setInterval(() => setNow(Date.now()), 500);
+    return () => clearInterval(timer);
+  }, [isTicking]);
+  return now;
+}
+
+/** What the running stage does, and the share of its bake that has passed. */
+function activity({ bake_seconds }: Stage, rollout: Progress, now: number): [text: string, baked: number] {
+  const { phase, bake_ends_at, deadline_at } = rollout;
+  const until = (time: string): number => Math.max(0, Math.ceil((Date.parse(time) - now) / 1000));
+  const left = bake_ends_at ? Math.min(bake_seconds, until(bake_ends_at)) : undefined;
+  const baked = left === undefined ? 0 : 1 - left / Math.max(bake_seconds, 1);
+  if (phase === 'baking') return [left ? `Baking: ${duration(left)} left` : 'Baking', baked];
+  if (phase === 'manual') return ['Waits for Advance', 1];
+  if (phase === 'waiting')
+    return [deadline_at ? `Waiting: aborts in ${duration(until(deadline_at))}` : 'Waiting', baked];
+  return [phase.charAt(0).toUpperCase() + phase.slice(1), baked];
+}
+
+interface Props {
+  plan: Plan;
+  rollout?: Progress | null;
+  /** Before the start: the numbers of instances that the stages would have. */
+  cohorts?: number[];
+}
+
+export function Stages({ plan, rollout, cohorts }: Props): ReactElement {
+  const now = useNow(!!rollout && rollout.phase !== 'ended');
+  return (
+    <ol className="stages" aria-label="Stages">
+      {plan.stages.map((stage, at) => {
+        const { state = 'pending', expected = cohorts?.[at] } = rollout?.stages[at] ?? {};
+        const [text, share] =
+          rollout && state === 'running'
+            ? activity(stage, rollout, now)
+            : state === 'pending'
+              ? [rollout && (rollout.phase === 'ended' ? 'Never began' : 'Not begun'), 0]
+              : [state === 'passed' ? 'Passed' : 'Stopped here', 1];
+        const size = expected ? `${state === 'pending' ? 'about ' : ''}${counted(expected, 'instance')}` : undefined;
+        return (
+          <li key={at} className={state} aria-current={state === 'running' ? 'step' : undefined}>
+            <div className="track" aria-hidden="true">
+              <b>{state === 'passed' ? <Icon name="check" /> : state === 'stopped' ? <Icon name="close" /> : at + 1}</b>
+              <span>
+                <span style={{ width: `${share * 100}%` }} />
+              </span>
+            </div>
+            <div className="row">
+              <strong>{cohortText(stage)}</strong> <span className="doing">{text}</span>
+            </div>
+            <small>
+              {[size, `bake ${duration(stage.bake_seconds)}`, stage.manual && 'manual'].filter(Boolean).join(' · ')}
+            </small>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}

@@ -1,0 +1,63 @@
+// The buttons of a rollout. The server says which are allowed.
+import type { ReactElement } from 'react';
+import { request, withQuery, type Schemas } from '../api/request';
+import { send } from '../api/session';
+import { CHANGE, pathOf, type ChangeRequest } from '../changes/change';
+import { Button, Field } from '../ui/controls';
+import { ask } from '../ui/dialogs';
+
+const STEPS = {
+  pause: ['Pause', 'is paused', 'The cohort keeps the change, and does not grow. A failure still aborts the rollout.'],
+  resume: ['Resume', 'goes on', 'The stage ends once it is healthy and its bake time has passed.'],
+  advance: ['Advance', 'goes on', 'This releases the manual stage. It still ends only while it is healthy.'],
+  abort: ['Abort', 'is aborted', 'Every instance gets the stable config again. The request cannot be opened again.'],
+} as const;
+const NO_RIGHT = 'You need the right to propose this change, or to approve it.';
+
+function Step({
+  change,
+  step,
+  early,
+}: {
+  change: ChangeRequest;
+  step: keyof typeof STEPS;
+  early?: string;
+}): ReactElement {
+  const [verb, done, consequence] = STEPS[step];
+  const isAllowed = change.actions?.includes(step);
+  const open = (): void =>
+    ask({
+      title: `${verb} the rollout of #${change.id}?`,
+      submit: verb,
+      tone: step === 'abort' ? 'danger' : undefined,
+      done: `The rollout of #${change.id} ${done}.`,
+      content: (
+        <>
+          <p>{consequence}</p>
+          <Field label="Reason" name="reason" maxLength={1000} spellCheck />
+        </>
+      ),
+      action: ({ text }) =>
+        send(
+          withQuery(request('post', `${CHANGE}/${step}`, { path: pathOf(change) }), { message: text('reason').trim() }),
+        ),
+    });
+  const tone = step === 'abort' ? 'danger' : step !== 'pause' && isAllowed ? 'primary' : undefined;
+  return (
+    <Button tone={tone} refusal={!isAllowed && (early ?? NO_RIGHT)} onClick={open}>
+      {verb}
+    </Button>
+  );
+}
+
+export function Steering({ change, rollout }: { change: ChangeRequest; rollout: Schemas['Rollout'] }): ReactElement {
+  const isPaused = rollout.phase === 'paused' || change.actions?.includes('resume');
+  const early = rollout.phase === 'manual' ? undefined : 'Possible while the stage waits for it, after its bake time.';
+  return (
+    <div className="row">
+      {change.plan?.stages[rollout.stage - 1]?.manual && <Step change={change} step="advance" early={early} />}
+      <Step change={change} step={isPaused ? 'resume' : 'pause'} />
+      <Step change={change} step="abort" />
+    </div>
+  );
+}
