@@ -36,11 +36,15 @@ pub(super) struct Survey {
 
 /// The threshold and the size of the cohort of each stage, for the live instances. Each covers the stage's share of
 /// those that it selects, at least one. The first stages keep the thresholds in `earlier`.
+///
+/// If `is_partial`, many instances may not have reported yet, and the first of a few known ones can rank behind most of
+/// the fleet. A threshold then covers at most twice the share of all ranks.
 pub(super) fn cohorts(
     plan: &RolloutPlan,
     start: Revision,
     earlier: &[u64],
     readers: &[KeyReader],
+    is_partial: bool,
 ) -> Vec<(u64, u32)> {
     let live = readers.iter().filter(|one| one.is_live()).map(|one| &one.seen.report.identity);
     let live = live.filter(|identity| identity.is_enrolled || !plan.enrolled_only);
@@ -51,8 +55,12 @@ pub(super) fn cohorts(
         let selected: Vec<u64> =
             ranked.iter().filter(|(_, labels, _)| stage.selects(labels)).map(|(rank, ..)| *rank).collect();
         let share = (selected.len() * usize::from(stage.percent)).div_ceil(100);
-        let own =
-            if stage.percent == 100 { u64::MAX } else { selected[..share].last().map_or(0, |rank| rank + 1) };
+        let own = if stage.percent == 100 {
+            u64::MAX
+        } else {
+            let ceiling = if is_partial { u64::MAX / 100 * u64::from(stage.percent) } else { u64::MAX };
+            selected[..share].last().map_or(0, |rank| rank + 1).min(ceiling)
+        };
         let threshold = earlier.get(at).copied().unwrap_or(own);
         for (rank, labels, is_in) in &mut ranked {
             *is_in |= *rank < threshold && stage.selects(labels);
@@ -134,4 +142,50 @@ pub(super) fn survey(basis: SurveyBasis<'_>, readers: &[KeyReader]) -> Survey {
     let [(silent_outside, outside), (silent_inside, inside)] = silence;
     survey.is_outage = silent_outside > 0 && 2 * silent_outside * inside >= silent_inside * outside;
     survey
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::InstanceIdentity;
+    use crate::fleet::InstanceReport;
+    use domain::{Actor, InstanceName, Labels, PlanStage};
+
+    #[test]
+    fn a_few_known_instances_do_not_open_a_small_stage_to_the_rest() {
+        let start = Revision(7);
+        let name = |number: u32| InstanceName::parse(&format!("web-{number}")).expect("a name");
+        let last = (0..1000).map(name).max_by_key(|name| Rollout::rank(start, name)).expect("some");
+        let report = InstanceReport {
+            identity: InstanceIdentity { name: last, labels: Labels::new(), is_enrolled: false },
+            boot_id: "b".to_owned(),
+            applied: start,
+            reads: crate::KeyFilter::default(),
+            rejected: Vec::new(),
+            changes: std::collections::BTreeMap::new(),
+            consumers: std::collections::BTreeSet::new(),
+        };
+        let seen = Sighting {
+            credential: Actor::System,
+            report: report.into(),
+            silent: Duration::ZERO,
+            has_left: false,
+            restarted: None,
+            restarts: 0,
+            is_duplicate: false,
+        };
+        let known = [KeyReader { environment: EnvironmentName::parse("prod").expect("a name"), seen }];
+        let plan = RolloutPlan::new(vec![PlanStage {
+            bake_seconds: 0,
+            manual: false,
+            percent: 1,
+            selector: Labels::new(),
+        }]);
+        let reached = |is_partial| {
+            let (threshold, _) = cohorts(&plan, start, &[], &known, is_partial)[0];
+            (0..1000).filter(|number| Rollout::rank(start, &name(*number)) < threshold).count()
+        };
+        assert_eq!(reached(false), 1000);
+        assert!(reached(true) < 40, "{}", reached(true));
+    }
 }

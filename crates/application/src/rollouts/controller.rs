@@ -118,10 +118,18 @@ impl WatchedRollout {
     }
 }
 
+/// The instances that read a changed key, and whether others may not have reported yet.
+type KnownReaders<'a> = (&'a [KeyReader], bool);
+
 /// The placement of the stage with this index, for the live instances.
-fn placement(plan: &RolloutPlan, rollout: &Rollout, stage: usize, readers: &[KeyReader]) -> CohortPlacement {
+fn placement(
+    plan: &RolloutPlan,
+    rollout: &Rollout,
+    stage: usize,
+    (readers, is_partial): KnownReaders<'_>,
+) -> CohortPlacement {
     let earlier: Vec<u64> = rollout.stages.iter().take(stage).map(|begun| begun.threshold).collect();
-    let (threshold, expected) = cohorts(plan, rollout.revision, &earlier, readers)[stage];
+    let (threshold, expected) = cohorts(plan, rollout.revision, &earlier, readers, is_partial)[stage];
     let threshold = threshold.max(rollout.stages.get(stage).map_or(0, |begun| begun.threshold));
     CohortPlacement { after: rollout.stepped, stage, threshold, expected }
 }
@@ -131,7 +139,7 @@ fn repair(
     plan: &RolloutPlan,
     rollout: &Rollout,
     found: &Survey,
-    readers: &[KeyReader],
+    readers: KnownReaders<'_>,
     now: Timestamp,
 ) -> Option<CohortPlacement> {
     let Some(begun) = rollout.stages.last() else { return Some(placement(plan, rollout, 0, readers)) };
@@ -219,7 +227,8 @@ impl RolloutJob {
         }
         let is_settled =
             core.fleet.is_warm() && time.left(watched.first_seen, SETTLING).is_zero() && !rollout.is_paused;
-        let repaired = repair(plan, rollout, &found, &readers, time.now).filter(|_| is_settled);
+        let known = (&readers[..], core.has_partial_fleet(&view.state, &request.id.project));
+        let repaired = repair(plan, rollout, &found, known, time.now).filter(|_| is_settled);
         let (mut shown, next) = match judgement {
             Judgement::Abort(reason) => {
                 let checks = results.into_iter().map(|(result, _)| result).collect();
@@ -229,7 +238,7 @@ impl RolloutJob {
             Judgement::Pass => {
                 let next = match rollout.stages.len() {
                     stage if stage < plan.stages.len() => {
-                        Move::Step(RolloutAction::Place(placement(plan, rollout, stage, &readers)))
+                        Move::Step(RolloutAction::Place(placement(plan, rollout, stage, known)))
                     }
                     _ => Move::Finish(rollout.stepped),
                 };

@@ -1,7 +1,7 @@
 //! The instances that a change reaches, for dry runs and for the progress of a rollout.
 
 use super::cache::AffectedKeys;
-use super::cohort::{KeyReader, Survey, SurveyBasis, cohorts, survey};
+use super::cohort::{KeyReader, OVERDUE, Survey, SurveyBasis, cohorts, survey};
 use super::judge::RolloutPhase;
 use super::progress::{RolloutProgress, StageNote};
 use crate::ports::View;
@@ -54,6 +54,14 @@ impl Core {
         readers
     }
 
+    /// Whether instances of the project may have run before this node started, and not have reported since.
+    pub(super) fn has_partial_fleet(&self, state: &State, project: &ProjectName) -> bool {
+        let uptime = self.fleet.uptime();
+        let started =
+            self.env.clock.now().0.saturating_sub(i64::try_from(uptime.as_millis()).unwrap_or(i64::MAX));
+        uptime < OVERDUE && state.project(project).is_some_and(|project| project.created_at.0 < started)
+    }
+
     /// Who reads the keys that a change would write, without the contracts.
     pub(crate) fn readers(
         &self,
@@ -66,7 +74,8 @@ impl Core {
         let watchers = |name: &EnvironmentName| {
             self.fleet.silent_watchers(&EnvironmentId { project: project.clone(), name: name.clone() })
         };
-        let stages = plan.map(|plan| cohorts(plan, state.revision(), &[], &readers)).unwrap_or_default();
+        let stages =
+            plan.map(|plan| cohorts(plan, state.revision(), &[], &readers, false)).unwrap_or_default();
         Readers {
             instances: u32::try_from(readers.iter().filter(|one| one.is_live()).count()).unwrap_or(u32::MAX),
             silent_watchers: changed.keys().map(watchers).sum(),
@@ -98,8 +107,10 @@ impl Core {
         let note =
             self.fleet.note(&request.id).and_then(|text| serde_json::from_str::<StageNote>(&text).ok());
         let earlier: Vec<u64> = rollout.stages.iter().map(|begun| begun.threshold).collect();
-        let sizes =
-            cohorts(plan, rollout.revision, &earlier, &readers).into_iter().map(|(_, size)| size).collect();
+        let sizes = cohorts(plan, rollout.revision, &earlier, &readers, false)
+            .into_iter()
+            .map(|(_, size)| size)
+            .collect();
         Ok((survey(basis, &readers), note.filter(|note| note.stepped == rollout.stepped), sizes))
     }
 
