@@ -2154,7 +2154,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ContractResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `contended`; 413 `document_too_large`; 422 `contract_violated`, `invalid_schema`, `schema_check_too_expensive`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 409 `contended`; 413 `schema_too_large`; 422 `contract_violated`, `invalid_schema`, `schema_check_too_expensive`; 429 `schema_checks_busy`
     delete:
       tags: [fleet]
       summary: Delete a contract

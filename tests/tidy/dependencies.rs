@@ -58,6 +58,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "backup-files",
             "domain",
             "guardian-agent",
+            "guardian-client",
             "guardian-cli",
             "share",
             "user-files",
@@ -102,7 +103,9 @@ const OUTSIDE: &[(&str, &[&str])] = &[
     (
         "guardian-client",
         &[
+            "aws-lc-rs",
             "backon",
+            "base64",
             "futures-util",
             "percent-encoding",
             "reqwest",

@@ -16,7 +16,12 @@ const KEYS: [&str; 9] = ["a", "b", "c", "web.limits", "%C3%A9", "-", "Team%2FA:1
 const SCHEMAS: [&str; 4] = ["limits", "limits", "free", "%00"];
 const IDS: [&str; 4] = ["ak-1-1", "ak-1-2", "ak-admin", "%FF"];
 const VERSIONS: [&str; 7] = ["1", "2", "3", "0", "01", "18446744073709551616", "x"];
-const QUERIES: [&str; 36] = [
+const INSTANCES: [&str; 3] = ["web-1", "web-1", "-"];
+const CONSUMERS: [&str; 3] = ["proxy", "proxy", "%20"];
+const QUERIES: [&str; 39] = [
+    "label=zone=a",
+    "label==",
+    "state=behind",
     "consistency=stale",
     "consistency=linearizable",
     "min_revision=1",
@@ -54,7 +59,10 @@ const QUERIES: [&str; 36] = [
     "consistency=stale&consistency=stale",
     "%FF=%FF",
 ];
-const HEADERS: [(&str, &[u8]); 27] = [
+const HEADERS: [(&str, &[u8]); 30] = [
+    ("guardian-instance", b"\"web-1\";zone=\"a\""),
+    ("guardian-instance", b"\"web-1\";zone=\"a\\"),
+    ("guardian-instance", b"web-1;\xff"),
     ("if-match", b"*"),
     ("if-match", b"\"1\""),
     ("if-match", b"\"2\""),
@@ -84,7 +92,25 @@ const HEADERS: [(&str, &[u8]); 27] = [
     ("x-api-key", b"gdn_sk_test2"),
 ];
 /// Valid bodies, looked up by the suffix of the path.
-const BODIES: [(&str, &str, &str); 23] = [
+const BODIES: [(&str, &str, &str); 29] = [
+    ("PUT", "{instance}", r#"{"labels":{"zone":"a"},"boot_id":"b","applied_revision":5,"prefixes":["a"]}"#),
+    (
+        "PUT",
+        "{instance}",
+        r#"{"boot_id":"c","applied_revision":99,"rejected":[{"key":"a","reason":"no"}],"changes":[{"id":1,"state":"applied"}]}"#,
+    ),
+    ("PUT", "{consumer}", r#"{"schema":{"properties":{"n":{"maximum":2}}},"permanent":true}"#),
+    (
+        "POST",
+        "/changes",
+        r#"{"operations":[{"op":"put","environment":"default","key":"a","content":{"n":3},"expected_version":"any"}],"plan":{"stages":[{"percent":5,"bake_seconds":0}]},"waive":["proxy"]}"#,
+    ),
+    ("POST", "/join-tokens", r#"{"name":"hosts","labels":{"zone":"a"},"uses":2}"#),
+    (
+        "POST",
+        "/trust-rules",
+        r#"{"name":"ci","issuer":"https://ci.example","audience":"g","claims":{"sub":"a*"},"permissions":["config:document:read"]}"#,
+    ),
     ("POST", "/projects", r#"{"name":"other","display_name":"Other"}"#),
     ("PATCH", "{project}", r#"{"display_name":"New"}"#),
     ("POST", "/environments", r#"{"name":"prod"}"#),
@@ -131,6 +157,8 @@ fn filled(source: &mut Source<'_>, template: &str) -> String {
         ("{name}", &SCHEMAS),
         ("{id}", &IDS),
         ("{version}", &VERSIONS),
+        ("{instance}", &INSTANCES),
+        ("{consumer}", &CONSUMERS),
     ] {
         if path.contains(name) {
             path = path.replace(name, source.one_of(all));

@@ -7,7 +7,7 @@ use adapter_http::{
 };
 use adapter_schema::JsonSchemaEngine;
 use application::Application;
-use application::testing::{SeededIds, TestApplication, application_with};
+use application::testing::{PlainPasses, SeededIds, TestApplication, application_with};
 use axum::Router;
 use axum::body::Body;
 use domain::{Row, State};
@@ -90,7 +90,9 @@ impl World {
         let test = application_with(Arc::new(JsonSchemaEngine::new()));
         let swap = ReplaceablePorts::new(test.ports.clone());
         let endpoints = Arc::new(application::testing::FakeEndpoints::default());
-        let application = Application::new(&swap.ports()).with_webhooks(endpoints.ports());
+        let application = Application::new(&swap.ports())
+            .with_webhooks(endpoints.ports())
+            .with_enrolments(Some(PlainPasses::ports()));
         let seen = Arc::new(LastRoute::default());
         let ports = HttpPorts {
             probes: seen.clone(),
@@ -191,7 +193,12 @@ impl World {
         let after = self.test.borrow().node.state();
         // Activating the active version succeeds without a change.
         let active = route == "/api/v1/cluster/activation" && after.revision() == before.revision();
-        unchanged_when_refused(&answer, safe || active, &before, &after);
+        // Reports and goodbyes are not replicated, and an identical contract is not written again.
+        let is_unwritten = route.ends_with("/instances/{instance}")
+            || (route.ends_with("{consumer}")
+                && request.method == "PUT"
+                && after.revision() == before.revision());
+        unchanged_when_refused(&answer, safe || active || is_unwritten, &before, &after);
         Some(answer)
     }
 }

@@ -15,6 +15,14 @@ pub struct Case {
     pub own_session: bool,
     /// Whether the request may fail because an external service is a fake.
     pub unavailable: bool,
+    pub needs: Option<Obstacle>,
+}
+
+/// What a request needs that would be in the way of other requests.
+#[derive(Clone, Copy)]
+pub enum Obstacle {
+    Rollout,
+    Contract,
 }
 
 const PLAIN: Case = Case {
@@ -24,6 +32,7 @@ const PLAIN: Case = Case {
     guarded: false,
     own_session: false,
     unavailable: false,
+    needs: None,
 };
 
 fn body(body: &'static str) -> Case {
@@ -183,6 +192,39 @@ fn review_case(operation: &str) -> Option<Case> {
         "comment_change" => body(r#"{"text":"t"}"#),
         "create_webhook" | "update_webhook" => body(r#"{"url":"https://hooks.example.com/new"}"#),
         "redeliver_webhook_event" => body(r#"{"event_id":"msg_1_0_00000000"}"#),
+        _ => return fleet_case(operation),
+    })
+}
+
+/// The case of an operation on instances, rollouts, contracts or enrolment.
+fn fleet_case(operation: &str) -> Option<Case> {
+    Some(match operation {
+        "list_instances"
+        | "get_instance"
+        | "delete_instance"
+        | "list_join_tokens"
+        | "get_join_token"
+        | "delete_join_token"
+        | "list_trust_rules"
+        | "get_trust_rule"
+        | "delete_trust_rule"
+        | "list_enrolled_instances"
+        | "deregister_instance" => PLAIN,
+        "pause_change" | "resume_change" | "advance_change" | "abort_change" => {
+            Case { needs: Some(Obstacle::Rollout), ..PLAIN }
+        }
+        "list_contracts" | "get_contract" | "delete_contract" => {
+            Case { needs: Some(Obstacle::Contract), ..PLAIN }
+        }
+        "report_instance" => body(r#"{"boot_id":"b","applied_revision":1}"#),
+        "put_contract" => body(r#"{"schema":{}}"#),
+        "create_join_token" => body(r#"{"name":"hosts"}"#),
+        "create_trust_rule" => body(
+            r#"{"name":"fresh","issuer":"https://ci.example.com","audience":"g","claims":{"sub":"s"},"permissions":["config:document:read"]}"#,
+        ),
+        "enrol_instance" => body(r#"{"token":"t","instance":"web-2","public_key":"k"}"#),
+        "create_instance_token" | "create_instance_certificate" => body(r#"{"assertion":"a"}"#),
+        "exchange_token" => body(r#"{"project":"demo","rule":"ci","token":"t"}"#),
         _ => return None,
     })
 }

@@ -4,7 +4,8 @@
 //! Changes to the replicated state are sent with `dry_run`. Each request that changes a user gets a new user. Objects
 //! that a request removed are restored before the next request.
 
-use crate::authz_cases::{Case, case};
+use crate::authz_cases::{Case, Obstacle, case};
+use crate::authz_fleet;
 use crate::support::{CONFIGS, PASSWORD, Server};
 use adapter_http::EdgeRules;
 use application::identity::{IdentityRules, RegistrationMode};
@@ -100,6 +101,7 @@ impl World {
         }
         server.post("/api/v1/projects/demo/environments", r#"{"name":"empty"}"#).await.is(201);
         names.extend(crate::authz_reviews::populate(&server, &signed).await);
+        names.extend(authz_fleet::populate(&server).await);
         let export = server.get("/api/v1/projects/demo/export").await.is(200).body;
         let export = String::from_utf8(export).expect("UTF-8");
         Self { server, names, keys, export, users: 0, signed: BTreeMap::new(), changed: true }
@@ -230,7 +232,10 @@ impl World {
 const ENDLESS: Duration = Duration::from_millis(50);
 
 /// Stored values, each with the permissions that suffice to read it.
-const CANARIES: [(&str, &[Permission]); 12] = [
+const CANARIES: [(&str, &[Permission]); 15] = [
+    ("canary-rejection", &[Permission::DocumentRead]),
+    ("canary-contract", &[Permission::DocumentRead]),
+    ("canary-join", &[Permission::EnrolmentWrite, Permission::AuditRead]),
     ("canary-comment", &[Permission::DocumentRead]),
     ("canary-reason", &[Permission::EnvironmentRead, Permission::AuditRead]),
     ("canary-hook", &[Permission::WebhookWrite]),
@@ -335,8 +340,16 @@ async fn the_committed_matrix_is_up_to_date() {
     for endpoint in endpoints() {
         let case = case(&endpoint.id).unwrap_or_else(|| panic!("{}: the operation has no case", endpoint.id));
         write!(table, "{:<28}", endpoint.id).expect("writing to a string succeeds");
-        let mut fresh = if endpoint.harmless() { None } else { Some(World::new().await) };
+        let mut fresh =
+            if endpoint.harmless() && case.needs.is_none() { None } else { Some(World::new().await) };
         let world = fresh.as_mut().unwrap_or(&mut calm);
+        match case.needs {
+            Some(Obstacle::Rollout) => {
+                drop(world.names.insert("change", authz_fleet::roll(&world.server).await))
+            }
+            Some(Obstacle::Contract) => authz_fleet::register(&world.server).await,
+            None => {}
+        }
         for (who, role) in &columns {
             let answer = world.ask(who, *role, &endpoint, &case).await;
             assert!(!answer.starts_with('5') || case.unavailable, "{} as {who}: {answer}", endpoint.id);

@@ -6,9 +6,13 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The operations without authentication on a node with users.
-const PUBLIC: [&str; 13] = [
+const PUBLIC: [&str; 17] = [
     "/.well-known/jwks.json",
     "/api/v1/auth/bootstrap",
+    "/api/v1/auth/enrol",
+    "/api/v1/auth/exchange",
+    "/api/v1/auth/instance-certificate",
+    "/api/v1/auth/instance-token",
     "/api/v1/auth/login",
     "/api/v1/auth/password/reset",
     "/api/v1/auth/providers",
@@ -205,7 +209,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 177, "the number of operations changed");
+    assert_eq!(operations.len(), 203, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;

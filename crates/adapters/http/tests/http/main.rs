@@ -5,6 +5,7 @@ mod actor_emails;
 mod anonymous_limits;
 mod api_keys;
 mod authz_cases;
+mod authz_fleet;
 mod authz_matrix;
 mod authz_reviews;
 mod backups;

@@ -8,7 +8,7 @@ use adapter_http::{
 use application::identity::{Identity, IdentityPorts, IdentityRules};
 use application::ports::Clock as _;
 use application::testing::identity::{TestIdentity, identity};
-use application::testing::{SeededIds, TestApplication, application};
+use application::testing::{PlainPasses, SeededIds, TestApplication, application};
 use application::{Application, Ports};
 use axum::Router;
 use axum::body::Body;
@@ -296,7 +296,9 @@ impl Server {
         let mut test = application();
         change(&mut test.ports);
         let endpoints = Arc::new(application::testing::FakeEndpoints::default());
-        test.application = Application::new(&test.ports).with_webhooks(endpoints.ports());
+        test.application = Application::new(&test.ports)
+            .with_webhooks(endpoints.ports())
+            .with_enrolments(Some(PlainPasses::ports()));
         let world = Arc::new(FakeMonitoring::default());
         let ports = http_ports(&world, request_timeout, watch, edge);
         Self {
