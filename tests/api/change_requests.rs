@@ -189,14 +189,18 @@ async fn dry_runs_show_the_impact_and_leave_nothing() {
     let desk = Desk::new().await;
     let (_, approver) = desk.user("admin").await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let impact = json!({ "environments": ["default", "prod"], "approvals_needed": 1,
+    let readers = json!({ "instances": 0, "silent_watchers": 0 });
+    let impact = json!({ "environments": ["default", "prod"], "approvals_needed": 1, "readers": readers,
         "policies": [{ "environment": "prod", "approvals_required": 1, "approvals": 0 }] });
     for query in ["?dry_run=true", "?dry_run=true&propose=true"] {
         let tried = desk.put("default/shared", &json!(2), query).send().await.is(200).json();
         assert_eq!((&tried["impact"], each(&tried["effects"], "after")), (&impact, json!([2, 2])));
     }
     let free = desk.put("dev/a", &json!(2), "?dry_run=true").send().await.json();
-    assert_eq!(free["impact"], json!({ "environments": ["dev"], "approvals_needed": 0, "policies": [] }));
+    assert_eq!(
+        free["impact"],
+        json!({ "environments": ["dev"], "approvals_needed": 0, "policies": [], "readers": readers })
+    );
     let body = json!({ "operations": [put("default", "shared", 2)] });
     let tried = desk.post("/changes?dry_run=true").json(&body).send().await;
     assert_eq!(tried.json()["impact"], impact);
@@ -204,7 +208,8 @@ async fn dry_runs_show_the_impact_and_leave_nothing() {
     assert_eq!(desk.list("/changes").await, json!([]));
 
     let request = desk.propose("default/shared", &json!(2)).await;
-    assert_eq!(request["impact"], impact);
+    assert_eq!(desk.change(&request).await["impact"], impact);
+    assert_eq!(request["impact"]["policies"], impact["policies"]);
     let approval = json!({ "digest": request["digest"] });
     approver.act(&request, "approvals?dry_run=true").json(&approval).send().await.is(200);
     desk.act(&request, "apply?dry_run=true").send().await.refused(409, "approval_required");

@@ -1,6 +1,7 @@
 //! The metrics of a real cluster, in both formats.
 
 use crate::fixture::{everywhere, project};
+use crate::fleet_fixture::Farm;
 use adapter_telemetry::MetricInfo;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -79,6 +80,12 @@ async fn metrics_change_with_the_work_of_the_cluster() {
     project.client.post("/api/v1/cluster/snapshot").send().await.is(202);
     let stranger = json!({ "email": "nobody@example.org", "password": "seven quiet otters by the river" });
     project.client.anonymous().post("/api/v1/auth/login").json(&stranger).send().await.is(401);
+    let farm = Farm::spread().await;
+    farm.pair().await;
+    farm.roll_own().await;
+    let contract =
+        farm.desk.set("/environments/prod/configs/own/contracts/proxy", &json!({ "schema": true }));
+    contract.send().await.is(200);
     let samples = live_samples();
     let (mut still, mut leaders) = (Vec::new(), 0);
     let moved = within(MOVED_WITHIN, async || {

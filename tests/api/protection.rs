@@ -39,6 +39,17 @@ const HARMLESS: &[(&str, &str)] = &[
         "acknowledge_alert approve_change comment_change reject_change submit_change withdraw_change",
     ),
     (
+        "they steer a rollout that `apply_change` has started; the gate judges each stage and the end",
+        "abort_change advance_change pause_change resume_change",
+    ),
+    ("a report can only pass or abort a stage of such a rollout", "delete_instance report_instance"),
+    ("a contract only refuses changes", "delete_contract put_contract"),
+    (
+        "they give or take credentials, and no credential lifts a policy",
+        "create_instance_certificate create_instance_token create_join_token create_trust_rule delete_join_token \
+         delete_trust_rule deregister_instance enrol_instance exchange_token",
+    ),
+    (
         "webhooks only report changes",
         "create_webhook delete_webhook redeliver_webhook_event rotate_webhook test_webhook update_webhook",
     ),

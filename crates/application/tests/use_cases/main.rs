@@ -5,6 +5,7 @@ mod bases;
 mod configs;
 mod contention;
 mod failures;
+mod fleet_time;
 mod inherited_bindings;
 mod large_documents;
 mod large_transactions;

@@ -1,0 +1,337 @@
+//! Losses, deadlines, bake times, alerts and the retirement of contracts, on a clock that the test advances.
+
+use crate::world::{World, config, content, environment, project};
+use application::fleet::{CandidateVerdict, InstanceReport, ReportRefusal};
+use application::jobs::{Job, JobBoard, JobTime};
+use application::ports::Clock as _;
+use application::{InstanceIdentity, KeyFilter, RequestContext, Step, Transact};
+use domain::{
+    AlertKind, BindingChange, ChangeKind, ChangeRequest, ConsumerName, ContractId, Ending, InstanceName,
+    LabelName, LabelValue, Labels, Message, NumberedId, Permission, PlanStage, Precondition, RequestTerms,
+    RolloutPlan,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+const HOUR: u64 = 60 * 60;
+
+fn zone(name: &str) -> Labels {
+    [(LabelName::parse("zone").expect("a name"), LabelValue::parse(name).expect("a value"))].into()
+}
+
+/// A leader with its jobs, the config `k`, and instances whose zone is the first letter of their name.
+struct Campus {
+    world: Box<World>,
+    jobs: Vec<Box<dyn Job>>,
+    uptime: Duration,
+    term: u64,
+    /// The reports that are repeated before each run of the jobs.
+    live: BTreeMap<&'static str, InstanceReport>,
+}
+
+impl Campus {
+    /// A leader of more than a minute, with these instances.
+    async fn new(names: &[&'static str]) -> Self {
+        let world = Box::new(Box::pin(World::new()).await);
+        world.put("k", "1").await;
+        let app = &world.test.application;
+        let jobs = vec![app.changes.rollout_job(), app.fleet.job(), app.contracts.job()];
+        let mut campus = Self { world, jobs, uptime: Duration::ZERO, term: 1, live: BTreeMap::new() };
+        campus.live = names.iter().map(|name| (*name, campus.report(name))).collect();
+        campus.pass(7, 10).await;
+        campus
+    }
+
+    fn report(&self, name: &str) -> InstanceReport {
+        let (labels, name) = (zone(&name[..1]), InstanceName::parse(name).expect("a name"));
+        InstanceReport {
+            identity: InstanceIdentity { name, labels, is_enrolled: false },
+            boot_id: "first".to_owned(),
+            applied: self.world.test.node.state().revision(),
+            reads: KeyFilter::default(),
+            rejected: Vec::new(),
+            changes: BTreeMap::new(),
+            consumers: BTreeSet::new(),
+        }
+    }
+
+    async fn send(&self, ctx: &RequestContext, report: InstanceReport) -> Result<(), ReportRefusal> {
+        self.world.test.application.fleet.report(ctx, &environment("default"), report).await
+    }
+
+    /// Lets the instances report and runs the jobs that are due, `times` times, with `seconds` before each.
+    async fn pass(&mut self, times: usize, seconds: u64) {
+        for _ in 0..times {
+            let rested = Duration::from_secs(seconds);
+            self.uptime += rested;
+            self.world.test.clock.advance(seconds.cast_signed() * 1000);
+            for report in self.live.values() {
+                self.send(&self.world.test.admin, report.clone()).await.expect("accepted");
+            }
+            let now = self.world.test.clock.now();
+            let time = JobTime { now, uptime: self.uptime, rested, term: Some(self.term) };
+            for job in &mut self.jobs {
+                if job.due(time).await == Some(Duration::ZERO) {
+                    Box::pin(job.run(time, &JobBoard::default().add("job"))).await.expect("the job succeeds");
+                }
+            }
+        }
+    }
+
+    /// Starts a rollout to zone `a`, then to everyone.
+    async fn roll(&mut self, bake_seconds: u32) {
+        let step = Step::Put {
+            id: config("k"),
+            content: content("2"),
+            mode: None,
+            binding: BindingChange::Keep,
+            expected: Precondition::Any,
+            kind: ChangeKind::Update,
+        };
+        let plan = RolloutPlan::new(vec![PlanStage {
+            bake_seconds,
+            manual: false,
+            percent: 100,
+            selector: zone("a"),
+        }]);
+        let terms = RequestTerms { plan: Some(plan), ..RequestTerms::default() };
+        let (changes, admin) = (&self.world.test.application.changes, &self.world.test.admin);
+        let transact = Transact { steps: vec![step], message: Message::default() };
+        Box::pin(changes.submit(admin, transact, terms)).await.expect("submitted");
+        Box::pin(changes.apply(admin, &first())).await.expect("started");
+        self.pass(2, 1).await;
+        assert_eq!(self.progress(), (1, None));
+    }
+
+    fn answer(&mut self, names: &[&'static str], verdict: &CandidateVerdict) {
+        for name in names {
+            let report = InstanceReport { changes: [(1, verdict.clone())].into(), ..self.report(name) };
+            self.live.insert(name, report);
+        }
+    }
+
+    fn request(&self) -> ChangeRequest {
+        self.world.test.node.state().change(&first()).expect("it exists").clone()
+    }
+
+    /// The stage of the rollout, from 1, and its end.
+    fn progress(&self) -> (usize, Option<Ending>) {
+        let request = self.request();
+        (request.rollout.expect("started").stages.len(), request.end.map(|end| end.ending))
+    }
+
+    fn reason(&self) -> String {
+        self.request().end.expect("ended").reason.as_str().to_owned()
+    }
+
+    fn alerts(&self) -> Vec<AlertKind> {
+        let (state, id) = (self.world.test.node.state(), environment("default"));
+        AlertKind::ALL.into_iter().filter(|kind| state.unresolved_alert(&id, *kind).is_some()).collect()
+    }
+
+    async fn register(&self, consumer: &str, is_permanent: bool) {
+        let id = ContractId { config: config("k"), consumer: ConsumerName::parse(consumer).expect("a name") };
+        let contracts = &self.world.test.application.contracts;
+        Box::pin(contracts.register(&self.world.test.admin, id, content("{}"), is_permanent))
+            .await
+            .expect("registered");
+    }
+
+    fn consumers(&self) -> Vec<String> {
+        let (state, id) = (self.world.test.node.state(), config("k"));
+        state.contracts_of(&id).map(|contract| contract.id.consumer.to_string()).collect()
+    }
+}
+
+fn first() -> NumberedId {
+    NumberedId { project: project("p"), number: 1 }
+}
+
+#[tokio::test]
+async fn a_loss_in_the_cohort_aborts_after_45_seconds() {
+    let mut campus = Campus::new(&["a1", "a2", "b1", "b2"]).await;
+    campus.roll(300).await;
+    campus.answer(&["a1", "a2"], &CandidateVerdict::Applied);
+    campus.pass(6, 10).await;
+    campus.live.remove("a1");
+    campus.pass(44, 1).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(2, 1).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+    assert!(campus.reason().contains("a1") && campus.reason().contains("silent"), "{}", campus.reason());
+}
+
+#[tokio::test]
+async fn losses_outside_the_cohort_or_before_the_start_do_not_count() {
+    let mut campus = Campus::new(&["a1", "a2", "b1", "b2"]).await;
+    campus.live.remove("a2");
+    campus.pass(50, 1).await;
+    campus.roll(60).await;
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.live.remove("b2");
+    campus.pass(63, 1).await;
+    assert_eq!(campus.progress(), (2, None));
+    campus.answer(&["b1"], &CandidateVerdict::Applied);
+    campus.pass(63, 1).await;
+    assert_eq!(campus.progress(), (2, Some(Ending::Applied)));
+}
+
+#[tokio::test]
+async fn a_rollout_holds_while_outsiders_are_lost_too_and_continues_when_all_return() {
+    let mut campus = Campus::new(&["a1", "a2", "b1", "b2"]).await;
+    campus.roll(60).await;
+    campus.answer(&["a1", "a2"], &CandidateVerdict::Applied);
+    campus.pass(1, 1).await;
+    let away = ["a1", "b1"].map(|name| campus.live.remove_entry(name).expect("live"));
+    campus.pass(200, 1).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.live.extend(away);
+    campus.pass(63, 1).await;
+    assert_eq!(campus.progress(), (2, None));
+}
+
+#[tokio::test]
+async fn a_hold_ends_with_an_abort_at_the_deadline() {
+    let mut campus = Campus::new(&["a1", "b1"]).await;
+    campus.roll(60).await;
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.pass(1, 1).await;
+    campus.live.clear();
+    campus.pass(59, 10).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(12, 10).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+}
+
+/// The instance is not lost yet when the bake time ends, but nothing shows that it has survived.
+#[tokio::test]
+async fn an_instance_that_dies_in_a_short_bake_keeps_the_change_from_being_applied() {
+    let mut campus = Campus::new(&["a1", "b1"]).await;
+    campus.roll(30).await;
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.pass(1, 1).await;
+    campus.live.remove("a1");
+    campus.pass(50, 1).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+}
+
+#[tokio::test]
+async fn the_bake_begins_with_the_last_answer_and_outlasts_the_deadline() {
+    let mut campus = Campus::new(&["a1", "a2", "b1"]).await;
+    campus.roll(1000).await;
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.pass(50, 10).await;
+    campus.answer(&["a2"], &CandidateVerdict::Applied);
+    campus.pass(100, 10).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(2, 10).await;
+    assert_eq!(campus.progress(), (2, None));
+}
+
+#[tokio::test]
+async fn a_new_leader_restarts_the_bake_waits_with_losses_and_acts_on_rejections_at_once() {
+    let baking = async || {
+        let mut campus = Campus::new(&["a1", "b1"]).await;
+        campus.roll(100).await;
+        campus.answer(&["a1"], &CandidateVerdict::Applied);
+        campus.pass(5, 10).await;
+        campus
+    };
+    let mut campus = baking().await;
+    campus.term += 1;
+    campus.pass(99, 1).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(4, 1).await;
+    assert_eq!(campus.progress(), (2, None));
+
+    let mut campus = baking().await;
+    campus.live.remove("a1");
+    campus.pass(40, 1).await;
+    campus.term += 1;
+    campus.pass(44, 1).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(3, 1).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+
+    let mut campus = baking().await;
+    campus.answer(&["a1"], &CandidateVerdict::Rejected("no".to_owned()));
+    campus.term += 1;
+    campus.pass(1, 1).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+}
+
+#[tokio::test]
+async fn alerts_open_once_for_all_instances_and_resolve_by_themselves() {
+    let names = ["a1", "a2", "b1", "b2", "c1", "c2"];
+    let mut campus = Campus::new(&names).await;
+    campus.world.put("k", "2").await;
+    for name in ["a1", "a2"] {
+        let rejected = vec![(config("k").key, "no".to_owned())];
+        campus.live.insert(name, InstanceReport { rejected, ..campus.report(name) });
+    }
+    campus.live.retain(|name, _| !name.starts_with('b'));
+    campus.pass(20, 2).await;
+    assert_eq!(campus.alerts(), [AlertKind::InstancesRejecting]);
+    campus.pass(20, 2).await;
+    let all = [AlertKind::InstancesRejecting, AlertKind::InstancesLost, AlertKind::InstancesBehind];
+    assert_eq!(campus.alerts(), all);
+    let revision = campus.world.test.node.state().revision();
+    campus.pass(60, 2).await;
+    assert_eq!(
+        campus.world.test.node.state().revision(),
+        revision,
+        "an open alert costs no further revision"
+    );
+    assert_eq!(campus.world.test.node.state().alerts(&project("p")).count(), 3);
+
+    campus.live = names.map(|name| (name, campus.report(name))).into();
+    campus.pass(10, 2).await;
+    assert_eq!(campus.alerts(), []);
+}
+
+#[tokio::test]
+async fn a_contract_is_retired_after_24_hours_without_a_live_instance() {
+    let mut campus = Campus::new(&["a1", "a2"]).await;
+    for (consumer, is_permanent) in [("kept", true), ("old", false), ("used", false)] {
+        campus.register(consumer, is_permanent).await;
+    }
+    let consumers = [ConsumerName::parse("used").expect("a name")].into();
+    campus.live.insert("a1", InstanceReport { consumers, ..campus.report("a1") });
+    // It names no consumer, but reads another key.
+    let reads = KeyFilter::new([config("other").key].into(), BTreeSet::new());
+    campus.live.insert("a2", InstanceReport { reads, ..campus.report("a2") });
+    campus.pass(23, HOUR).await;
+    assert_eq!(campus.consumers(), ["kept", "old", "used"]);
+    campus.pass(3, HOUR).await;
+    assert_eq!(campus.consumers(), ["kept", "used"]);
+
+    // An instance that names no consumer relies on every contract of its keys.
+    campus.live.insert("a1", campus.report("a1"));
+    campus.pass(30, HOUR).await;
+    campus.live.clear();
+    campus.pass(23, HOUR).await;
+    // A restarted node cannot know for how long nobody has used it.
+    campus.jobs = vec![campus.world.test.application.contracts.job()];
+    campus.pass(23, HOUR).await;
+    assert_eq!(campus.consumers(), ["kept", "used"]);
+    campus.pass(3, HOUR).await;
+    assert_eq!(campus.consumers(), ["kept"]);
+}
+
+#[tokio::test]
+async fn a_flood_from_one_key_meets_its_quota_and_displaces_nobody() {
+    let mut campus = Campus::new(&["a1"]).await;
+    let flooder = campus.world.key(&[Permission::DocumentRead, Permission::InstanceReport]).await;
+    let mut admitted = 0;
+    while campus.send(&flooder, campus.report(&format!("f{admitted}"))).await.is_ok() {
+        admitted += 1;
+        assert!(admitted <= 20_000, "no quota");
+    }
+    assert_eq!(admitted, 20_000);
+    let refused = campus.send(&flooder, campus.report("more")).await;
+    assert!(matches!(refused, Err(ReportRefusal::Quota(_))), "{refused:?}");
+    campus.send(&flooder, campus.report("f0")).await.expect("a known instance may report");
+    campus.send(&campus.world.test.admin, campus.report("a2")).await.expect("another key has its own quota");
+    campus.pass(2, 300).await;
+    campus.send(&flooder, campus.report("more")).await.expect("lost instances make room");
+}
