@@ -11,6 +11,7 @@ pub mod console;
 pub mod database;
 mod database_watch;
 pub mod dev;
+mod enrolment;
 mod exit_codes;
 mod forwarded_for;
 pub mod http_certificate;
