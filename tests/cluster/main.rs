@@ -25,6 +25,7 @@ mod power_loss;
 mod regression;
 mod retention;
 mod rolling_restart;
+mod rollouts;
 mod schema_race;
 mod snapshot;
 mod starvation;
