@@ -39,6 +39,7 @@ class DevCluster:
     record: Any
     key: str
     nodes: list[Node]
+    process: subprocess.Popen[bytes]
 
     def connect(self, node: int = 0, project: str | None = "demo") -> Connection:
         """A connection whose paths are relative to a project, or to the node."""
@@ -131,13 +132,13 @@ class Harness(contextlib.ExitStack[None]):
         return process
 
     def dev(self, port: int, count: int = 3, variables: Mapping[str, str] | None = None,
-            program: Path | None = None) -> DevCluster:
+            program: Path | None = None, options: Sequence[str] = ()) -> DevCluster:
         """Starts `guardian dev`, and waits until its nodes are ready."""
         port = free_port(port, [offset + node for offset in (0, PEER_PORT_OFFSET) for node in range(count)])
         home = self.folder / f"dev-{port}"
         folder = home / "cluster"
         command: Command = [program or self.program, "dev", f"--nodes={count}", f"--port={port}", "--data-dir", folder]
-        process = self.spawn(command, home.name, variables)
+        process = self.spawn([*command, *options], home.name, variables)
         wait_until(lambda: (folder / "dev.json").exists() or process.poll() is not None, "guardian dev is not ready")
         if process.poll() is not None:
             raise SystemExit(f"guardian dev exited with {process.returncode}")
@@ -151,7 +152,7 @@ class Harness(contextlib.ExitStack[None]):
             self.callback(node.kill)
         # Stops the cluster before the callbacks above look for what is left of it.
         self.callback(stop, process)
-        return DevCluster(folder, record, record["api_key"], nodes)
+        return DevCluster(folder, record, record["api_key"], nodes, process)
 
     def single(self, name: str, port: int, program: Path | None = None) -> tuple[Node, str]:
         """The only node of a new cluster with this name, not yet started, and its administrator key."""
