@@ -15,8 +15,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 const PROBE: &str = "/api/v1/projects/probe/environments%2Fprobe%2Frollback";
-/// The last segments of the routes below a config.
-const BELOW_CONFIG: [&str; 5] = ["blame", "content", "diff", "history", "rollback"];
+/// The segments that follow the key in the routes below a config.
+const BELOW_CONFIG: [&str; 6] = ["blame", "content", "contracts", "diff", "history", "rollback"];
 /// Time for which a passed probe is not repeated.
 const PASSED_FOR: Duration = Duration::from_mins(1);
 
