@@ -10,12 +10,12 @@ use tokio::sync::watch;
 use tokio::time::{advance, pause, resume, timeout};
 
 /// The requests as `METHOD REVISION`, or the notices.
-type Lines = watch::Sender<Vec<String>>;
+type RecordedLines = watch::Sender<Vec<String>>;
 
 /// A reporter whose server has no route for the revisions below 3. Also returns the requests and the notices.
-async fn reporter() -> (InstanceReporter, Lines, Lines) {
-    let (requests, notices) = (Lines::default(), Lines::default());
-    let (received, noticed) = (requests.clone(), notices.clone());
+async fn reporter() -> (InstanceReporter, RecordedLines, RecordedLines) {
+    let (requests, notices) = (RecordedLines::default(), RecordedLines::default());
+    let (received, collected) = (requests.clone(), notices.clone());
     let answer = async move |method: Method, body: String| {
         let revision = serde_json::from_str::<Value>(&body).unwrap_or_default()["applied_revision"].clone();
         received.send_modify(|lines| lines.push(format!("{method} {revision}")));
@@ -30,12 +30,12 @@ async fn reporter() -> (InstanceReporter, Lines, Lines) {
     tokio::spawn(axum::serve(listener, Router::new().fallback(answer)).into_future());
     let environment = Client::builder().endpoints([url]).build().expect("a client").environment("p", "e");
     let options = InstanceOptions::new("web-1")
-        .on_notice(move |text| noticed.send_modify(|lines| lines.push(text.to_owned())));
+        .on_notice(move |text| collected.send_modify(|lines| lines.push(text.to_owned())));
     let reporter = InstanceReporter::start(&options, &Selection::all(), move || environment.clone());
     (reporter.expect("a valid id"), requests, notices)
 }
 
-async fn has(lines: &Lines, count: usize) -> Vec<String> {
+async fn has(lines: &RecordedLines, count: usize) -> Vec<String> {
     let mut lines = lines.subscribe();
     let found = timeout(Duration::from_secs(10), lines.wait_for(|lines| lines.len() >= count)).await;
     found.expect("in time").expect("a sender").clone()

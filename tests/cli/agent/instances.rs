@@ -31,7 +31,7 @@ async fn the_example_runs_only_the_limits_that_it_accepts() {
     let (applied, (stop, stopped)) = (watch::Sender::new(Vec::new()), oneshot::channel());
     let apply = |limit| applied.send_modify(|applied| applied.push(limit));
     let serve = example::serve(operator.environment.clone(), "web-1", apply, async {
-        stopped.await.expect("a stop")
+        stopped.await.expect("a stop");
     });
     let operate = async {
         operator.sees_current(revision).await;

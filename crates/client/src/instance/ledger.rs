@@ -1,6 +1,6 @@
 //! What an instance was offered, and what its application answered. It does no I/O.
 
-use super::reporter::InstanceStatus;
+use super::status::InstanceStatus;
 use crate::snapshot::SnapshotState;
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -3,6 +3,7 @@
 mod ledger;
 mod options;
 mod reporter;
+mod status;
 
 use crate::snapshot::{Snapshot, SnapshotState};
 use ledger::{ConfigOffer, OfferLedger};
@@ -13,7 +14,8 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 pub use options::InstanceOptions;
-pub use reporter::{InstanceReporter, InstanceStatus};
+pub use reporter::InstanceReporter;
+pub use status::InstanceStatus;
 
 /// Follows configs as a member of the fleet. The application accepts or rejects each snapshot, and the cluster learns
 /// the answer. In the cohort of a rollout, the snapshots have its candidates.

@@ -1,12 +1,12 @@
 //! Sends the reports of an instance: after each change, at an interval, and a goodbye at the end.
 
 use super::options::InstanceOptions;
+use super::status::InstanceStatus;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::watch::Selection;
 use guardian_api::{CandidateReportBody, CandidateStateBody, Code, InstanceReportBody, RejectedKeyBody};
 use reqwest::Method;
-use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -23,17 +23,6 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The limits of a report.
 const ITEMS_MAX: usize = 16;
 const REASON_BYTES_MAX: usize = 500;
-
-/// What an instance runs and what it refuses.
-#[derive(Clone, Debug, Default, Eq, PartialEq)]
-pub struct InstanceStatus {
-    /// It has processed all changes up to this revision.
-    pub revision: u64,
-    /// The stable configs that it refuses, each with the reason. The first 16 are reported.
-    pub rejected: BTreeMap<String, String>,
-    /// For each change request whose candidates it has tried: `Ok` if it runs them, or the reason why not.
-    pub changes: BTreeMap<u64, Result<(), String>>,
-}
 
 /// Reports an instance to the cluster, until this is dropped. [`InstanceClient`](crate::InstanceClient) has one; a
 /// program that reads configs in another way can use its own.
