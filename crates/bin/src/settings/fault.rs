@@ -1,5 +1,7 @@
 //! Errors in settings. They name the key and the limit, never a value that may be secret.
 
+use adapter_security::SecretSource;
+use secrecy::{ExposeSecret as _, SecretString};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -37,6 +39,21 @@ impl Faults {
         let path = folder.join(name);
         let read = user_files::fs::read_pem(&path);
         self.check(key, read.map_err(|error| format!("{} cannot be read: {error}", path.display())))
+    }
+}
+
+/// Reads a secret from a file and trims surrounding whitespace.
+pub(super) fn secret(faults: &mut Faults, key: &str, name: &str, folder: &Path) -> Option<SecretString> {
+    match SecretSource::file(key, &folder.join(name)).read() {
+        Ok(text) if text.expose_secret().is_empty() => {
+            faults.add(key, format!("{} is empty", folder.join(name).display()));
+            None
+        }
+        Ok(text) => Some(text),
+        Err(fault) => {
+            faults.add(key, format!("{:#}", anyhow::Error::new(fault)));
+            None
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Validation of the identity settings: database, secrets, sign-in.
 
-use super::fault::Faults;
+use super::fault::{Faults, secret};
 use super::{IdentitySection, ProviderEntry, Settings};
 use adapter_oidc::{OidcSettings, ProviderSettings};
 use adapter_security::{ClusterKeys, SecretRule, SecretSource, SecretSources, Secrets};
@@ -170,21 +170,6 @@ fn secrets(
     sources.cluster_keys.extend(cluster_key);
     sources.in_use.clone_from(&own.secrets_in_use);
     Secrets::load(&sources).map_err(|fault| faults.add("identity.secrets_dir", fault.to_string())).ok()
-}
-
-/// Reads a secret from a file and trims surrounding whitespace.
-pub(super) fn secret(faults: &mut Faults, key: &str, name: &str, folder: &Path) -> Option<SecretString> {
-    match SecretSource::file(key, &folder.join(name)).read() {
-        Ok(text) if text.expose_secret().is_empty() => {
-            faults.add(key, format!("{} is empty", folder.join(name).display()));
-            None
-        }
-        Ok(text) => Some(text),
-        Err(fault) => {
-            faults.add(key, format!("{:#}", anyhow::Error::new(fault)));
-            None
-        }
-    }
 }
 
 fn rules(own: &IdentitySection) -> IdentityRules {

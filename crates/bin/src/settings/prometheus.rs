@@ -1,8 +1,7 @@
 //! The settings of a Prometheus server, declared as in [`super::sections`].
 
-use super::fault::Faults;
+use super::fault::{Faults, secret};
 use super::formats::{HTTP_URL, NAME, PATH, PROJECT, is_http_url};
-use super::identity::secret;
 use adapter_egress::PrometheusServer;
 use domain::{ClusterId, ProjectName};
 use schemars::JsonSchema;
