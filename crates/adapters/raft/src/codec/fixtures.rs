@@ -5,6 +5,7 @@ mod first_release;
 mod growth;
 mod layers;
 mod reviews;
+mod rollouts;
 
 use super::command::{decode_command, encode_command, taken};
 use domain::{
