@@ -184,6 +184,8 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     let cluster = DevCluster::start().await;
     let shell = reader(&cluster);
     let mut operations = run("docs/cli.md", &cluster, &shell);
+    split(&fs::read_to_string(shell.path("a.log")).expect("the log of an agent"), &mut operations);
+    operations.extend(run("docs/enrolment.md", &cluster, &reader(&cluster)));
     // Call the operations that the page mentions but does not run. They need a device, an identity provider or a new
     // cluster.
     split(&second_factor(&reader(&cluster)), &mut operations);
@@ -220,6 +222,12 @@ async fn the_example_of_environments_is_correct() {
 async fn the_page_about_changes_is_correct() {
     let cluster = cluster().await;
     assert!(!run("docs/changes.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+}
+
+#[tokio::test]
+async fn the_page_about_rollouts_is_correct() {
+    let cluster = cluster().await;
+    assert!(!run("docs/rollouts.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
 }
 
 #[test]

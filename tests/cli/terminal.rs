@@ -8,7 +8,7 @@ use std::time::Duration;
 use testkit::{guardian, until};
 
 /// Runs a command on a terminal that `script` creates. Returns the output and the exit status.
-fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> CommandOutput {
+pub fn on_terminal(shell: &Shell, input: &str, arguments: &str) -> CommandOutput {
     let line = format!("{} {arguments}", guardian().display());
     let mut command = shell.command("script".as_ref(), &["-qefc", &line, "/dev/null"]);
     command.env("TERM", "xterm").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());

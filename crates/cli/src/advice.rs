@@ -1,7 +1,7 @@
 //! Advice after a failure: suggests a command that helps to resolve the error.
 
 use guardian_client::Error;
-use guardian_client::api::Code;
+use guardian_client::api::{Code, ProblemBody};
 
 /// The advice for an error; `None` if the error message is sufficient.
 pub fn of(error: &Error) -> Option<String> {
@@ -25,10 +25,51 @@ pub fn of(error: &Error) -> Option<String> {
                  wait, with --emergency REASON"
             ));
         }
-        Error::Refused(_) => return error.code().and_then(of_code).map(str::to_owned),
+        Error::Refused(problem) => {
+            let code = error.code()?;
+            return of_rollout(code, problem).or_else(|| of_code(code).map(str::to_owned));
+        }
         _ => return None,
     };
     Some(text.to_owned())
+}
+
+/// The advice for the refusals that name a rollout, a plan or a contract.
+fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
+    let number = |name| problem.other.get(name).and_then(serde_json::Value::as_u64);
+    let environment = problem.environment.as_deref().unwrap_or("ENVIRONMENT");
+    Some(match code {
+        Code::ApprovalRequired if number("approvals_needed") == Some(0) => format!(
+            "repeat the command with --propose --wait. It needs no approval, and documents roll out with the plan \
+             that `guardian policy show {environment}` shows"
+        ),
+        Code::PlanTooLoose => format!(
+            "see the minimum plan with `guardian policy show {environment}`; to get it, replace --stages, --bake and \
+             --plan with --propose --wait"
+        ),
+        Code::RolloutInProgress => {
+            let id = number("change_request").map_or("ID".to_owned(), |id| id.to_string());
+            format!(
+                "wait for its end with `guardian change follow {id}`, or undo it with `guardian change abort {id}`; \
+                 then repeat the command"
+            )
+        }
+        Code::ContractViolated => {
+            let consumer = problem.other.get("consumer").and_then(|name| name.as_str()).unwrap_or("CONSUMER");
+            let key = problem.key.as_deref().unwrap_or("KEY");
+            format!(
+                "see what the consumer can read with `guardian contract get {key} {consumer} --env {environment}`; \
+                 to break it knowingly, repeat the command with --waive {consumer}"
+            )
+        }
+        _ => return None,
+    })
+}
+
+/// Whether the same call may succeed later.
+pub fn is_outage(error: &Error) -> bool {
+    let is_limited = matches!(error, Error::InvalidAnswer { status: 429, .. });
+    (error.is_temporary() || is_limited) && !is_certificate_refused(error)
 }
 
 /// The advice for a stale change request. It fits the author and the reviewers.
@@ -104,6 +145,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::ChangeStale => {
             "see what changed with `guardian change show ID`; the author can propose it again"
         }
+        Code::RolloutState => "see the state of the rollout: guardian change show ID",
+        Code::InstanceNotFound => "see the instances: guardian instance list",
+        Code::ContractNotFound => "see the contracts: guardian contract list",
         Code::PolicyNotFound => "see the protected environments: guardian policy list",
         Code::AlertNotFound => "see the alerts: guardian alert list --state all",
         Code::WebhookNotFound => "see the webhooks: guardian webhook list",

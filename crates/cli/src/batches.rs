@@ -6,7 +6,7 @@ use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
-use guardian_client::api::{Code, DryRunAnswer, ImpactBody, TransactionAnswer};
+use guardian_client::api::{Code, DryRunAnswer, ImpactBody, ReadersBody, TransactionAnswer};
 use guardian_client::{Call, Error};
 
 /// A limit above this many bytes is that of a transaction, not of a document.
@@ -44,12 +44,27 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
         return;
     };
     total.approvals_needed = total.approvals_needed.max(next.approvals_needed);
+    if let Some(next) = next.readers {
+        add_readers(&mut total.readers, next);
+    }
     total.environments.extend(next.environments);
     total.environments.sort_unstable();
     total.environments.dedup();
     total.policies.extend(next.policies);
     total.policies.sort_by(|a, b| a.environment.cmp(&b.environment));
     total.policies.dedup_by(|a, b| a.environment == b.environment);
+}
+
+/// An instance may read several transactions, so the numbers are those of the one with the most readers.
+fn add_readers(total: &mut Option<ReadersBody>, mut next: ReadersBody) {
+    if let Some(earlier) = total.take() {
+        next.contracts.splice(..0, earlier.contracts);
+        next.silent_watchers = next.silent_watchers.max(earlier.silent_watchers);
+        if earlier.instances > next.instances {
+            (next.instances, next.stages) = (earlier.instances, earlier.stages);
+        }
+    }
+    *total = Some(next);
 }
 
 /// A sentence on the number of transactions.

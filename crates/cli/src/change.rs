@@ -1,9 +1,12 @@
 //! The options of changes.
 
 use crate::given_time::GivenTime;
-use clap::builder::NonEmptyStringValueParser;
-use clap::{ArgGroup, Args};
+use crate::staging::{RolloutTerms, StagingArgs};
+use clap::builder::{NonEmptyStringValueParser, Resettable};
+use clap::error::ErrorKind;
+use clap::{ArgGroup, ArgMatches, Args, Command, FromArgMatches, Id};
 use guardian_client::{Call, ProposalOptions};
+use std::ops::Deref;
 
 const HEADING: &str = "Protected environments";
 
@@ -54,23 +57,89 @@ pub struct ReviewArgs {
     #[arg(long, value_name = "ID", requires = "proposal", help_heading = HEADING)]
     pub replaces: Option<u64>,
     /// Wait for the approvals, and apply the request
-    #[arg(long, requires = "proposal", help_heading = HEADING)]
+    #[arg(long, requires = "proposal", conflicts_with = "emergency", help_heading = HEADING)]
     pub wait: bool,
-    /// Skip approvals and freezes. This opens an alert
+    /// Skip approvals, freezes, rollouts and contracts. This opens an alert
     #[arg(
         long,
         value_name = "REASON",
         value_parser = NonEmptyStringValueParser::new(),
-        conflicts_with_all = ["proposal", "not_after", "replaces", "wait"],
+        conflicts_with_all = ["proposal", "not_after", "replaces"],
         help_heading = HEADING
     )]
     pub emergency: Option<String>,
+    #[arg(skip)]
+    pub rollout: RolloutTerms,
+}
+
+/// The options of a change to documents: those of `T`, and those of rollouts. `--wait` needs no proposal here.
+#[derive(Clone, Debug)]
+pub struct WithRollout<T>(T);
+
+impl<T> Deref for WithRollout<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl AsMut<ReviewArgs> for ChangeArgs {
+    fn as_mut(&mut self) -> &mut ReviewArgs {
+        &mut self.review
+    }
+}
+
+impl AsMut<Self> for ReviewArgs {
+    fn as_mut(&mut self) -> &mut Self {
+        self
+    }
+}
+
+impl<T: FromArgMatches + AsMut<ReviewArgs>> FromArgMatches for WithRollout<T> {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let mut args = T::from_arg_matches(matches)?;
+        let invalid = |reason| clap::Error::raw(ErrorKind::MissingRequiredArgument, format!("{reason}\n"));
+        args.as_mut().rollout = StagingArgs::from_arg_matches(matches)?.terms(None).map_err(invalid)?;
+        Ok(Self(args))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+impl<T: Args + AsMut<ReviewArgs>> Args for WithRollout<T> {
+    fn augment_args(command: Command) -> Command {
+        let command = T::augment_args(command).mut_arg("wait", |wait| {
+            wait.requires(Resettable::<Id>::Reset)
+                .conflicts_with(Resettable::<Id>::Reset)
+                .help("Wait for the approvals, the rollout and the instances that read the change")
+        });
+        StagingArgs::augment_args(command).mut_group("proposal", |group| group.args(StagingArgs::PROPOSING))
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
 }
 
 impl ReviewArgs {
     /// Whether the change becomes a change request.
     pub fn proposes(&self) -> bool {
+        self.only_proposes() || self.rollout.implies_proposal
+    }
+
+    /// Whether the user has asked for a change request. Otherwise the command applies one as soon as it may.
+    pub fn only_proposes(&self) -> bool {
         self.propose || self.at.is_some()
+    }
+
+    /// The options for a schema or an environment that changes along with documents.
+    pub fn without_plan(&self) -> Self {
+        let rollout = RolloutTerms { plan: None, waive: Vec::new(), ..self.rollout };
+        Self { rollout, ..self.clone() }
     }
 
     /// Adds the options to a change or to its dry run.
@@ -91,6 +160,9 @@ impl ReviewArgs {
         if let Some(id) = self.replaces {
             options = options.replaces(id);
         }
-        call.as_proposal(&options)
+        if let Some(plan) = &self.rollout.plan {
+            options = options.plan(plan.clone());
+        }
+        call.as_proposal(&self.rollout.waive.iter().fold(options, ProposalOptions::waive))
     }
 }

@@ -3,9 +3,10 @@
 use crate::context::{self, ContextArgs, Options};
 use crate::failure::Result;
 use crate::invocation::Invocation;
+use crate::noun::enrolment::{host, join_token, trust_rule};
 use crate::noun::{
-    account, alert, api, api_key, audit, change_request, cluster, environment, group, invitation, login,
-    member, organisation, policy, project, role, schema, session, transfer, user, webhook,
+    account, alert, api, api_key, audit, change_request, cluster, contract, environment, group, instance,
+    invitation, login, member, organisation, policy, project, role, schema, session, transfer, user, webhook,
 };
 use crate::output::Output;
 use crate::runtime::run_to_end;
@@ -25,6 +26,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
     ("Protected environments", &["policy", "change", "alert", "webhook"]),
+    ("Readers", &["instance", "contract", "join-token", "trust-rule", "enrolment"]),
     ("Projects", &["project", "env", "schema", "api-key", "member", "export", "import"]),
     ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "audit"]),
     ("This computer", &["login", "logout", "whoami", "can", "account", "context", "completion"]),
@@ -44,7 +46,7 @@ enum CommandTree {
     ///
     /// Overwrites an existing config, unless --if-version or --create is given.
     #[command(
-        after_help = "Examples:\n  guardian set checkout.limits '{\"max_items\": 20}' -m 'for the sale'\n  guardian set checkout.limits @limits.yaml --schema limits"
+        after_help = "Examples:\n  guardian set checkout.limits '{\"max_items\": 20}' -m 'for the sale'\n  guardian set checkout.limits @limits.yaml --schema limits\n  guardian set checkout.limits @limits.yaml --stages 1%,25% --bake 5m --wait"
     )]
     Set(config::SetArgs),
     /// Change a document in your editor
@@ -121,18 +123,33 @@ enum CommandTree {
     /// Write the configs and schemas of the server to a folder
     #[command(after_help = "Example: guardian pull -f config --project shop")]
     Pull(folder::PullArgs),
-    /// Approvals and freezes that protect environments
+    /// Approvals, minimum plans and freezes that protect environments
     #[command(subcommand)]
     Policy(policy::PolicyVerb),
-    /// Change requests: review, approve and apply them
+    /// Change requests and their rollouts: approve, apply, follow, abort
     #[command(subcommand)]
     Change(change_request::ChangeRequestVerb),
-    /// Alerts about emergency changes and disabled webhooks
+    /// Alerts about rollouts, instances, emergency changes and webhooks
     #[command(subcommand)]
     Alert(alert::AlertVerb),
     /// Endpoints that receive the events of the project
     #[command(subcommand)]
     Webhook(webhook::WebhookVerb),
+    /// Processes that read the environment, and what they run
+    #[command(subcommand)]
+    Instance(instance::InstanceVerb),
+    /// What the consumers of a config can read
+    #[command(subcommand)]
+    Contract(contract::ContractVerb),
+    /// Tokens with which hosts enrol
+    #[command(subcommand)]
+    JoinToken(join_token::JoinTokenVerb),
+    /// Rules that let pods and CI jobs in with their own tokens
+    #[command(subcommand)]
+    TrustRule(trust_rule::TrustRuleVerb),
+    /// Enrolled hosts, and the enrolment of this one
+    #[command(subcommand)]
+    Enrolment(host::EnrolmentVerb),
     /// Projects and their quotas
     #[command(subcommand)]
     Project(project::ProjectCommand),
@@ -303,6 +320,11 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Change(command) => change_request::run(invocation, command).await,
         CommandTree::Alert(command) => alert::run(invocation, command).await,
         CommandTree::Webhook(command) => webhook::run(invocation, command).await,
+        CommandTree::Instance(command) => instance::run(invocation, command).await,
+        CommandTree::Contract(command) => contract::run(invocation, command).await,
+        CommandTree::JoinToken(command) => join_token::run(invocation, command).await,
+        CommandTree::TrustRule(command) => trust_rule::run(invocation, command).await,
+        CommandTree::Enrolment(command) => host::run(invocation, command).await,
         CommandTree::Project(command) => project::run(invocation, command).await,
         CommandTree::Environment(command) => environment::run(invocation, command).await,
         CommandTree::Schema(command) => schema::run(invocation, command).await,
@@ -364,27 +386,4 @@ impl Subcommand for ClientCommand {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The commands without an example in their help.
-    fn without_example(command: &clap::Command) -> Vec<String> {
-        if command.has_subcommands() {
-            return command.get_subcommands().flat_map(without_example).collect();
-        }
-        let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
-        if help.starts_with("Example") { Vec::new() } else { vec![command.get_name().to_owned()] }
-    }
-
-    #[test]
-    fn no_two_options_of_a_command_clash() {
-        ClientCommand::augment_subcommands(clap::Command::new("guardian")).debug_assert();
-    }
-
-    #[test]
-    fn the_help_of_every_command_has_an_example() {
-        let program = CommandTree::augment_subcommands(clap::Command::new("guardian"));
-        assert_eq!(without_example(&program), Vec::<String>::new());
-        assert_eq!(without_example(&clap::Command::new("bare")), ["bare"], "the check can fail");
-    }
-}
+mod tests;

@@ -9,7 +9,7 @@ pub const USAGE: u8 = 2;
 pub const NOT_FOUND: u8 = 3;
 /// Something is not in the expected state: it was changed, exists already, or is still in use.
 pub const CONFLICT: u8 = 4;
-/// A document violates its schema, or existing documents would violate a new schema version.
+/// A document violates its schema or a contract, or existing documents would violate a new schema version.
 pub const INVALID: u8 = 5;
 /// Not signed in, or not permitted.
 pub const FORBIDDEN: u8 = 6;
@@ -25,6 +25,12 @@ pub const REJECTED: u8 = 10;
 pub const EXPIRED: u8 = 11;
 /// The change request is stale: what it changes was changed after its submission.
 pub const STALE: u8 = 12;
+/// The rollout was aborted. The stable configs are unchanged.
+pub const ABORTED: u8 = 13;
+/// The change was made, but an instance has rejected it.
+pub const READER_REJECTED: u8 = 14;
+/// The wait has reached its deadline: an instance has not answered, or the change request has not ended.
+pub const TIMED_OUT: u8 = 15;
 /// `guardian run` itself failed; otherwise it exits with the status of its command.
 pub const RUN_FAILED: u8 = 125;
 /// `guardian run`: the command cannot be executed.

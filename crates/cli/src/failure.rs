@@ -2,7 +2,7 @@
 
 use crate::advice;
 use crate::exit;
-use crate::output::ago;
+use crate::output::{ago, inert};
 use console::style;
 use guardian_client::Error;
 use guardian_client::api::{Code, DocumentFailureBody, ProblemBody, ProblemCode, ViolationBody};
@@ -18,7 +18,10 @@ pub type Result<T = ()> = std::result::Result<T, Failure>;
 const SHOWN_MAX: usize = 20;
 
 /// The server's advice for callers of the HTTP API. The command line has its own.
-const HTTP_ADVICE: &str = "; repeat the request with propose=true to submit it for approval";
+const HTTP_ADVICE: [&str; 2] = [
+    "; repeat the request with propose=true to submit it for approval",
+    "; repeat the request with propose=true, and apply the change request",
+];
 
 /// A failed command.
 #[derive(Clone, Debug)]
@@ -124,7 +127,9 @@ impl From<Error> for Failure {
         let status = status_of(&error);
         let message = match &error {
             Error::Refused(problem) => match &problem.code {
-                ProblemCode::Known(Code::ApprovalRequired) => problem.detail.replace(HTTP_ADVICE, ""),
+                ProblemCode::Known(Code::ApprovalRequired) => {
+                    HTTP_ADVICE.iter().fold(problem.detail.clone(), |text, advice| text.replace(advice, ""))
+                }
                 ProblemCode::Known(_) => problem.detail.clone(),
                 // The code is from a newer server and unknown to this client, so print it as it is.
                 ProblemCode::Unknown(code) => format!("{} ({code})", problem.detail),
@@ -159,9 +164,15 @@ fn status_of(error: &Error) -> u8 {
         };
     };
     match (error.code(), problem.status) {
-        (Some(Code::ValidationFailed | Code::SchemaBreaksDocuments | Code::ChangeBreaksDocuments), _) => {
-            exit::INVALID
-        }
+        (
+            Some(
+                Code::ValidationFailed
+                | Code::SchemaBreaksDocuments
+                | Code::ChangeBreaksDocuments
+                | Code::ContractViolated,
+            ),
+            _,
+        ) => exit::INVALID,
         (Some(Code::OutcomeUnknown), _) => exit::UNKNOWN,
         (Some(Code::ChangeStale), _) => exit::STALE,
         (Some(Code::Contended), _) | (_, 429 | 503) => exit::UNAVAILABLE,
@@ -202,7 +213,8 @@ fn details(problem: &ProblemBody) -> Vec<String> {
 
 fn violation(violation: &ViolationBody) -> String {
     let place = if violation.pointer.is_empty() { "the document" } else { &violation.pointer };
-    format!("{place}: {}", violation.message)
+    // The message may quote the schema of a contract, which an instance has written.
+    inert(&format!("{place}: {}", violation.message))
 }
 
 /// A document that fails a schema, with its first violations.

@@ -2,10 +2,12 @@
 
 use crate::change::{ChangeArgs, ReviewArgs};
 use crate::context::{Options, Target};
+use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::output::{Output, note};
 use crate::proposal;
-use guardian_client::api::ChangeRequestBody;
+use crate::readers::{ChangedConfigs, applied_text, revision_of};
+use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -73,12 +75,75 @@ impl Invocation {
         args: &ChangeArgs,
         done: impl FnOnce(&T) -> Confirmation,
     ) -> Result {
+        let Some(answer) = self.make(call, args).await? else { return Ok(()) };
+        self.confirm(&answer, done)
+    }
+
+    /// As [`Self::change`], for one config of the environment. With `--wait`, also waits for its readers.
+    pub async fn change_config<T: DeserializeOwned + Serialize>(
+        &self,
+        key: &str,
+        call: Call,
+        args: &ChangeArgs,
+        done: impl FnOnce(&T) -> Confirmation,
+    ) -> Result {
+        let Some(answer) = self.make(call, args).await? else { return Ok(()) };
+        let printed = self.confirm(&answer, done);
+        if !args.review.wait {
+            return printed;
+        }
+        // A document that is unchanged has an older revision than the response.
+        let revision = answer.json::<ConfigBody>().ok().map(|config| config.meta.revision);
+        let missing = || Failure::new(exit::FAILED, "the change was made, but the response has no revision");
+        let revision = revision.or_else(|| revision_of(&answer)).ok_or_else(missing)?;
+        let changed = ChangedConfigs::one(revision, self.target.environment_name(), key);
+        self.await_readers(&args.review, &changed, printed).await
+    }
+
+    /// With `--wait`, waits for the readers of a change that was made. `printed` is the result of printing the change:
+    /// a closed output ends a command with success, so it must not end the wait.
+    pub async fn await_readers(
+        &self,
+        review: &ReviewArgs,
+        changed: &ChangedConfigs,
+        printed: Result,
+    ) -> Result {
+        self.await_readers_in(&self.project()?, review, changed, printed).await
+    }
+
+    /// As [`Self::await_readers`], for a project that a file names.
+    pub async fn await_readers_in(
+        &self,
+        project: &ProjectClient,
+        review: &ReviewArgs,
+        changed: &ChangedConfigs,
+        printed: Result,
+    ) -> Result {
+        if !review.wait {
+            return printed;
+        }
+        let applied = changed.await_readers(&self.target, project, review.rollout.wait_timeout).await?;
+        if applied == 0 && review.proposes() {
+            return printed;
+        }
+        printed.and_then(|()| self.out.remark(&applied_text(applied)))
+    }
+
+    /// Returns the response if the change was made. A dry run and a change request are printed.
+    async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
             let answer = args.review.attach(call).query("dry_run", true).send().await?;
-            return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref());
+            return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref()).map(|()| None);
         }
-        let Some(answer) = self.submit(call, &args.review, Failure::from).await? else { return Ok(()) };
+        self.submit(call, &args.review, Failure::from).await
+    }
+
+    fn confirm<T: DeserializeOwned + Serialize>(
+        &self,
+        answer: &ApiResponse,
+        done: impl FnOnce(&T) -> Confirmation,
+    ) -> Result {
         let answer: T = answer.json()?;
         let Confirmation { name, text } = done(&answer);
         self.out.value(&answer, &name, || text)
@@ -114,9 +179,9 @@ impl Invocation {
         }
     }
 
-    /// Prints a new change request. With `--wait`, applies it once it is approved.
+    /// Prints a new change request, and applies it or waits for it as the options say.
     pub async fn proposed(&self, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
-        proposal::announce(&self.target, &self.out, request, review.wait).await
+        Box::pin(proposal::announce(&self.target, &self.out, request, review)).await
     }
 }
 

@@ -28,9 +28,11 @@ pub mod output;
 pub mod process;
 mod prompt;
 mod proposal;
+mod readers;
 mod replacement;
 mod runtime;
 mod schema_warnings;
+mod staging;
 mod suggest;
 pub mod writer;
 

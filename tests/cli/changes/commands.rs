@@ -125,10 +125,10 @@ async fn an_emergency_change_opens_an_alert_for_another_user() {
 async fn options_that_contradict_each_other_are_refused() {
     let team = Team::new().await;
     for (line, reason) in [
-        ("set web 2 --wait", "--propose"),
+        ("policy delete --wait", "--propose"),
         ("set web 2 --replaces 1", "--propose"),
         ("set web 2 --propose --emergency now", "cannot be used with"),
-        ("set web 2 --wait --emergency now", "cannot be used with"),
+        ("policy delete --wait --emergency now", "cannot be used with"),
         ("set web 2 --emergency=", "a value is required"),
         ("set web 2 --at 10:30", "zone"),
         ("set web 2 --at yesterday", "has passed"),

@@ -5,4 +5,4 @@ mod hints;
 mod library;
 mod pipeline;
 mod policies;
-mod team;
+pub mod team;

@@ -1,7 +1,7 @@
 //! `guardian delete` and `guardian undelete`.
 
 use super::{existing, suggest, written};
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -26,7 +26,7 @@ pub struct DeleteArgs {
     #[arg(long, value_name = "N")]
     if_version: Option<u64>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 /// `guardian undelete`.
@@ -39,7 +39,7 @@ pub struct UndeleteArgs {
     #[arg(long, value_name = "N")]
     version: Option<u64>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 /// Deletes a config.
@@ -57,14 +57,14 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         let done = |_: &ConfigBody| {
             Confirmation::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
         };
-        let hidden = invocation.change(call.body(&body), &args.change, done).await;
+        let hidden = invocation.change_config(&key, call.body(&body), &args.change, done).await;
         return suggest(&environment, &key, hidden).await;
     }
     let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
     let done = |_: &NoBody| {
         Confirmation::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"))
     };
-    suggest(&environment, &key, invocation.change(call, &args.change, done).await).await
+    suggest(&environment, &key, invocation.change_config(&key, call, &args.change, done).await).await
 }
 
 /// Restores a deleted config.
@@ -76,7 +76,9 @@ pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
     };
     let call = environment.call(Method::POST, &["configs", &key, "rollback"]);
     let call = call.precondition(deleted(&environment, &key).await);
-    invocation.change(call.body(&RollbackBody { to_version, message: None }), &args.change, written).await
+    invocation
+        .change_config(&key, call.body(&RollbackBody { to_version, message: None }), &args.change, written)
+        .await
 }
 
 /// The precondition for restoring a deleted config. Normally the config must be absent. But an environment that still

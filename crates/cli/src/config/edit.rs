@@ -3,13 +3,14 @@
 
 use super::merge::merge;
 use super::{suggest, written};
-use crate::change::ReviewArgs;
+use crate::change::{ReviewArgs, WithRollout};
 use crate::complete;
 use crate::document::{self, Syntax};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{note, pretty};
+use crate::readers::ChangedConfigs;
 use crate::writer::yaml;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
@@ -32,7 +33,7 @@ pub struct EditArgs {
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
     #[command(flatten)]
-    review: ReviewArgs,
+    review: WithRollout<ReviewArgs>,
 }
 
 /// A document in the editor.
@@ -76,7 +77,9 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Ok(config) => {
                     invocation.changed(&args.review);
                     let done = written(&config);
-                    return invocation.out.value(&config, &done.name, || done.text);
+                    let printed = invocation.out.value(&config, &done.name, || done.text);
+                    let changed = ChangedConfigs::one(config.meta.revision, environment.name(), &args.key);
+                    return invocation.await_readers(&args.review, &changed, printed).await;
                 }
                 Err(Error::Proposed(request)) => {
                     return invocation.proposed(*request, &args.review).await.inspect_err(|_| draft.keep());
@@ -89,7 +92,8 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                 Err(error) => Failure::from(error),
             },
         };
-        if !matches!(failure.status, exit::INVALID | exit::USAGE) {
+        if !matches!(failure.status, exit::INVALID | exit::USAGE) || failure.code == Some(Code::PlanTooLoose)
+        {
             draft.keep();
             return Err(failure);
         }

@@ -9,6 +9,7 @@ use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use crate::prompt::confirm;
+use crate::readers::ChangedConfigs;
 use clap::Args;
 use guardian_client::api::{Code, EffectBody, EnvironmentRollbackBody, TransactionAnswer};
 use guardian_client::{Call, EnvironmentClient, Method};
@@ -81,13 +82,15 @@ impl EnvironmentRollbackRun<'_> {
         };
         let Some(answer) = answer else { return Ok(()) };
         let count = counted(&answer.results.len(), "config");
-        out.value(&answer, name, || format!("Rolled back {count} of {name} to revision {to_revision}."))?;
+        let printed =
+            out.value(&answer, name, || format!("Rolled back {count} of {name} to revision {to_revision}."));
         if let Some(text) = self.remark(&[]).await
             && remarked.as_ref() != Some(&text)
         {
             note(&text);
         }
-        Ok(())
+        let changed = ChangedConfigs::of_transaction(&answer);
+        self.invocation.await_readers(&self.change.review, &changed, printed).await
     }
 
     async fn plan(&self, to_revision: u64) -> Result<BatchPlan> {

@@ -1,7 +1,7 @@
 //! `guardian patch`: changes parts of a document.
 
 use super::{existing, suggest, written};
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::document;
 use crate::failure::Result;
@@ -21,7 +21,7 @@ pub struct PatchArgs {
     #[arg(long, value_name = "N")]
     if_version: Option<u64>,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 #[derive(Args, Debug)]
@@ -46,5 +46,6 @@ pub async fn run(invocation: &Invocation, args: PatchArgs) -> Result {
     let patch = document::argument(&text)?;
     let call = environment.call(Method::PATCH, &["configs", &args.key]);
     let call = call.precondition(existing(args.if_version)).bytes(kind, patch.as_str().into());
-    suggest(&environment, &args.key, invocation.change(call, &args.change, written).await).await
+    suggest(&environment, &args.key, invocation.change_config(&args.key, call, &args.change, written).await)
+        .await
 }

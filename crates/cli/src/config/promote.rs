@@ -1,12 +1,13 @@
 //! `guardian promote`: applies changes from one environment to another.
 
 use crate::batches::BatchArgs;
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::counted;
 use crate::prompt::confirm;
+use crate::readers::ChangedConfigs;
 use clap::{Args, ValueEnum};
 use guardian_client::Method;
 use guardian_client::api::{PromotionBody, PromotionStrategyBody};
@@ -44,7 +45,7 @@ pub struct PromoteArgs {
     #[command(flatten)]
     batches: BatchArgs,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -74,12 +75,12 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
         exclude: args.exclude,
         deletes: args.deletes,
         expected_revision: None,
-        message: args.change.message,
+        message: args.change.message.clone(),
     };
     let call = invocation.project()?.call(Method::POST, &["promotions"]);
     let review = &args.change.review;
     let plan = args.batches.plan(&call.clone().body(&body), review).await?;
-    let (count, yes) = (plan.answer.body.results.len(), args.yes || review.proposes());
+    let (count, yes) = (plan.answer.body.results.len(), args.yes || review.only_proposes());
     if args.change.dry_run || count == 0 {
         return plan.print(invocation);
     }
@@ -91,5 +92,6 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
     let answer = args.batches.commit(invocation, &call.body(&body), review, Some(plan.transactions)).await?;
     let Some(answer) = answer else { return Ok(()) };
     let configs = counted(&answer.results.len(), "config");
-    invocation.out.value(&answer, &to, || format!("Promoted {configs} from {from} to {to}."))
+    let printed = invocation.out.value(&answer, &to, || format!("Promoted {configs} from {from} to {to}."));
+    invocation.await_readers(review, &ChangedConfigs::of_transaction(&answer), printed).await
 }

@@ -6,7 +6,7 @@ use super::base_changes::{effective_history, explain, is_from_base, mention, sin
 use super::environment_rollback::{AllArgs, EnvironmentRollbackRun};
 use super::moment::EarlierState;
 use super::{existing, suggest, written};
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -39,7 +39,7 @@ pub struct RollbackArgs {
     #[arg(short, long)]
     yes: bool,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 /// Runs the command.
@@ -58,7 +58,7 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         let (options, change) = (&args.options, &args.change);
         let rollback =
             EnvironmentRollbackRun { invocation, environment: &environment, state, options, change };
-        return rollback.run(args.yes || change.review.proposes()).await;
+        return rollback.run(args.yes || change.review.only_proposes()).await;
     };
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
     let done = match (args.version, &args.to) {
@@ -165,6 +165,6 @@ impl ConfigRollback<'_> {
                 }
             }
         };
-        self.invocation.change(call, &self.args.change, done).await
+        self.invocation.change_config(self.key, call, &self.args.change, done).await
     }
 }

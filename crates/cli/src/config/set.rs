@@ -3,7 +3,7 @@
 use super::pointer::PartPointer;
 use super::set_part::PartChange;
 use super::{binding, suggest, written};
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::document::{self, Syntax};
 use crate::failure::Result;
@@ -41,7 +41,7 @@ pub struct SetArgs {
     #[command(flatten)]
     expected: ExpectedArgs,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 /// The binding of the config. Without these options, the binding is unchanged.
@@ -107,6 +107,7 @@ pub async fn run(invocation: &Invocation, args: SetArgs) -> Result {
             message: None,
         })
     };
-    let changed = invocation.change(call.precondition(precondition), &args.change, written).await;
+    let changed =
+        invocation.change_config(&args.key, call.precondition(precondition), &args.change, written).await;
     suggest(&environment, &args.key, changed).await
 }

@@ -42,7 +42,7 @@ impl PartChange<'_> {
         if self.create {
             let document = self.pointer.put(None, tree(&value)?).map_err(|reason| self.refused(&reason))?;
             let call = self.put(&document, None)?.precondition(CallPrecondition::Absent);
-            return invocation.change(call, change, written).await;
+            return invocation.change_config(self.key, call, change, written).await;
         }
         let pauses =
             ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX).with_jitter();
@@ -75,13 +75,13 @@ impl PartChange<'_> {
         if !is_merged(&config) {
             let mode = config.meta.layers.is_some().then_some(LayerModeBody::Replace);
             let call = self.put(&new, mode)?.precondition(CallPrecondition::Version(version));
-            return invocation.change(call, change, written).await;
+            return invocation.change_config(self.key, call, change, written).await;
         }
         let patch = self.pointer.merge_patch(&old, &new);
         let (patch, list) = patch.map_err(|reason| self.refused(&reason).advise(REPLACE))?;
         let precondition = CallPrecondition::Layers { version, revision };
         let call = self.merge(&config, patch, &new, precondition, &change.review).await?;
-        invocation.change(call.precondition(precondition), change, written).await?;
+        invocation.change_config(self.key, call.precondition(precondition), change, written).await?;
         if let Some(list) = list {
             let name = self.environment.name();
             note(&format!(

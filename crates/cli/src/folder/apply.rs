@@ -8,12 +8,13 @@ use super::manifest::Manifest;
 use super::plan::Plan;
 use super::prune::PruneArgs;
 use super::submission::PlanSubmission;
-use crate::change::ReviewArgs;
+use crate::change::{ReviewArgs, WithRollout};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
+use crate::readers::ChangedConfigs;
 use clap::Args;
 use guardian_client::api::{Code, PlanStepBody};
 use std::path::PathBuf;
@@ -33,7 +34,7 @@ pub struct ApplyArgs {
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
     #[command(flatten)]
-    review: ReviewArgs,
+    review: WithRollout<ReviewArgs>,
 }
 
 /// Runs the command. It can be interrupted and repeated: completed changes are not repeated.
@@ -46,7 +47,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     if plan.is_empty() {
         return plan.print(invocation);
     }
-    let yes = args.yes || args.review.proposes();
+    let yes = args.yes || args.review.only_proposes();
     if !yes {
         plan.print(invocation)?;
     } else if let Some(text) = plan.transactions() {
@@ -54,9 +55,8 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     }
     plan.check_unless_atomic(&project).await?;
     confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
-    let message = args.message.as_deref();
-    plan.apply(PlanSubmission { invocation, project: &project, message, review: args.review }, "Applied")
-        .await
+    let (message, review) = (args.message.as_deref(), ReviewArgs::clone(&args.review));
+    plan.apply(PlanSubmission { invocation, project: &project, message, review }, "Applied").await
 }
 
 impl Plan {
@@ -82,13 +82,16 @@ impl Plan {
         if !self.changes_only_configs() && batches.len() > 1 {
             self.check_configs(submission.project).await?;
         }
-        change(&mut submission, &batches).await?;
+        let changed = change(&mut submission, &batches).await?;
         for (environment, etag) in self.environments.iter().zip(etags) {
             environment.make(&mut submission, environment.completion(), etag).await?;
         }
         let text = format!("{verb}: {}.", self.counts(|action| format!("{action}d")));
         match &submission.review {
-            review if !review.proposes() => submission.invocation.out.text(&text),
+            review if !review.proposes() => {
+                let PlanSubmission { invocation, project, .. } = submission;
+                invocation.await_readers_in(project, review, &changed, invocation.out.text(&text)).await
+            }
             review if review.wait => submission.invocation.out.remark(&text),
             _ => Ok(()),
         }
@@ -123,12 +126,12 @@ impl Plan {
 }
 
 /// Changes the configs, one transaction for each batch.
-async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]]) -> Result {
+async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]]) -> Result<ChangedConfigs> {
     let total: usize = batches.iter().map(|batch| batch.len()).sum();
     // A bar would overwrite the link of a request.
     let progress =
         (!submission.review.proposes()).then(|| Progress::items("Changing configs", Some(total as u64)));
-    let mut done = 0;
+    let (mut done, mut changed) = (0, ChangedConfigs::default());
     for batch in batches {
         let explain = |error| {
             let failure =
@@ -138,17 +141,27 @@ async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]
                 _ => "fix the error and repeat the command; it continues where it stopped",
             };
             match failure.code {
-                Some(Code::ApprovalRequired | Code::Frozen | Code::ChangeClosed) => failure,
+                Some(
+                    Code::ApprovalRequired
+                    | Code::Frozen
+                    | Code::ChangeClosed
+                    | Code::RolloutInProgress
+                    | Code::PlanTooLoose
+                    | Code::ContractViolated,
+                ) => failure,
                 // Without a code, the failure is that of a proxy or the network, and its own advice says more.
                 None => failure.or_advise(advice),
                 Some(_) => failure.advise(advice),
             }
         };
-        submission.send(batch::transaction(submission.project, batch, submission.message), explain).await?;
+        let call = batch::transaction(submission.project, batch, submission.message);
+        if let Some(answer) = submission.send_documents(call, explain).await? {
+            changed.add_transaction(&answer.json()?);
+        }
         done += batch.len();
         if let Some(progress) = &progress {
             progress.add(batch.len() as u64);
         }
     }
-    Ok(())
+    Ok(changed)
 }

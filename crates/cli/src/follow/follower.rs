@@ -249,8 +249,11 @@ impl<U: Upstream> Follower<U> {
     fn set_trouble(&self, trouble: Failure) {
         Replica::change(&self.replica, |replica| {
             let new = replica.trouble.as_ref().is_none_or(|known| known.message() != trouble.message());
+            // A watch that is refused would never learn of an abort.
+            let is_withdrawn =
+                matches!(trouble.status, exit::FORBIDDEN | exit::NOT_FOUND) && replica.withdraw();
             replica.trouble = Some(Arc::new(trouble));
-            new
+            new || is_withdrawn
         });
     }
 }

@@ -35,6 +35,9 @@ impl Participant {
         let Some(state) = replica.state.as_ref().filter(|_| replica.is_confirmed()) else { return };
         if self.generation == replica.generation() {
             self.reporter.advance(state.revision);
+        } else {
+            // The change may be the end of an outage, after which the nodes may not know the instance.
+            self.reporter.repeat();
         }
         (self.generation, self.status.revision) = (replica.generation(), state.revision);
         self.status.rejected = rejected;

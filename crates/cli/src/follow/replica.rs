@@ -189,6 +189,17 @@ impl Replica {
         first || recovered || changed || accepted || is_new_offer
     }
 
+    /// Returns to the stable configs until a server offers the candidates again. Returns whether there were any.
+    pub(super) fn withdraw(&mut self) -> bool {
+        for id in self.running() {
+            note(&format!("change request {id}: the cluster refuses the watch; the stable configs apply"));
+        }
+        self.verdicts.retain(|_, verdict| verdict.is_err());
+        let Some(offer) = self.offer.take() else { return false };
+        self.state = Some(offer.stable);
+        true
+    }
+
     /// Puts the running candidates into `state`. Rejects one that deletes a config which would be retained.
     fn cover(&mut self) {
         let running = self.running();

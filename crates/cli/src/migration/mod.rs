@@ -78,7 +78,7 @@ impl Migration {
         }
         let plan = layers.plan(&project, base).await?;
         plan.check(&project).await?;
-        let yes = self.yes || review.proposes();
+        let yes = self.yes || review.only_proposes();
         let shows_plan = self.dry_run || !yes || plan.is_empty();
         names.print(if shows_plan { "" } else { prefix });
         if shows_plan {

@@ -61,9 +61,8 @@ pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
 
 fn subject(alert: &AlertBody) -> String {
     let kind = alert.kind.replace('_', " ");
-    match (&alert.environment, alert.webhook) {
-        (Some(environment), _) => format!("{kind} in {environment}"),
-        (None, Some(webhook)) => format!("{kind} (id {webhook})"),
-        (None, None) => kind,
-    }
+    let place = alert.environment.as_ref().map(|name| format!(" in {name}"));
+    let webhook = alert.webhook.map(|id| format!(" (id {id})"));
+    let request = alert.change_request.map(|id| format!(" (change request {id})"));
+    [Some(kind), place, webhook, request].into_iter().flatten().collect()
 }

@@ -11,6 +11,9 @@ use clap::{Args, Subcommand};
 use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
 
+/// What an instance needs to take part in rollouts.
+const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];
+
 /// `guardian api-key`.
 #[derive(Debug, Subcommand)]
 pub enum ApiKeyCommand {
@@ -21,7 +24,9 @@ pub enum ApiKeyCommand {
     #[command(after_help = "Example: guardian api-key get 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f")]
     Get(IdArg),
     /// Create an API key. Its secret is printed once; `-o raw` prints only the secret
-    #[command(after_help = "Example: guardian api-key create 'checkout in prod' --only-env prod")]
+    #[command(
+        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write"
+    )]
     Create(CreateArgs),
     /// Replace the secret of an API key. The old secret stays valid for a while
     #[command(
@@ -48,6 +53,9 @@ pub struct CreateArgs {
     /// Permission to grant. May be repeated
     #[arg(long = "permission", value_name = "PERMISSION", default_value = "config:document:read", add = complete::permissions())]
     permissions: Vec<String>,
+    /// Also grant fleet:instance:report, so that an agent or a service with this API key takes part in rollouts
+    #[arg(long)]
+    for_instance: bool,
     /// Limit the API key to this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
     environments: Vec<String>,
@@ -98,7 +106,12 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             let key: ApiKeyBody = project.call(Method::GET, &["api-keys", &id]).json().await?;
             invocation.out.details(&key, &id)
         }
-        ApiKeyCommand::Create(args) => {
+        ApiKeyCommand::Create(mut args) => {
+            for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
+                if !args.permissions.iter().any(|given| given == needed) {
+                    args.permissions.push((*needed).to_owned());
+                }
+            }
             let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
             let body = NewApiKeyBody {
                 name: args.name,

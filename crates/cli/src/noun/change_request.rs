@@ -1,14 +1,16 @@
-//! `guardian change`: change requests.
+//! `guardian change`: change requests and their rollouts.
 
 use super::first;
 use crate::advice;
+use crate::change::ReviewArgs;
 use crate::document;
 use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status};
+use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status, stage_text};
 use crate::prompt::{confirm, is_terminal};
-use crate::proposal::{RequestWait, announce};
+use crate::proposal::RequestWait;
+use crate::staging::{StagingArgs, WaitLimitArg};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use guardian_client::{Call, Method};
@@ -22,35 +24,52 @@ pub enum ChangeRequestVerb {
     /// List the requests that wait for your approval, in all projects
     #[command(after_help = "Example: guardian change inbox")]
     Inbox,
-    /// Show a request with its checks, diffs and comments
+    /// Show a request with its plan, progress, checks, diffs and comments
     #[command(visible_alias = "get", after_help = "Example: guardian change show 7")]
     Show(IdArg),
     /// Propose changes to several configs, as the operations of a transaction
     ///
     /// Other commands propose their change with --propose.
     #[command(after_help = "Example: guardian change submit @release.yaml -m 'the sale' --wait")]
-    Submit(SubmitArgs),
+    Submit(Box<SubmitArgs>),
     /// Show a request, and approve exactly what was shown
     #[command(after_help = "Example: guardian change approve 7")]
     Approve(ApproveArgs),
-    /// Apply an approved request
+    /// Apply an approved request, or start its rollout
     #[command(after_help = "Example: guardian change apply 7")]
-    Apply(IdArg),
+    Apply(ApplyArgs),
     /// Refuse a request
     #[command(after_help = "Example: guardian change reject 7 -m 'not before the sale'")]
-    Reject(CloseArgs),
+    Reject(ActionArgs),
     /// Take back a request of yours
     #[command(after_help = "Example: guardian change withdraw 7")]
-    Withdraw(CloseArgs),
+    Withdraw(ActionArgs),
     /// Add a comment to a request
     #[command(after_help = "Example: guardian change comment 7 'Is 20 enough for the sale?'")]
     Comment(CommentArgs),
-    /// Wait for the approvals of a request, and apply it
+    /// Wait for the approvals of a request, apply it, and follow its rollout
     ///
     /// The cluster applies a scheduled request. The exit status is 0 if the request was applied, 10 if it was rejected
-    /// or withdrawn, 11 if it has expired, and 12 if it is stale.
+    /// or withdrawn, 11 if it has expired, 12 if it is stale, and 13 if its rollout was aborted.
     #[command(after_help = "Example: guardian change wait 7")]
     Wait(WaitArgs),
+    /// Show the progress of a request until it ends, without applying it
+    ///
+    /// The exit status is that of `guardian change wait`.
+    #[command(after_help = "Example: guardian change follow 7")]
+    Follow(FollowArgs),
+    /// Keep a rollout in its stage. A failure still aborts it
+    #[command(after_help = "Example: guardian change pause 7 -m 'looking at the latency'")]
+    Pause(ActionArgs),
+    /// Continue a paused rollout
+    #[command(after_help = "Example: guardian change resume 7")]
+    Resume(ActionArgs),
+    /// Release a manual stage after its bake time
+    #[command(after_help = "Example: guardian change advance 7")]
+    Advance(ActionArgs),
+    /// End a rollout, and return its cohort to the stable configs
+    #[command(after_help = "Example: guardian change abort 7 -m 'the latency has doubled'")]
+    Abort(ActionArgs),
 }
 
 /// The id of a change request.
@@ -63,8 +82,8 @@ pub struct IdArg {
 /// `guardian change list`.
 #[derive(Args, Debug)]
 pub struct ListArgs {
-    /// Only requests in this state
-    #[arg(long, default_value = "open", value_parser = ["open", "closed", "applied", "rejected", "withdrawn", "expired", "all"])]
+    /// Only requests in this state. open includes rolling
+    #[arg(long, default_value = "open", value_parser = ["open", "rolling", "closed", "applied", "aborted", "rejected", "withdrawn", "expired", "all"])]
     state: String,
     /// Maximum number of requests
     #[arg(long, value_name = "N", default_value_t = 50)]
@@ -88,9 +107,24 @@ pub struct SubmitArgs {
     /// Withdraw this request of yours, and take over its comments
     #[arg(long, value_name = "ID")]
     replaces: Option<u64>,
-    /// Wait for the approvals, and apply the request
+    /// Wait for the approvals, apply the request, and follow its rollout
     #[arg(long)]
     wait: bool,
+    #[command(flatten)]
+    staging: StagingArgs,
+}
+
+/// `guardian change apply`.
+#[derive(Args, Debug)]
+#[command(mut_arg("wait_timeout", |limit| limit.requires("wait")))]
+pub struct ApplyArgs {
+    #[command(flatten)]
+    request: IdArg,
+    /// Wait for the rollout, or for the instances that read the change
+    #[arg(long)]
+    wait: bool,
+    #[command(flatten)]
+    limit: WaitLimitArg,
 }
 
 /// `guardian change approve`.
@@ -106,12 +140,12 @@ pub struct ApproveArgs {
     yes: bool,
 }
 
-/// A request to end without applying it.
+/// A request, and the reason for acting on it.
 #[derive(Args, Debug)]
-pub struct CloseArgs {
+pub struct ActionArgs {
     #[command(flatten)]
     request: IdArg,
-    /// Reason; shown with the request
+    /// Reason; recorded in the audit, and shown with a request that it ends
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
 }
@@ -129,10 +163,19 @@ pub struct CommentArgs {
 #[derive(Args, Debug)]
 pub struct WaitArgs {
     #[command(flatten)]
-    request: IdArg,
+    follow: FollowArgs,
     /// Only wait until another user or the cluster has applied the request
     #[arg(long)]
     no_apply: bool,
+}
+
+/// `guardian change follow`.
+#[derive(Args, Debug)]
+pub struct FollowArgs {
+    #[command(flatten)]
+    request: IdArg,
+    #[command(flatten)]
+    limit: WaitLimitArg,
 }
 
 impl IdArg {
@@ -164,29 +207,42 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
             }
             out.value(&request, &id.to_string(), String::new)
         }
-        ChangeRequestVerb::Submit(args) => submit(invocation, args).await,
+        ChangeRequestVerb::Submit(args) => submit(invocation, *args).await,
         ChangeRequestVerb::Approve(args) => approve(invocation, args).await,
-        ChangeRequestVerb::Apply(IdArg { id }) => {
-            let applied = invocation.project()?.apply_change(id).await;
-            print_status(invocation, &applied.map_err(|error| unapplied(error.into(), id))?, "")
+        ChangeRequestVerb::Apply(ApplyArgs { request: IdArg { id }, wait, limit }) => {
+            let (target, project) = (&invocation.target, invocation.project()?);
+            let request = project.apply_change(id).await.map_err(|error| unapplied(error.into(), id))?;
+            if !wait && request.state != "aborted" {
+                return print_status(invocation, &request, "");
+            }
+            RequestWait { target, project, request, applies: false, timeout: limit.duration() }.run(out).await
         }
-        ChangeRequestVerb::Reject(args) => close(invocation, args, "reject").await,
-        ChangeRequestVerb::Withdraw(args) => close(invocation, args, "withdraw").await,
+        ChangeRequestVerb::Pause(args) => act(invocation, args, "pause").await,
+        ChangeRequestVerb::Resume(args) => act(invocation, args, "resume").await,
+        ChangeRequestVerb::Advance(args) => act(invocation, args, "advance").await,
+        ChangeRequestVerb::Abort(args) => act(invocation, args, "abort").await,
+        ChangeRequestVerb::Reject(args) => act(invocation, args, "reject").await,
+        ChangeRequestVerb::Withdraw(args) => act(invocation, args, "withdraw").await,
         ChangeRequestVerb::Comment(CommentArgs { request, text }) => {
             let call = request.post(invocation, "comments")?.body(&NewCommentBody::new(text));
             let (request, id): (ChangeRequestBody, _) = (call.json().await?, request.id.to_string());
             out.value(&request, &id, || format!("Added the comment to change request {id}."))
         }
-        ChangeRequestVerb::Wait(WaitArgs { request: IdArg { id }, no_apply }) => {
-            let project = invocation.project()?;
-            let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
-            let request: ChangeRequestBody = call.json().await?;
-            if request.state == "open" && !request.stale {
-                note(&format!("Change request {id} {}.", request_status(&request)));
-            }
-            RequestWait { project, request, applies: !no_apply }.run(out).await
-        }
+        ChangeRequestVerb::Wait(WaitArgs { follow, no_apply }) => wait(invocation, follow, !no_apply).await,
+        ChangeRequestVerb::Follow(args) => wait(invocation, args, false).await,
     }
+}
+
+async fn wait(invocation: &Invocation, args: FollowArgs, applies: bool) -> Result {
+    let (target, project, id) = (&invocation.target, invocation.project()?, args.request.id);
+    let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
+    let request: ChangeRequestBody = call.json().await?;
+    if request.state == "open" && !request.stale {
+        note(&format!("Change request {id} {}.", request_status(&request)));
+    }
+    RequestWait { target, project, request, applies, timeout: args.limit.duration() }
+        .run(&invocation.out)
+        .await
 }
 
 fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> {
@@ -204,6 +260,7 @@ fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> 
 fn state(request: &ChangeRequestBody) -> String {
     let (given, needed) = (request.approvals.len(), request.impact.approvals_needed);
     match &request.not_before {
+        _ if request.state == "rolling" => stage_text(request),
         _ if request.state != "open" => request.state.clone(),
         _ if request.stale => "stale".to_owned(),
         _ if needed > 0 => format!("needs {needed}{}", if given > 0 { " more" } else { "" }),
@@ -241,9 +298,13 @@ async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     body.not_before = timestamp(args.at).or(body.not_before);
     body.not_after = timestamp(args.not_after).or(body.not_after);
     body.replaces = args.replaces.or(body.replaces);
+    let rollout = args.staging.terms(body.plan).map_err(Failure::usage)?;
+    body.plan = rollout.plan.clone();
+    body.waive.extend(rollout.waive.iter().cloned());
     invocation.target.refuse_environment("the operations")?;
     let request = invocation.project()?.submit_change(&body).await?;
-    announce(&invocation.target, &invocation.out, request, args.wait).await
+    let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
+    invocation.proposed(request, &review).await
 }
 
 async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
@@ -271,9 +332,14 @@ async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
     print_status(invocation, &approved, "Approved. ")
 }
 
-async fn close(invocation: &Invocation, args: CloseArgs, verb: &str) -> Result {
-    let call = args.request.post(invocation, verb)?.query_if("message", args.message);
-    print_status(invocation, &call.json().await?, "")
+async fn act(invocation: &Invocation, args: ActionArgs, verb: &str) -> Result {
+    let (id, call) = (args.request.id, args.request.post(invocation, verb)?);
+    let answer = call.query_if("message", args.message).json().await.map_err(Failure::from);
+    let request = answer.map_err(|failure| match failure.code {
+        Some(Code::RolloutState) => failure.advise(format!("see its progress: guardian change show {id}")),
+        _ => failure,
+    })?;
+    print_status(invocation, &request, if verb == "advance" { "Released the stage. " } else { "" })
 }
 
 /// Replaces the advice that is meant for a change which is not a request yet.
@@ -284,6 +350,12 @@ fn unapplied(failure: Failure, id: u64) -> Failure {
             failure.advise(format!("ask another user to run `guardian change approve {id}`; {wait}"))
         }
         Some(Code::Frozen) => failure.advise(wait),
+        Some(Code::PlanTooLoose) => {
+            failure.advise(format!("the author can propose it again with --replaces {id}"))
+        }
+        Some(Code::ContractViolated) => {
+            failure.advise(format!("the author can propose it again with --replaces {id} --waive CONSUMER"))
+        }
         Some(Code::ChangeStale) => failure.advise(advice::of_stale(id)),
         _ => failure,
     }

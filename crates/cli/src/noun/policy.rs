@@ -8,11 +8,14 @@ use crate::change::ChangeArgs;
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
+use crate::given_time::{GivenTime, seconds};
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time};
+use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time, plan_facts, stages_text};
+use crate::staging::{PlanParts, StageList, plan_file};
 use clap::{Args, Subcommand};
-use guardian_client::api::{Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody};
+use guardian_client::api::{
+    Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody,
+};
 use guardian_client::{Call, CallPrecondition, Method};
 use time::OffsetDateTime;
 
@@ -28,7 +31,9 @@ pub enum PolicyVerb {
     /// Protect an environment, or change its policy
     ///
     /// Omitted settings are unchanged. A change that loosens the policy must itself pass the policy.
-    #[command(after_help = "Example: guardian policy set prod --approvals 1 --approver ann@example.org")]
+    #[command(
+        after_help = "Examples:\n  guardian policy set prod --approvals 1 --approver ann@example.org\n  guardian policy set prod --approvals 0 --min-stages 5% --min-bake 5m"
+    )]
     Set(SetArgs),
     /// Add a time in which an environment accepts only emergency changes
     #[command(
@@ -56,7 +61,7 @@ pub struct ProtectedArg {
 pub struct SetArgs {
     #[command(flatten)]
     protected: ProtectedArg,
-    /// Number of users who must approve a change. With 0, only freezes apply. Default for a new policy: 1
+    /// Number of users who must approve a change. With 0, only freezes and the minimum plan apply. Default for a new policy: 1
     #[arg(long, value_name = "N")]
     approvals: Option<u32>,
     /// Id or e-mail address of a user whose approval counts. May be repeated; replaces the list
@@ -65,6 +70,18 @@ pub struct SetArgs {
     /// Count every user with the permission to approve
     #[arg(long, conflicts_with = "approvers")]
     any_approver: bool,
+    /// Changes to documents need a rollout with at least these stages, such as 5% or zone=a+manual,50%
+    #[arg(long, value_name = "LIST", value_parser = StageList::parse)]
+    min_stages: Option<StageList>,
+    /// The shortest bake time of the stages, such as 5m. Default for a new plan: 1m
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>)]
+    min_bake: Option<u32>,
+    /// File with the whole minimum plan: stages, metric checks and limits
+    #[arg(long, value_name = "FILE", value_parser = plan_file)]
+    min_plan: Option<RolloutPlanBody>,
+    /// Remove the minimum plan
+    #[arg(long, conflicts_with_all = ["min_stages", "min_bake", "min_plan"])]
+    no_min_plan: bool,
     #[command(flatten)]
     change: ChangeArgs,
 }
@@ -140,7 +157,7 @@ impl ProtectedArg {
             Ok(policy) => {
                 (body.approvals, body.approvers, version) =
                     (policy.approvals, policy.approvers, policy.version);
-                body.freezes = policy.freezes;
+                (body.freezes, body.min_plan) = (policy.freezes, policy.min_plan);
             }
             Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
             Err(error) => return Err(error.into()),
@@ -166,30 +183,15 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             })
             .column("APPROVALS", |policy| policy.approvals.to_string())
             .column("FREEZE", next_freeze)
-            .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()));
+            .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()))
+            .column("MINIMUM PLAN", |policy| policy.min_plan.as_ref().map(stages_text).unwrap_or_default());
             invocation.out.list(&policies, &table)
         }
         PolicyVerb::Show(protected) => {
             let policy: PolicyBody = protected.call(invocation, Method::GET)?.json().await?;
             invocation.out.value(&policy, &policy.environment, || describe(&policy))
         }
-        PolicyVerb::Set(args) => {
-            let ids = user_ids(invocation, &args.approvers).await?;
-            let edit = |policy: &mut PolicyPut| {
-                policy.approvals = args.approvals.unwrap_or(policy.approvals);
-                if args.any_approver || !ids.is_empty() {
-                    policy.approvers = (!ids.is_empty()).then_some(ids);
-                }
-                Ok(())
-            };
-            args.protected.rewrite(invocation, &args.change, 1, edit).await?;
-            if args.approvals != Some(0) {
-                note(
-                    "note: approvers need the permission change:request:approve (role admin), and the author never counts",
-                );
-            }
-            Ok(())
-        }
+        PolicyVerb::Set(args) => set(invocation, &args).await,
         PolicyVerb::Freeze(args) => freeze(invocation, &args).await,
         PolicyVerb::Unfreeze(args) => unfreeze(invocation, &args).await,
         PolicyVerb::Delete(DeleteArgs { protected, change }) => {
@@ -198,6 +200,29 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             invocation.change(protected.call(invocation, Method::DELETE)?, &change, done).await
         }
     }
+}
+
+async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
+    let (ids, mut needs_approvers) = (user_ids(invocation, &args.approvers).await?, false);
+    let edit = |policy: &mut PolicyPut| {
+        policy.approvals = args.approvals.unwrap_or(policy.approvals);
+        needs_approvers = policy.approvals > 0;
+        if args.any_approver || !ids.is_empty() {
+            policy.approvers = (!ids.is_empty()).then_some(ids);
+        }
+        let base = args.min_plan.clone().or(policy.min_plan.take()).filter(|_| !args.no_min_plan);
+        let (stages, bake_seconds) = (args.min_stages.as_ref(), args.min_bake);
+        let parts = PlanParts { base, stages, bake_seconds, option: "--min-stages" };
+        policy.min_plan = parts.plan().map_err(Failure::usage)?;
+        Ok(())
+    };
+    args.protected.rewrite(invocation, &args.change, 1, edit).await?;
+    if needs_approvers {
+        note(
+            "note: approvers need the permission change:request:approve (role admin), and the author never counts",
+        );
+    }
+    Ok(())
 }
 
 async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
@@ -305,5 +330,9 @@ fn describe(policy: &PolicyBody) -> String {
         format!("Frozen from {} until {}: {}", freeze.from, freeze.until, inert(&freeze.reason))
     });
     let rule = format!("A change to {} needs {approvals}{from}.", policy.environment);
-    [rule].into_iter().chain(freezes).collect::<Vec<_>>().join("\n")
+    let facts =
+        policy.min_plan.iter().flat_map(plan_facts).map(|(label, value)| format!("  {label:<7} {value}"));
+    let plan =
+        policy.min_plan.as_ref().map(|_| "Documents need a rollout, at least as careful as this:".to_owned());
+    [rule].into_iter().chain(plan).chain(facts).chain(freezes).collect::<Vec<_>>().join("\n")
 }

@@ -2,7 +2,7 @@
 
 use super::whole;
 use crate::batches::BatchArgs;
-use crate::change::ChangeArgs;
+use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::config::binding;
 use crate::document::{self, Syntax};
@@ -10,6 +10,7 @@ use crate::failure::{Failure, Result, failing};
 use crate::inference::{self, InferArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, counted};
+use crate::readers::ChangedConfigs;
 use crate::schema_warnings;
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
@@ -135,7 +136,7 @@ pub struct UnbindArgs {
     #[command(flatten)]
     batches: BatchArgs,
     #[command(flatten)]
-    change: ChangeArgs,
+    change: WithRollout<ChangeArgs>,
 }
 
 pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
@@ -249,7 +250,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
 
 async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs) -> Result {
     let UnbindArgs { keys, prefixes, batches, change } = configs;
-    let body = BindingsBody { keys, prefixes, schema, message: change.message };
+    let body = BindingsBody { keys, prefixes, schema, message: change.message.clone() };
     let call = invocation.environment()?.call(Method::POST, &["bindings"]).body(&body);
     // Check all batches before the first is committed.
     if change.dry_run || batches.batches {
@@ -260,5 +261,7 @@ async fn bind(invocation: &Invocation, schema: BindingField, configs: UnbindArgs
     }
     let Some(answer) = batches.commit(invocation, &call, &change.review, None).await? else { return Ok(()) };
     let changed = answer.results.iter().filter(|result| result.unchanged != Some(true)).count();
-    invocation.out.value(&answer, "", || format!("Changed the binding of {}.", counted(&changed, "config")))
+    let text = || format!("Changed the binding of {}.", counted(&changed, "config"));
+    let printed = invocation.out.value(&answer, "", text);
+    invocation.await_readers(&change.review, &ChangedConfigs::of_transaction(&answer), printed).await
 }

@@ -1,12 +1,13 @@
 //! `guardian export` and `guardian import`: projects and environments as files.
 
-use crate::change::ReviewArgs;
+use crate::change::{ReviewArgs, WithRollout};
 use crate::document;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, MigrationOptions, System};
 use crate::output::{Progress, impact_lines, note};
+use crate::readers::ChangedConfigs;
 use clap::{Args, ValueEnum};
 use futures_util::stream;
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
@@ -72,7 +73,7 @@ pub struct ImportArgs {
     #[arg(short, long, value_name = "TEXT")]
     message: Option<String>,
     #[command(flatten)]
-    review: ReviewArgs,
+    review: WithRollout<ReviewArgs>,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -166,7 +167,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     let (answer, impact) = (sent.json::<ImportReportBody>()?, sent.impact()?);
     let demands: String =
         impact.iter().flat_map(impact_lines).flat_map(|line| ["\n".to_owned(), line]).collect();
-    invocation.out.value(&ImpactAnswer { body: &answer, impact }, &answer.project, || {
+    let printed = invocation.out.value(&ImpactAnswer { body: &answer, impact }, &answer.project, || {
         let verb = if args.dry_run { "Would import" } else { "Imported" };
         let kinds = [
             ("environments", &answer.environments),
@@ -175,7 +176,11 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         ];
         let lines = kinds.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts)));
         format!("{verb} into the project {}:{}{demands}", answer.project, lines.concat())
-    })
+    });
+    if args.dry_run {
+        return printed;
+    }
+    invocation.await_readers(&args.review, &ChangedConfigs::any(answer.revision), printed).await
 }
 
 /// Refuses an export that was cut off. The server cannot: it accepts files without the last line, and commits a large

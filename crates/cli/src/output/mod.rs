@@ -1,11 +1,15 @@
 //! The output of commands: tables for users, JSON and YAML for programs. Nothing else writes to the terminal.
 
+mod amount;
 mod diff;
 mod json;
+mod live;
 mod pager;
 mod progress;
 mod review;
+mod rollout;
 mod table;
+mod untrusted;
 mod when;
 
 use crate::exit;
@@ -17,19 +21,16 @@ use guardian_client::api::{Document, DryRunBody, EffectBody, ImpactAnswer, Impac
 use serde::Serialize;
 use std::io::{self, Write as _};
 
+pub use amount::{counted, span, tally};
 pub use diff::{coloured, unified};
 pub use json::{compact, pretty};
+pub use live::LiveStatus;
 pub use progress::Progress;
-pub use review::{actor_name, comment_text, impact_lines, inert, request_page, request_status};
+pub use review::{actor_name, comment_text, impact_lines, request_page, request_status};
+pub use rollout::{INSTANCES_SHOWN_MAX, RolloutView, label_terms, plan_facts, stage_text, stages_text};
 pub use table::ListTable;
+pub use untrusted::inert;
 pub use when::{ago, parse_time};
-
-/// A number with its noun, such as `1 config` or `3 configs`.
-pub fn counted(count: &impl ToString, noun: &str) -> String {
-    let count = count.to_string();
-    let ending = if count == "1" { "" } else { "s" };
-    format!("{count} {noun}{ending}")
-}
 
 /// The output format of a command.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]

@@ -1,25 +1,12 @@
 //! Change requests and the demands of policies as text for users.
 
 use super::diff::coloured;
+use super::rollout::{RolloutView, plan_facts, reader_lines, stage_text, stages_text};
+use super::untrusted::inert;
 use super::when::ago;
 use guardian_client::api::{ChangeRequestBody, CommentBody, EffectBody, ImpactBody, PolicyDemandBody};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-
-/// A user's text on one line. Characters that could move the cursor or reorder the text are escaped, so that an author
-/// cannot hide a part of a request from its reviewer.
-pub fn inert(text: &str) -> String {
-    let mut shown = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '\n' | '\t' => shown.push(' '),
-            '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => shown.extend(character.escape_unicode()),
-            _ if character.is_control() => shown.extend(character.escape_unicode()),
-            _ => shown.push(character),
-        }
-    }
-    shown
-}
 
 /// As [`inert`], but keeps the lines, and puts a prefix before each.
 fn inert_lines(text: &str, prefix: &str) -> String {
@@ -44,25 +31,35 @@ fn demands(policy: &PolicyDemandBody) -> Vec<String> {
     let freeze = policy.freeze.as_ref();
     let freeze =
         freeze.map(|freeze| format!("{name} is frozen until {}: {}", freeze.until, inert(&freeze.reason)));
-    approvals.into_iter().chain(freeze).collect()
+    let plan = policy.min_plan.as_ref().map(|plan| {
+        format!("{name} is protected: changes to documents need a rollout, at least {}.", stages_text(plan))
+    });
+    plan.into_iter().chain(approvals).chain(freeze).collect()
 }
 
-/// What a change reaches and needs; empty if no policy demands anything.
+/// What a change reaches and needs; empty if it concerns no instance, contract or policy.
 pub fn impact_lines(impact: &ImpactBody) -> Vec<String> {
     let mut lines: Vec<String> = impact.policies.iter().flat_map(demands).collect();
     if !lines.is_empty() && impact.environments.len() > 1 {
         lines.insert(0, format!("The change reaches {}.", impact.environments.join(", ")));
     }
-    lines
+    impact.readers.iter().flat_map(reader_lines).chain(lines).collect()
 }
 
 /// How a request has ended, or what it waits for. The text can follow "It".
 pub fn request_status(request: &ChangeRequestBody) -> String {
+    if request.state == "rolling" {
+        let is_paused = request.rollout.as_ref().is_some_and(|rollout| rollout.phase == "paused");
+        return format!("is {} in {}", if is_paused { "paused" } else { "rolling out" }, stage_text(request));
+    }
     if request.state != "open" {
-        let by = request.closed_by.as_ref().filter(|_| request.state != "expired");
+        // The cluster ends most rollouts, and its name adds nothing to the reason.
+        let is_named = |actor: &&String| request.rollout.is_none() || *actor != "system";
+        let by = request.closed_by.as_ref().filter(|_| request.state != "expired").filter(is_named);
         let by = by.map(|actor| format!(" by {}", actor_name(&request.names, actor))).unwrap_or_default();
         let reason = request.reason.as_deref().filter(|reason| !reason.is_empty());
-        let reason = reason.map(|reason| format!(": {}", inert(reason))).unwrap_or_default();
+        let reason =
+            reason.map(|reason| format!(": {}", inert(reason.trim_end_matches('.')))).unwrap_or_default();
         return match request.applied_revision {
             Some(revision) => format!("was applied{by} at revision {revision}"),
             None if request.state == "expired" => format!("expired at {}", request.expires_at),
@@ -99,7 +96,7 @@ pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
             policy.approvers.as_ref()?.iter().map(|id| name(&format!("user:{id}"))).collect();
         Some(format!("{} for {}", names.join(", "), policy.environment))
     });
-    let facts = [
+    let mut facts = vec![
         ("Message", inert(&request.message)),
         ("Author", format!("{}, {}", name(&request.created_by), ago(&request.created_at))),
         ("Reaches", request.impact.environments.join(", ")),
@@ -107,13 +104,21 @@ pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
         ("Approved", approvers.join(", ")),
         ("Expires", if request.state == "open" { request.expires_at.clone() } else { String::new() }),
         ("Replaces", request.replaces.map(|id| id.to_string()).unwrap_or_default()),
-        ("Digest", request.digest.clone()),
-        ("Link", link.to_owned()),
     ];
+    facts.extend(request.plan.iter().flat_map(plan_facts));
+    facts.push(("Waives", inert(&request.waive.join(", "))));
+    facts.extend([("Digest", request.digest.clone()), ("Link", link.to_owned())]);
     let mut page = format!("Change request {} {}.", request.id, request_status(request));
     // Writing to a `String` cannot fail.
     for (label, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
         let _ = write!(page, "\n{label:<9} {value}");
+    }
+    let progress = match RolloutView::of(request) {
+        Some(view) => [view.block(), view.queries()].concat(),
+        None => request.impact.readers.iter().flat_map(reader_lines).collect(),
+    };
+    if !progress.is_empty() {
+        let _ = write!(page, "\n\n{}", progress.join("\n"));
     }
     for (at, check) in request.checks.iter().flatten().enumerate() {
         let (gap, mark) = (if at == 0 { "\n" } else { "" }, if check.passed { "yes" } else { "NO" });

@@ -142,6 +142,7 @@ impl<'a> RunningValues<'a> {
     pub async fn end(&mut self, failure: Option<u8>) {
         let Some(participant) = &mut self.followed.participant else { return };
         let Some(status) = failure else { return participant.reporter().goodbye().await };
+        note(&format!("{} on stable values", exit_reason(status)));
         let (wanted, confirmed) = (&self.stable.0.configs, &self.confirmed.configs);
         if !confirmed.is_empty() && wanted != confirmed {
             participant.processed(&self.chosen, blamed_keys(wanted, confirmed, &exit_reason(status)));

@@ -1,0 +1,129 @@
+//! `guardian contract`: what the consumers of a config can read.
+
+use crate::change::DirectChangeArgs;
+use crate::complete;
+use crate::document::{self, Syntax};
+use crate::failure::Result;
+use crate::invocation::{Confirmation, Invocation};
+use crate::output::{Format, ListTable, ago, inert, note};
+use clap::{Args, Subcommand};
+use guardian_client::api::{Code, ContractBody, ContractPut, NoBody};
+use guardian_client::{Call, Method};
+
+/// `guardian contract`.
+#[derive(Debug, Subcommand)]
+pub enum ContractVerb {
+    /// List the contracts of the environment, or of one config
+    #[command(after_help = "Example: guardian contract list checkout.limits")]
+    List {
+        /// Key of the config
+        #[arg(add = complete::keys())]
+        key: Option<String>,
+    },
+    /// Print the schema of a contract
+    #[command(
+        visible_alias = "show",
+        after_help = "Example: guardian contract get checkout.limits proxy-2.4"
+    )]
+    Get(ContractArg),
+    /// Say which documents a consumer can read. Changes that it cannot read are then refused
+    #[command(after_help = "Example: guardian contract set checkout.limits proxy-2.4 @limits.schema.json")]
+    Set(SetArgs),
+    /// Delete a contract
+    #[command(after_help = "Example: guardian contract delete checkout.limits proxy-2.4")]
+    Delete(DeleteArgs),
+}
+
+/// The name of a contract.
+#[derive(Args, Debug)]
+pub struct ContractArg {
+    /// Key of the config
+    #[arg(add = complete::keys())]
+    key: String,
+    /// Name of the consumer, usually with its release
+    consumer: String,
+}
+
+/// `guardian contract set`.
+#[derive(Args, Debug)]
+pub struct SetArgs {
+    #[command(flatten)]
+    contract: ContractArg,
+    /// JSON Schema: JSON, @FILE, or - for standard input
+    schema: String,
+    /// Syntax of the schema: json, yaml or toml
+    #[arg(long)]
+    syntax: Option<Syntax>,
+    /// Keep the contract without a live instance. Default: it is retired after 24 hours without one
+    #[arg(long)]
+    permanent: bool,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// `guardian contract delete`.
+#[derive(Args, Debug)]
+pub struct DeleteArgs {
+    #[command(flatten)]
+    contract: ContractArg,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+impl ContractArg {
+    fn call(&self, invocation: &Invocation, method: Method) -> Result<Call> {
+        Ok(invocation.environment()?.call(method, &["configs", &self.key, "contracts", &self.consumer]))
+    }
+}
+
+pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
+    let out = &invocation.out;
+    match command {
+        ContractVerb::List { key } => {
+            let call = invocation.environment()?.call(Method::GET, &["contracts"]).query_if("key", key);
+            let table = ListTable::new("contracts", "CONSUMER", |one: &ContractBody| inert(&one.consumer))
+                .column("KEY", |one| inert(&one.key))
+                .column("STATE", |one| if one.suspended { "suspended" } else { "in force" }.to_owned())
+                .column("KEPT", |one| if one.permanent { "always" } else { "while in use" }.to_owned())
+                .column("CHANGED", |one| ago(&one.updated_at));
+            out.list(&call.pages().all().await?, &table)
+        }
+        ContractVerb::Get(name) => {
+            let contract: ContractBody = name.call(invocation, Method::GET)?.json().await?;
+            match (out.format(), &contract.schema) {
+                (None | Some(Format::Table | Format::Raw), Some(schema)) => {
+                    if contract.suspended {
+                        note("warning: the contract is suspended until a document satisfies it");
+                    }
+                    out.document(schema)
+                }
+                _ => out.details(&contract, &name.consumer),
+            }
+        }
+        ContractVerb::Set(SetArgs { contract, schema, syntax, permanent, change }) => {
+            let mut body = ContractPut::new(document::argument_in(&schema, syntax)?);
+            body.permanent = permanent.then_some(true);
+            let ContractArg { key, consumer } = &contract;
+            let done = |_: &ContractBody| {
+                Confirmation::new(
+                    consumer,
+                    format!("Changes to {key} must satisfy the contract of {consumer}."),
+                )
+            };
+            let call = contract.call(invocation, Method::PUT)?.body(&body);
+            invocation.change(call, &change.into(), done).await.map_err(|failure| match failure.code {
+                Some(Code::ContractViolated) => failure.advise(
+                    "the consumer cannot read the present document or its candidate; change that first, or correct the schema",
+                ),
+                _ => failure,
+            })
+        }
+        ContractVerb::Delete(DeleteArgs { contract, change }) => {
+            let ContractArg { key, consumer } = &contract;
+            let done = |_: &NoBody| {
+                Confirmation::new(consumer, format!("Deleted the contract of {consumer} for {key}."))
+            };
+            invocation.change(contract.call(invocation, Method::DELETE)?, &change.into(), done).await
+        }
+    }
+}

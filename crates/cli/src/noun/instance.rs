@@ -1,0 +1,169 @@
+//! `guardian instance`: the processes that read an environment and report.
+
+use crate::complete;
+use crate::failure::Result;
+use crate::invocation::Invocation;
+use crate::output::{ListTable, ago, counted, inert, label_terms, note, span, tally};
+use crate::readers::list_instances;
+use clap::{Args, Subcommand};
+use guardian_client::Method;
+use guardian_client::api::{CandidateStateBody, Code, InstanceBody, InstanceListBody, NoBody};
+use std::collections::BTreeMap;
+
+/// `guardian instance`.
+#[derive(Debug, Subcommand)]
+pub enum InstanceVerb {
+    /// List the instances of the environment. With --key, show who runs which version of a config
+    #[command(
+        after_help = "Examples:\n  guardian instance list --state rejected --label zone=a\n  guardian instance list --key checkout.limits"
+    )]
+    List(ListArgs),
+    /// Show an instance, with what it rejects and why
+    #[command(visible_alias = "show", after_help = "Example: guardian instance get web-1")]
+    Get(IdArg),
+    /// Forget an instance that is gone. One that still runs appears again with its next report
+    #[command(after_help = "Example: guardian instance delete web-1")]
+    Delete(IdArg),
+}
+
+/// `guardian instance list`.
+#[derive(Args, Debug)]
+pub struct ListArgs {
+    /// Only the readers of this config, with the version that each runs
+    #[arg(short, long, value_name = "KEY", add = complete::keys())]
+    key: Option<String>,
+    /// Only instances in this state
+    #[arg(long, value_parser = ["current", "behind", "rejected", "lost"])]
+    state: Option<String>,
+    /// Only instances with this label. May be repeated
+    #[arg(long = "label", value_name = "NAME=VALUE")]
+    labels: Vec<String>,
+    /// Maximum number of instances. Default: all
+    #[arg(long, value_name = "N")]
+    limit: Option<usize>,
+}
+
+/// The id of an instance.
+#[derive(Args, Debug)]
+pub struct IdArg {
+    /// Id of the instance, as `guardian instance list` shows it
+    id: String,
+}
+
+pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
+    let (environment, out) = (invocation.environment()?, &invocation.out);
+    match command {
+        InstanceVerb::List(ListArgs { key, state, labels, limit }) => {
+            let call = environment.call(Method::GET, &["instances"]).query_if("state", state);
+            let call = labels.iter().fold(call, |call, label| call.query("label", label));
+            let limit = limit.unwrap_or(usize::MAX);
+            let (mut list, _) = list_instances(call.query_if("key", key.as_ref()), limit).await?;
+            let is_whole = list.next_page_token.is_empty() && list.items.len() <= limit;
+            list.items.truncate(limit);
+            out.list(&list.items, &table(key.is_some()))?;
+            if out.is_text() {
+                summarise(&list, key.filter(|_| is_whole).as_deref());
+            }
+            if !list.complete {
+                note("warning: the node does not hear from all members, so the list may be incomplete");
+            }
+            Ok(())
+        }
+        InstanceVerb::Get(IdArg { id }) => {
+            let instance: InstanceBody = environment.call(Method::GET, &["instances", &id]).json().await?;
+            out.value(&instance, &id, || page(&instance))
+        }
+        InstanceVerb::Delete(IdArg { id }) => {
+            // The deletion also succeeds for an unknown id, which would hide a typing error.
+            if let Err(error) = environment.call(Method::GET, &["instances", &id]).send().await
+                && error.code() == Some(Code::InstanceNotFound)
+            {
+                return Err(error.into());
+            }
+            let answer: NoBody = environment.call(Method::DELETE, &["instances", &id]).json().await?;
+            out.value(&answer, &id, || format!("Forgot the instance {id}."))
+        }
+    }
+}
+
+fn table(has_key: bool) -> ListTable<InstanceBody> {
+    let table = ListTable::new("instances", "ID", |instance: &InstanceBody| inert(&instance.id));
+    let table = table.column("STATE", |instance| inert(&instance.state));
+    let table = if has_key {
+        table.column("RUNS", runs)
+    } else {
+        table.minor_column("REVISION", |instance| instance.applied_revision.to_string())
+    };
+    table
+        .minor_column("CONTACT", |instance| format!("{} ago", span(instance.silent_ms / 1000)))
+        .minor_column("LABELS", |instance| label_terms(&instance.labels).join(" "))
+        .column("PROBLEM", |instance| problems(instance).join("; "))
+}
+
+/// Prints the numbers of instances by state, and by the version of `key` that they run.
+fn summarise(list: &InstanceListBody, key: Option<&str>) {
+    let counts = &list.counts;
+    let counts = [
+        (counts.current, "current"),
+        (counts.behind, "behind"),
+        (counts.rejected, "rejected"),
+        (counts.lost, "lost"),
+    ];
+    if counts.iter().any(|(count, _)| *count > 0) {
+        note(&format!("In all: {}.", tally(&counts)));
+    }
+    if let Some(key) = key.filter(|_| !list.items.is_empty()) {
+        let mut versions: BTreeMap<String, u64> = BTreeMap::new();
+        for instance in &list.items {
+            *versions.entry(format!("on {}", runs(instance))).or_default() += 1;
+        }
+        let versions: Vec<_> = versions.iter().map(|(version, count)| (*count, version.as_str())).collect();
+        note(&format!("{key}: {}.", tally(&versions)));
+    }
+    if list.silent_watchers > 0 {
+        note(&format!("Not listed: {} without reports.", counted(&list.silent_watchers, "watcher")));
+    }
+}
+
+/// What an instance runs of the config of the list.
+fn runs(instance: &InstanceBody) -> String {
+    match instance.runs.as_ref().map(|runs| (runs.change_request, runs.version, runs.revision)) {
+        Some((Some(id), ..)) => format!("change request {id}"),
+        // An inherited config has no version of its own.
+        Some((None, Some(0), Some(revision))) => format!("revision {revision}"),
+        Some((None, Some(version), _)) => format!("version {version}"),
+        _ => "no known version".to_owned(),
+    }
+}
+
+fn problems(instance: &InstanceBody) -> Vec<String> {
+    let configs = instance.rejected.iter().map(|one| format!("rejects {}: {}", one.key, one.reason));
+    let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Rejected);
+    let candidates = candidates.map(|one| {
+        format!("rejects change request {}: {}", one.id, one.reason.as_deref().unwrap_or("no reason"))
+    });
+    let duplicate = instance.duplicate.then(|| "two processes report with this id".to_owned());
+    configs.chain(candidates).chain(duplicate).map(|text| inert(&text)).collect()
+}
+
+fn page(instance: &InstanceBody) -> String {
+    let prefixes = instance.prefixes.iter().map(|prefix| format!("{prefix}*"));
+    let reads: Vec<String> = instance.keys.iter().cloned().chain(prefixes).collect();
+    let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Applied);
+    let enrolled = if instance.enrolled { " (enrolled)" } else { "" };
+    let mut facts = vec![
+        ("Labels", label_terms(&instance.labels).join(" ")),
+        ("Reads", if reads.is_empty() { "all configs".to_owned() } else { reads.join(" ") }),
+        ("Revision", instance.applied_revision.to_string()),
+        ("Contact", ago(&instance.last_contact_at)),
+        ("Reporter", format!("{}{enrolled}", instance.credential)),
+        ("Boot id", instance.boot_id.clone()),
+        ("Restarts", format!("{} without a goodbye", instance.restarts)),
+    ];
+    facts.extend(candidates.map(|one| ("Runs", format!("the candidate of change request {}", one.id))));
+    facts.extend(problems(instance).into_iter().map(|problem| ("Problem", problem)));
+    let facts = facts.iter().filter(|(_, value)| !value.is_empty());
+    let lines = facts.map(|(label, value)| format!("{label:<9} {value}"));
+    let title = format!("Instance {}: {}", instance.id, instance.state);
+    [title].into_iter().chain(lines).map(|line| inert(&line)).collect::<Vec<_>>().join("\n")
+}

@@ -1,0 +1,290 @@
+//! `--wait` for a change without a rollout: waits until the instances that read it have answered.
+
+use crate::advice::is_outage;
+use crate::context::Target;
+use crate::exit;
+use crate::failure::{Failure, Result};
+use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, note, span, tally};
+use guardian_client::api::{
+    ChangeRequestBody, Code, EnvironmentBody, InstanceBody, InstanceListBody, TransactionAnswer,
+};
+use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// Longer than the 45 seconds after which a silent instance is lost.
+const TIMEOUT_DEFAULT: Duration = Duration::from_mins(1);
+/// Minimum and maximum pause between two reads of the instances.
+const PAUSE_MIN: Duration = Duration::from_millis(100);
+const PAUSE_MAX: Duration = Duration::from_secs(1);
+/// A shorter wait shows no progress.
+const SHOWN_AFTER: Duration = Duration::from_secs(2);
+/// How long a node that has just started may take to learn the instances of its peers.
+const INCOMPLETE_MAX: Duration = Duration::from_secs(3);
+
+/// The changed keys of an environment; `None` if they are not known.
+type WrittenKeys = Option<BTreeSet<String>>;
+
+/// The configs that a change has written.
+#[derive(Debug, Default)]
+pub struct ChangedConfigs {
+    revision: u64,
+    /// The keys by the environment of their layers. Those of the environment `None` are in all environments.
+    keys: BTreeMap<Option<String>, WrittenKeys>,
+}
+
+impl ChangedConfigs {
+    pub fn one(revision: u64, environment: &str, key: &str) -> Self {
+        let mut changed = Self { revision, keys: BTreeMap::new() };
+        changed.add(environment, key);
+        changed
+    }
+
+    /// A change to any configs of the project.
+    pub fn any(revision: u64) -> Self {
+        Self { revision, keys: [(None, None)].into() }
+    }
+
+    pub fn of_transaction(answer: &TransactionAnswer) -> Self {
+        let mut changed = Self::default();
+        changed.add_transaction(answer);
+        changed
+    }
+
+    /// The configs of an applied request; `None` if it has changed something else.
+    pub fn of_request(request: &ChangeRequestBody) -> Option<Self> {
+        let mut changed = Self { revision: request.applied_revision?, keys: BTreeMap::new() };
+        for target in request.targets.iter().filter(|target| target.kind == "config") {
+            changed.add(target.environment.as_ref()?, &target.name);
+        }
+        if !changed.keys.is_empty() && request.target_count > request.targets.len() as u64 {
+            changed.keys =
+                request.impact.environments.iter().map(|name| (Some(name.clone()), None)).collect();
+        }
+        (!changed.keys.is_empty()).then_some(changed)
+    }
+
+    pub fn add_transaction(&mut self, answer: &TransactionAnswer) {
+        self.revision = self.revision.max(answer.revision);
+        for result in answer.results.iter().filter(|result| result.unchanged != Some(true)) {
+            self.add(&result.environment, &result.key);
+        }
+    }
+
+    fn add(&mut self, environment: &str, key: &str) {
+        let keys = self.keys.entry(Some(environment.to_owned())).or_insert_with(|| Some(BTreeSet::new()));
+        if let Some(keys) = keys {
+            keys.insert(key.to_owned());
+        }
+    }
+
+    /// The keys by the environments that have or inherit them.
+    async fn reach(&self, project: &ProjectClient) -> Result<BTreeMap<String, WrittenKeys>> {
+        let list = project.call(Method::GET, &["environments"]).query("page_size", PAGE_SIZE_MAX);
+        let environments = match list.pages::<EnvironmentBody>().all().await {
+            Err(error) if error.code() == Some(Code::Forbidden) && !self.keys.contains_key(&None) => {
+                Vec::new()
+            }
+            listed => listed?,
+        };
+        let mut bases: BTreeMap<&String, Option<&String>> =
+            self.keys.keys().flatten().map(|name| (name, None)).collect();
+        bases.extend(environments.iter().map(|one| (&one.name, one.base.as_ref())));
+        let mut reach = BTreeMap::new();
+        for &name in bases.keys() {
+            let below = std::iter::successors(Some(name), |name| bases.get(name).copied().flatten());
+            let layers = below.take(bases.len() + 1).map(|name| Some(name.clone())).chain([None]);
+            let found: Vec<&WrittenKeys> = layers.filter_map(|layer| self.keys.get(&layer)).collect();
+            if !found.is_empty() {
+                let known: Option<Vec<_>> = found.into_iter().cloned().collect();
+                reach.insert(name.clone(), known.map(|sets| sets.into_iter().flatten().collect()));
+            }
+        }
+        Ok(reach)
+    }
+
+    /// Waits for the readers. Returns the number of those that have applied the change, if all have.
+    pub async fn await_readers(
+        &self,
+        target: &Target,
+        project: &ProjectClient,
+        timeout: Option<Duration>,
+    ) -> Result<u64> {
+        let reach = self.reach(project).await.map_err(unknown)?;
+        let wait = ReaderWait { project, revision: self.revision, reach, live: BTreeSet::new() };
+        wait.run(LiveStatus::new(!target.is_verbose()), timeout.unwrap_or(TIMEOUT_DEFAULT)).await
+    }
+}
+
+/// The revision of the state in a response.
+pub fn revision_of(answer: &ApiResponse) -> Option<u64> {
+    answer.header("guardian-revision")?.parse().ok()
+}
+
+/// Reads the pages of a list of instances until it has `limit` of them. Also returns the lowest revision of the pages.
+pub async fn list_instances(call: Call, limit: usize) -> std::result::Result<(InstanceListBody, u64), Error> {
+    let call = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into()));
+    let first = call.clone().send().await?;
+    let (mut list, mut revision) = (first.json::<InstanceListBody>()?, revision_of(&first));
+    while !list.next_page_token.is_empty() && list.items.len() < limit {
+        let answer = call.clone().query("page_token", &list.next_page_token).send().await?;
+        let page: InstanceListBody = answer.json()?;
+        list.items.extend(page.items);
+        list.next_page_token = page.next_page_token;
+        list.complete &= page.complete;
+        revision = revision.min(revision_of(&answer));
+    }
+    Ok((list, revision.unwrap_or_default()))
+}
+
+/// The sentence on a change that all its readers have applied.
+pub fn applied_text(count: u64) -> String {
+    match count {
+        0 => "No live instance reads it.".to_owned(),
+        _ => format!("Applied by {}.", counted(&count, "instance")),
+    }
+}
+
+fn unknown(failure: Failure) -> Failure {
+    let failure = failure.during("the change was made, but its readers are not known");
+    match failure.code {
+        Some(Code::RouteNotFound) => failure.advise("the server has an older release; omit --wait"),
+        _ => failure,
+    }
+}
+
+/// What the readers have answered. The lists have a line for each instance.
+#[derive(Debug, Default)]
+struct ReaderAnswers {
+    applied: u64,
+    rejected: Vec<String>,
+    pending: Vec<String>,
+    /// They were live during the wait.
+    lost: Vec<String>,
+    is_incomplete: bool,
+}
+
+#[derive(Debug)]
+struct ReaderWait<'a> {
+    project: &'a ProjectClient,
+    revision: u64,
+    reach: BTreeMap<String, WrittenKeys>,
+    /// The environment, credential and id of each reader that was live during the wait.
+    live: BTreeSet<[String; 3]>,
+}
+
+impl ReaderWait<'_> {
+    async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<u64> {
+        let (started, mut pause) = (Instant::now(), PAUSE_MIN);
+        loop {
+            let is_last = started.elapsed() >= timeout;
+            match self.read(&mut status).await {
+                Ok(answers) => {
+                    let is_known = !answers.is_incomplete || started.elapsed() > INCOMPLETE_MAX;
+                    if is_last || answers.pending.is_empty() && is_known {
+                        status.clear();
+                        return answers.verdict(timeout);
+                    }
+                    if started.elapsed() > SHOWN_AFTER {
+                        let line = format!("waiting for the readers: {}", answers.counts());
+                        status.show(line.clone(), &line, std::slice::from_ref(&line));
+                    }
+                }
+                Err(error) if is_outage(&error) && !is_last => {}
+                Err(error) => return Err(unknown(error.into())),
+            }
+            tokio::time::sleep(pause.min(timeout.saturating_sub(started.elapsed()))).await;
+            pause = (pause * 2).min(PAUSE_MAX);
+        }
+    }
+
+    async fn read(&mut self, status: &mut LiveStatus) -> std::result::Result<ReaderAnswers, Error> {
+        let (mut answers, mut hidden) = (ReaderAnswers::default(), Vec::new());
+        for (environment, keys) in &self.reach {
+            let only = keys.as_ref().filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
+            let call = self.project.environment(environment).call(Method::GET, &["instances"]);
+            let (list, revision) = match list_instances(call.query_if("key", only), usize::MAX).await {
+                Err(error)
+                    if error.code() == Some(Code::Forbidden) && hidden.len() + 1 < self.reach.len() =>
+                {
+                    hidden.push(environment.clone());
+                    continue;
+                }
+                listed => listed?,
+            };
+            answers.is_incomplete |= !list.complete;
+            for instance in list.items.iter().filter(|instance| reads(instance, keys.as_ref())) {
+                let name = [environment, &instance.credential, &instance.id].map(String::clone);
+                if instance.state != "lost" {
+                    self.live.insert(name);
+                } else if !self.live.contains(&name) {
+                    continue;
+                }
+                // A node that has the change also knows whether it alters anything for the instance.
+                let has_answered = instance.applied_revision >= self.revision
+                    || instance.state == "current" && revision >= self.revision;
+                answers.add(instance, environment, keys.as_ref(), has_answered);
+            }
+        }
+        for environment in hidden {
+            status.note(&format!("warning: you may not list the instances of {environment}"));
+            self.reach.remove(&environment);
+        }
+        Ok(answers)
+    }
+}
+
+fn reads(instance: &InstanceBody, keys: Option<&BTreeSet<String>>) -> bool {
+    let Some(keys) = keys else { return true };
+    let has_prefix = |prefix: &String| {
+        keys.range::<String, _>(prefix..).next().is_some_and(|key| key.starts_with(prefix.as_str()))
+    };
+    instance.keys.is_empty() && instance.prefixes.is_empty()
+        || instance.keys.iter().any(|key| keys.contains(key))
+        || instance.prefixes.iter().any(has_prefix)
+}
+
+impl ReaderAnswers {
+    fn add(&mut self, one: &InstanceBody, place: &str, keys: Option<&BTreeSet<String>>, has_answered: bool) {
+        let line = |text: &str| inert(&format!("{} in {place}: {text}", one.id));
+        match one.rejected.iter().find(|rejected| keys.is_none_or(|keys| keys.contains(&rejected.key))) {
+            Some(rejected) if has_answered => {
+                self.rejected.push(line(&format!("rejected {}: {}", rejected.key, rejected.reason)));
+            }
+            None if has_answered => self.applied += 1,
+            _ if one.state == "lost" => self.lost.push(line("lost")),
+            _ => self.pending.push(line("no answer")),
+        }
+    }
+
+    fn counts(&self) -> String {
+        let [rejected, lost, pending] =
+            [&self.rejected, &self.lost, &self.pending].map(|lines| lines.len() as u64);
+        tally(&[(self.applied, "applied"), (pending, "pending"), (rejected, "rejected"), (lost, "lost")])
+    }
+
+    fn verdict(self, timeout: Duration) -> Result<u64> {
+        if self.is_incomplete {
+            note("warning: the node does not hear from all members, so it may not know all readers");
+        }
+        let (counts, silent) = (self.counts(), self.lost.len() + self.pending.len());
+        let failure = if !self.rejected.is_empty() {
+            let instances = counted(&self.rejected.len(), "instance");
+            Failure::new(exit::READER_REJECTED, format!("the change was made, but {instances} rejected it"))
+                .advise("the change stays until you correct it or run `guardian rollback`; with --stages, a rejected change undoes itself")
+        } else if silent > 0 {
+            let (instances, time) = (counted(&silent, "instance"), span(timeout.as_secs()));
+            let message = format!("the change was made, but {instances} did not answer within {time}");
+            Failure::new(exit::TIMED_OUT, message)
+                .advise("see who runs what: guardian instance list --key KEY")
+        } else {
+            return Ok(self.applied);
+        };
+        let lines = self.rejected.into_iter().chain(self.lost).chain(self.pending);
+        Err(lines
+            .take(INSTANCES_SHOWN_MAX)
+            .fold(failure, Failure::detail)
+            .detail(format!("in all: {counts}")))
+    }
+}

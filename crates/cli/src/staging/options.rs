@@ -1,0 +1,70 @@
+//! `--stages`, `--bake`, `--plan`, `--waive` and `--wait-timeout`.
+
+use super::stages::{PlanParts, StageList, plan_file};
+use crate::given_time::seconds;
+use clap::Args;
+use guardian_client::api::RolloutPlanBody;
+use std::time::Duration;
+
+const HEADING: &str = "Rollouts";
+
+/// The options of a change to documents.
+#[derive(Args, Clone, Debug)]
+pub struct StagingArgs {
+    /// Roll the change out in stages, such as 1%,25% or zone=a+manual,50%+10m. The last stage is everyone
+    #[arg(long, value_name = "LIST", value_parser = StageList::parse, help_heading = HEADING)]
+    stages: Option<StageList>,
+    /// How long each stage must run well, such as 5m. Default: 1m
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
+    bake: Option<u32>,
+    /// File with the plan of the rollout: stages, metric checks and limits
+    #[arg(long, value_name = "FILE", value_parser = plan_file, help_heading = HEADING)]
+    plan: Option<RolloutPlanBody>,
+    /// Allow the change to break the contract of this consumer. May be repeated
+    #[arg(long, value_name = "CONSUMER", value_delimiter = ',', help_heading = HEADING)]
+    waive: Vec<String>,
+    /// With --wait: give up after this time. Default: 1m for the readers of a change without stages
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, requires = "wait", help_heading = HEADING)]
+    wait_timeout: Option<u32>,
+}
+
+/// The limit of a command that only waits.
+#[derive(Args, Clone, Copy, Debug)]
+pub struct WaitLimitArg {
+    /// Give up after this time, such as 30m. The request goes on
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>)]
+    wait_timeout: Option<u32>,
+}
+
+/// What the options ask for.
+#[derive(Clone, Debug, Default)]
+pub struct RolloutTerms {
+    pub plan: Option<RolloutPlanBody>,
+    pub waive: Vec<String>,
+    /// Whether the options make the change a change request.
+    pub implies_proposal: bool,
+    pub wait_timeout: Option<Duration>,
+}
+
+impl StagingArgs {
+    /// The ids of the options that make a change a change request.
+    pub const PROPOSING: [&str; 4] = ["stages", "bake", "plan", "waive"];
+
+    /// `base` is the plan that applies without `--plan`.
+    pub fn terms(self, base: Option<RolloutPlanBody>) -> Result<RolloutTerms, String> {
+        let (base, stages) = (self.plan.or(base), self.stages.as_ref());
+        let plan = PlanParts { base, stages, bake_seconds: self.bake, option: "--stages" }.plan()?;
+        Ok(RolloutTerms {
+            implies_proposal: plan.is_some() || !self.waive.is_empty(),
+            plan,
+            waive: self.waive,
+            wait_timeout: WaitLimitArg { wait_timeout: self.wait_timeout }.duration(),
+        })
+    }
+}
+
+impl WaitLimitArg {
+    pub fn duration(self) -> Option<Duration> {
+        self.wait_timeout.map(|seconds| Duration::from_secs(seconds.into()))
+    }
+}

@@ -1,0 +1,109 @@
+//! `--wait` for a direct change, and `guardian instance`.
+
+use super::fleet::{HARMLESS, HOSTILE, PlayedFleet};
+use crate::changes::team::Background;
+use serde_json::json;
+
+#[tokio::test]
+async fn the_wait_ends_when_the_readers_of_the_key_have_applied_it() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    assert_eq!(shell.run_line("set web 2 --wait").ok(), "web has version 2.\nNo live instance reads it.");
+    shell.run_line("env create eu --base default").ok();
+    fleet.report("web-1", json!({"keys": ["web"]})).await;
+    fleet.report("other", json!({"prefixes": ["db"]})).await;
+    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]})).await;
+
+    let mut set = Background::start(shell, "set web 3 --wait --wait-timeout 10m");
+    set.prints("web has version 3.").await;
+    fleet.report("web-1", json!({"keys": ["web"]})).await;
+    set.prints("waiting for the readers: 1 applied, 1 pending\n").await;
+    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]})).await;
+    assert_eq!(set.end().await.ok(), "web has version 3.\nApplied by 2 instances.");
+}
+
+#[tokio::test]
+async fn a_reader_that_rejects_the_change_is_named() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    let rejects = |key| json!({"rejected": [{"key": key, "reason": HOSTILE}]});
+    // These rejections are about an older version, and about another config.
+    fleet.report("web-1", rejects("web")).await;
+    fleet.report("web-2", rejects("db")).await;
+    let mut set = Background::start(shell, "set web 2 --wait --wait-timeout 10m");
+    set.prints("2 pending").await;
+    fleet.report("web-1", rejects("web")).await;
+    fleet.report("web-2", rejects("db")).await;
+    // The same command again changes nothing, and has the same result.
+    for message in [set.end().await.fails(14), shell.run_line("set web 2 --wait").fails(14)] {
+        assert!(message.contains("the change was made, but 1 instance rejected it"), "{message}");
+        assert!(message.contains(&format!("web-1 in default: rejected web: {HARMLESS}\n")), "{message}");
+        assert!(message.contains("in all: 1 applied, 1 rejected"), "{message}");
+    }
+}
+
+#[tokio::test]
+async fn every_direct_change_names_a_reader_that_does_not_answer() {
+    let fleet = PlayedFleet::new().await;
+    let shell = fleet.shell.with("EDITOR", "sed -i s/2/7/");
+    let fleet = PlayedFleet { shell, ..fleet };
+    let (shell, revision) = (&fleet.shell, fleet.json("get web")["revision"].clone());
+    for line in ["env create test", "set web 5 --env test", "pull -f config"] {
+        shell.run_line(line).ok();
+    }
+    shell.write("config/default/web.json", "8");
+    shell.write("config/default/db.json", "8");
+    shell.write("all.ndjson", shell.run_line("export").ok() + "\n");
+    for line in [
+        "set web 2",
+        "edit web",
+        "delete web",
+        "undelete web",
+        "rollback web 2",
+        "promote web --from test --to default --strategy from --yes",
+        "apply -f config --yes",
+        &format!("rollback --all --to {revision} --yes"),
+        "set web 3 --propose",
+        "import all.ndjson",
+        "set web 4 --emergency outage",
+    ] {
+        fleet.report("mute", json!({"applied_revision": revision})).await;
+        let message = shell.run_line(&format!("{line} --wait --wait-timeout 0")).fails(15);
+        assert!(message.contains("1 instance did not answer"), "{line}: {message}");
+        assert!(message.contains("mute in default: no answer"), "{line}: {message}");
+    }
+}
+
+#[tokio::test]
+async fn the_list_says_who_runs_which_version() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    fleet.report("old", json!({"labels": {"zone": "a", "tier": "web"}})).await;
+    shell.run_line("set web 2").ok();
+    fleet.report("new", json!({"labels": {"zone": "a"}})).await;
+    fleet.report("db-1", json!({"keys": ["db"], "rejected": [{"key": "db", "reason": HOSTILE}]})).await;
+
+    let list = shell.run_line("instance list --key web");
+    assert!(list.err.contains("web: 1 on version 1, 1 on version 2."), "{list:?}");
+    let table = list.ok();
+    assert!(
+        table.contains("\nnew  current  version 2") && table.contains("\nold  behind   version 1"),
+        "{table}"
+    );
+    for (options, ids) in [
+        ("--state behind", "old"),
+        ("--label zone=a", "new\nold"),
+        ("--label zone=a --label tier=web", "old"),
+        ("--limit 1", "db-1"),
+    ] {
+        assert_eq!(shell.run_line(&format!("instance list {options} -o name")).ok(), ids, "{options}");
+    }
+    shell.run_line("instance list --label zone").fails(2);
+    for line in ["instance list", "instance get db-1"] {
+        let text = shell.run_line(line).ok();
+        assert!(text.contains(&format!("rejects db: {HARMLESS}")), "{text}");
+    }
+    assert_eq!(shell.run_line("instance delete old").ok(), "Forgot the instance old.");
+    assert!(shell.run_line("instance delete nobody").fails(3).contains("guardian instance list"));
+    fleet.host.run_line("set web 3").fails(6);
+}
