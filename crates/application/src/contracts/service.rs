@@ -4,7 +4,7 @@ use super::check::{absent, schema_of};
 use crate::commit::attempts::Attempts;
 use crate::commit::core::require_environment;
 use crate::layers::present;
-use crate::ports::{Freshness, Validator, View};
+use crate::ports::{Freshness, SchemaWarnings, Validator, View};
 use crate::{AtRevision, ChangeResult, CommitMode, Core, Error, RequestContext};
 use domain::{
     Command, ConfigKey, Content, Contract, ContractCommand, ContractId, ContractRegistration, EnvironmentId,
@@ -63,6 +63,12 @@ impl Contracts {
             Receipt::Contract(contract) => Ok(*contract),
             _ => Err(Error::unexpected_receipt()),
         })
+    }
+
+    /// The keywords of a contract's schema that check nothing. For a caller who has just registered it.
+    pub async fn warnings(&self, id: &ContractId, schema: &Content) -> Result<SchemaWarnings, Error> {
+        let view = self.core.state.view(Freshness::STALE).await?;
+        Ok(self.core.compile_contract(&view, id, schema).await?.warnings())
     }
 
     /// Fails unless every document that is served for the config satisfies the validator.

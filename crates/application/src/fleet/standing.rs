@@ -79,8 +79,20 @@ impl<'a> InstanceJudge<'a> {
         }
     }
 
-    /// The last change to the keys of an instance, if it has not applied that change.
+    /// The last change to the keys of an instance, if it has not applied that change; or the end of an aborted
+    /// rollout whose candidate it still runs.
     pub(super) fn missing(&mut self, report: &InstanceReport) -> Option<Revision> {
+        let running =
+            report.changes.iter().filter(|(_, verdict)| matches!(verdict, CandidateVerdict::Applied));
+        let end = |(number, _): (&u64, _)| {
+            self.state
+                .change(&domain::NumberedId { project: self.environment.project.clone(), number: *number })?
+                .end
+                .as_ref()
+        };
+        if let Some(end) = running.filter_map(end).find(|end| end.ending != domain::Ending::Applied) {
+            return Some(end.revision);
+        }
         if report.applied >= self.newest {
             return None;
         }

@@ -141,9 +141,15 @@ fn missing_instances(survey: &Survey, expected: u32) -> Option<String> {
         Some("lost instances to return; instances outside the cohort are silent too".to_owned())
     } else if let Some((count, names)) = named(survey, CohortStanding::Pending) {
         Some(format!("{count} to report the change as applied: {names}"))
+    } else if counts.failed() >= counts.applied.max(1) {
+        Some(format!(
+            "most of the cohort to run the change; {} of {} failed",
+            counts.failed(),
+            counts.failed() + counts.applied
+        ))
     } else if counts.applied == 0 || expected == 0 {
         Some(
-            "an instance: the cohort is empty, because no reporting instance of it reads a changed key"
+            "an instance: the cohort is empty, because none with the labels of the stage reports and reads a changed key"
                 .to_owned(),
         )
     } else {

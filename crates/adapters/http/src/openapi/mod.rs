@@ -39,7 +39,8 @@ use utoipa::{IntoParams as _, OpenApi};
 /// The component with the fields of a dry run. [`schemas::rewrite`] renames it `DryRun`.
 const DRY_RUN: &str = "DryRunBody";
 /// The component with the warnings about a schema, and the bodies that get its fields in the response to a change.
-const WARNINGS: (&str, [&str; 2]) = ("SchemaWarningsBody", ["SchemaVersionBody", "UpdatedSchemaBody"]);
+const WARNINGS: (&str, [&str; 3]) =
+    ("SchemaWarningsBody", ["ContractBody", "SchemaVersionBody", "UpdatedSchemaBody"]);
 
 #[derive(OpenApi)]
 #[openapi(

@@ -1,5 +1,6 @@
 //! The contracts of consumers.
 
+use crate::convert::schema::warnings_body;
 use crate::extract::{
     Caller, ChangeContext, ContractListQuery, ContractPath, EnvironmentPath, JsonBody, Query, ReadQuery,
 };
@@ -12,7 +13,7 @@ use axum::extract::State;
 use axum::response::Response;
 use domain::limits::CONTRACT_BYTES_MAX;
 use domain::{Content, Contract};
-use guardian_api::{ContractBody, ContractPut, List};
+use guardian_api::{ContractBody, ContractPut, List, SchemaAnswer};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -87,7 +88,8 @@ async fn get_contract(
 /// Register a contract
 ///
 /// From then on, a change is refused if the consumer could not read the effective document. The present document and
-/// its candidates must satisfy the schema; the config need not exist yet. Needs format version 3.
+/// its candidates must satisfy the schema; the config need not exist yet. Keywords that check nothing are listed in
+/// `warnings`. Needs format version 3.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}", tag = "fleet",
     params(ContractPath), request_body = ContractPut,
     responses((status = 200, description = "The contract", body = ContractBody), PutRefusals))]
@@ -105,7 +107,9 @@ async fn put_contract(
     let changed =
         Box::pin(api.app.contracts.register(&ctx, path.id(), schema.clone(), permanent.unwrap_or_default()))
             .await?;
-    Ok(Reply::changed(StatusCode::OK, &contract_body(&changed.item, Some(&schema)), &changed)?.done())
+    let warnings = warnings_body(&api.app.contracts.warnings(&changed.item.id, &schema).await?);
+    let answer = SchemaAnswer { body: contract_body(&changed.item, Some(&schema)), warnings };
+    Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
 }
 
 /// Delete a contract
