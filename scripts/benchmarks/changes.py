@@ -40,7 +40,7 @@ def start(node: Connection, document: str, plan: object) -> int:
 def follow(node: Connection, change: int, done: Callable[[Any], bool]) -> Any:
     """Waits until the change request meets a condition or has ended, and returns it."""
     def read() -> Any:
-        return node.expect("GET", f"/changes/{change}?brief=true").json()
+        return node.expect("GET", f"/changes/{change}?brief=true&consistency=stale").json()
 
     wait_until(lambda: (request := read())["state"] != "rolling" or done(request),
                f"the change {change} makes no progress", WITHIN_S, 0.2)

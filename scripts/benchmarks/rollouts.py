@@ -6,6 +6,7 @@ one only raises an error rate that a real Prometheus scrapes, and one is good. T
 the checks and the applications. Fails unless each bad change stays in the first cohort, every application runs the
 stable document afterwards, and the good change reaches all. Needs prometheus.
 """
+import contextlib
 import http.server
 import json
 import math
@@ -98,10 +99,11 @@ def start_prometheus(harness: Harness, homes: list[Path], port: int) -> str:
             for home in homes:
                 counters[f'requests_total{{id="{home.name}"}}'] += 10
                 counters[f'errors_total{{id="{home.name}"}}'] += 5 if runs(home, "failing") else 0
-            self.send_response(200)
-            self.send_header("Content-Type", "text/plain; version=0.0.4")
-            self.end_headers()
-            self.wfile.write("".join(f"{series} {value}\n" for series, value in counters.items()).encode())
+            with contextlib.suppress(ConnectionError):  # The scrape has timed out.
+                self.send_response(200)
+                self.send_header("Content-Type", "text/plain; version=0.0.4")
+                self.end_headers()
+                self.wfile.write("".join(f"{series} {value}\n" for series, value in counters.items()).encode())
 
         def log_message(self, *_: object, **__: object) -> None:
             pass
