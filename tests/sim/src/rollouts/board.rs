@@ -23,8 +23,9 @@ pub struct RolloutBoard {
     pub is_playing: Cell<bool>,
     /// The machines that are members, once the cluster has recovered from the faults.
     pub members: OnceCell<Vec<usize>>,
-    /// The instances that have reported since then.
+    /// The instances that have reported since then, and those that have connected their watch to a member.
     pub(super) heard: RefCell<BTreeSet<String>>,
+    pub(super) connected: RefCell<BTreeSet<String>>,
     /// The revision that every watcher must reach, once all rollouts have ended.
     pub(super) last_revision: Cell<Option<u64>>,
     pub is_done: Cell<bool>,

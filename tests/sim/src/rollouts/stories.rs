@@ -64,20 +64,23 @@ impl FleetClient {
         }
         while !flaws.is_empty() || !self.board.is_settled() {
             let flaw = if self.board.is_settled() || self.chance(70) { flaws.pop() } else { None };
-            let is_automatic = self.roll(slot, flaw, false).await;
-            // A delayed emergency change, meant for an earlier rollout, may have ended it.
-            flaws.extend(flaw.filter(|_| !is_automatic));
+            let is_tried = self.roll(slot, flaw, false).await;
+            // Its cohort may have been empty, or an emergency change that was meant for an earlier one ended it.
+            flaws.extend(flaw.filter(|_| !is_tried));
             if !self.board.is_settled() {
                 self.pause(ROLLOUT_PAUSE_MS).await;
             }
         }
     }
 
-    /// Rolls out a good and a bad change on the healthy cluster, once the leader must know all readers.
+    /// Rolls out a good and a bad change on the healthy cluster, once all readers watch and the leader must know them.
     async fn roll_calmly(&self) {
         until(|| {
-            let (log, heard) = (self.board.log.borrow(), self.board.heard.borrow());
-            log.instances.iter().all(|one| one.prefix != WEB || heard.contains(&one.name))
+            let board = &self.board;
+            let is_there =
+                |name: &str| board.heard.borrow().contains(name) && board.connected.borrow().contains(name);
+            let log = board.log.borrow();
+            log.instances.iter().all(|one| one.prefix != WEB || is_there(&one.name))
         })
         .await;
         self.pause(EXCHANGE_MS..EXCHANGE_MS + 1).await;
@@ -85,7 +88,7 @@ impl FleetClient {
         join(self.roll(good, None, true), self.fork().roll(bad, Some(Flaw::Rejected), true)).await;
     }
 
-    /// Starts a rollout and waits for its end; returns whether the cluster ended it. It must end a bad or calm one.
+    /// Starts a rollout and waits for its end; returns whether an instance got it and the cluster ended it.
     async fn roll(&self, slot: LayerSlot, flaw: Option<Flaw>, is_calm: bool) -> bool {
         let number = loop {
             if let Some(number) = self.start(slot, flaw, is_calm).await {
@@ -99,7 +102,9 @@ impl FleetClient {
             let due_ms = now_ms() + self.within(DISTURB_MS);
             until(|| ended_by().is_some() || now_ms() >= due_ms).await;
             if let Some(actor) = ended_by() {
-                return actor == Actor::System;
+                let log = self.board.log.borrow();
+                return actor == Actor::System
+                    && log.sights.iter().any(|one| one.served.requests.contains(&number));
             }
             match flaw {
                 _ if is_calm => drop(self.attempt(action(number, "advance")).await),
@@ -177,7 +182,9 @@ impl FleetClient {
         };
         // The instances of zone b come and go, so they may never answer.
         let zone = (is_late || self.chance(30)).then_some("a");
-        let mut stages = vec![stage(self.pick(&[1, 25, 50]), zone)];
+        // For a while after its start, a leader may leave a cohort below 50 % smaller than its share, or empty.
+        let percent = if flaw.is_some() || is_calm { 50 } else { self.pick(&[1, 25, 25, 50, 50]) };
+        let mut stages = vec![stage(percent, zone)];
         if !is_calm && self.chance(25) {
             stages.push(stage(75, None));
         }

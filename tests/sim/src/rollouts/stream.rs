@@ -3,7 +3,7 @@
 use super::board::SightSource;
 use super::cases::RolloutCase;
 use super::client::{FleetClient, introduced};
-use super::scene::{ServedConfigs, SimReader, path};
+use super::scene::{ReaderKind, ServedConfigs, SimReader, path};
 use crate::watch::EventStream;
 use proof::Request;
 use serde_json::Value;
@@ -50,6 +50,9 @@ impl<'a> WatchedCopy<'a> {
         let was_settled = board.is_settled();
         let stay = if was_settled { FOREVER } else { Duration::from_millis(client.within(STAY_MS)) };
         let mut stream = EventStream::open(client.caller(), &self.request()).await?;
+        if was_settled && self.reader.kind == ReaderKind::Instance {
+            board.connected.borrow_mut().insert(self.reader.name.clone());
+        }
         if !self.served.requests.is_empty() {
             board.cases.count(RolloutCase::ResumedWithCandidate);
         }
