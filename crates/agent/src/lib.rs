@@ -173,6 +173,11 @@ impl AgentSetup {
         let state =
             settings.state_dir.as_ref().map_or_else(|| path.with_extension("state"), |path| home.join(path));
         enrolment::adopt(&mut settings, &mut origin, home, &state)?;
+        if settings.enrolment.is_some()
+            && settings.instance.as_ref().is_some_and(|own| !own.labels.is_empty())
+        {
+            note("the labels in [instance] are ignored: an enrolled agent has the labels of its enrolment");
+        }
         let plan = plan(&origin, &settings, path)?;
         Ok(Self { path: path.to_owned(), text, settings, origin, plan, state })
     }

@@ -157,7 +157,11 @@ impl Snapshot {
                     Ok(watch) => follow(watch, is_new, &sender, &on_change).await,
                     Err(error) => error,
                 };
-                sender.send_modify(|view| Arc::make_mut(view).error = Some(Arc::new(error)));
+                sender.send_modify(|view| {
+                    let view = Arc::make_mut(view);
+                    // A watch that is refused would never learn of an abort, so its candidates end.
+                    (view.error, view.candidates) = (Some(Arc::new(error)), Arc::default());
+                });
                 sleep(REFUSED_PAUSE).await;
                 (watch, is_new) = (Watch::start(calls.clone()).await, true);
             }

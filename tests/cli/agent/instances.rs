@@ -2,6 +2,7 @@
 
 use super::fleet::Operator;
 use super::link::{Link, Network};
+use super::machine::Machine;
 use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot, Selection, SnapshotState};
@@ -122,4 +123,30 @@ async fn an_instance_without_the_permission_is_told_once_and_goes_on_reading() {
     }
     let notices = notices.borrow();
     assert!(matches!(&notices[..], [one] if one.contains("fleet:instance:report")), "{notices:?}");
+}
+
+#[tokio::test]
+async fn a_revoked_key_takes_the_client_and_the_agent_back_to_stable() {
+    let mut machine = Machine::new("[instance]\n[[file]]\nkey = 'web'\npath = 'web.json'\n").await;
+    let operator = Operator::of(&machine.shell).await;
+    operator.set("web", json!(1)).await;
+    let created = machine.shell.run_line("api-key create hosts --for-instance -o json").ok();
+    let created: Value = serde_json::from_str(&created).expect("JSON");
+    let key = created["key"].as_str().expect("the key");
+    machine.shell.write("agent.key", key);
+    machine.shell.write("agent.toml", machine.text("agent.toml").replace("admin.key", "agent.key"));
+    let client =
+        Client::builder().endpoints([cluster().await.url(0)]).api_key(key).build().expect("a client");
+    let environment = client.environment(machine.shell.variable("GUARDIAN_PROJECT"), "default");
+    let start = async || environment.instance(InstanceOptions::new("web-1"), Selection::all()).await.ok();
+    let mut instance = until("the watch opens", EVENTUALLY, start).await;
+    next(&mut instance).await.accept();
+    operator.sees_current(1).await;
+    machine.start();
+    operator.roll_out(json!({"web": 2})).await;
+    assert_eq!(documents(&*next(&mut instance).await), json!({"web": 2}));
+    machine.has("web.json", "2\n").await;
+    machine.shell.run(&["api-key", "revoke", created["id"].as_str().expect("an id")]).ok();
+    assert_eq!(documents(&*next(&mut instance).await), json!({"web": 1}));
+    machine.has("web.json", "1\n").await;
 }

@@ -35,7 +35,11 @@ impl OfferLedger {
         let is_same = self.offer.number > 0
             && state.candidates() == self.newest.candidates()
             && state.differing_keys(&self.newest).is_empty();
-        self.status.changes.retain(|id, _| state.candidates().contains(*id));
+        // A rejection outlasts a refused watch, after which the same candidates may be offered again.
+        let is_refused = state.error().is_some();
+        self.status
+            .changes
+            .retain(|id, verdict| state.candidates().contains(*id) || (is_refused && verdict.is_err()));
         self.newest = state;
         if !is_same {
             self.renew_offer();

@@ -83,6 +83,11 @@ impl InstanceReporter {
         });
     }
 
+    /// Sends the present status again at once, for example after an outage.
+    pub fn repeat(&self) {
+        self.wanted.send_modify(|order| order.number += 1);
+    }
+
     /// Raises the revision of the next report, after revisions that changed none of the selected configs.
     pub fn advance(&self, revision: u64) {
         self.wanted.send_if_modified(|order| {
@@ -151,6 +156,9 @@ impl<F: Fn() -> EnvironmentClient> ReportTask<F> {
         if refusal != self.refusal {
             let instance = format!("the instance {id} of the environment {}", environment.name());
             self.options.notify(&match &error {
+                Some(error) if error.problem().is_none_or(|problem| problem.status == 401) => {
+                    format!("{instance} cannot report: {}", cause(error))
+                }
                 Some(error) => format!("{instance} cannot report, but goes on reading: {}", cause(error)),
                 None => format!("{instance} reports again"),
             });
