@@ -66,6 +66,25 @@ fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
     })
 }
 
+/// The change request whose rollout has caused a refusal.
+pub fn locking_request(error: &Error) -> Option<u64> {
+    let problem = error.problem().filter(|_| error.code() == Some(Code::RolloutInProgress))?;
+    problem.other.get("change_request")?.as_u64()
+}
+
+/// The advice if a rollout keeps the change request `id` from being applied.
+pub fn of_locked_request(error: &Error, id: u64) -> Option<String> {
+    let other = locking_request(error)?;
+    Some(if other == id {
+        format!("it has started already; see its progress: guardian change follow {id}")
+    } else {
+        format!(
+            "the request stays open. After `guardian change follow {other}` or `guardian change abort {other}`, run \
+             `guardian change apply {id}`; or take it back with `guardian change withdraw {id}`"
+        )
+    })
+}
+
 /// Whether the same call may succeed later.
 pub fn is_outage(error: &Error) -> bool {
     let is_limited = matches!(error, Error::InvalidAnswer { status: 429, .. });

@@ -36,9 +36,13 @@ pub async fn announce(
     let starts = !review.only_proposes() && request.ready;
     if starts {
         request = project.apply_change(id).await.map_err(|error| {
-            let failure = Failure::from(error).during(format_args!("change request {id}"));
-            failure.detail(format!("to apply or withdraw it: guardian change apply|withdraw {id}"))
+            let later = format!("to apply it later: guardian change apply {id}");
+            let advice = advice::of_locked_request(&error, id).unwrap_or(later);
+            Failure::from(error).during(format_args!("change request {id}")).advise(advice)
         })?;
+        if let Some(warning) = empty_cohort(&request) {
+            note(&warning);
+        }
     }
     let text = match request.state.as_str() {
         "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(&request)),
@@ -54,6 +58,17 @@ pub async fn announce(
         note(&text);
     }
     RequestWait::new(target, project, request, review).run(out).await
+}
+
+/// The warning about a rollout that has just started without an instance, most likely because of a misspelt label.
+pub fn empty_cohort(request: &ChangeRequestBody) -> Option<String> {
+    let (id, first) = (request.id, request.rollout.as_ref()?.stages.first()?);
+    (first.state == "running" && first.expected == 0).then(|| {
+        format!(
+            "warning: no instance is in the first stage, which cannot pass without one; compare its labels with \
+             `guardian instance list`, or give up with `guardian change abort {id}`"
+        )
+    })
 }
 
 /// Warns if a freeze holds the request for as long as it is open.
@@ -142,8 +157,12 @@ impl<'a> RequestWait<'a> {
                 Ok(()) => None,
                 Err(error) if is_outage(&error) => Some(Failure::from(error)),
                 Err(error) => {
+                    let locked = advice::of_locked_request(&error, id);
                     let failure = Failure::from(error).during(format_args!("change request {id}"));
-                    return Err(failure.or_advise(self.resume_advice()));
+                    return Err(match locked {
+                        Some(advice) => failure.advise(advice),
+                        None => failure.or_advise(self.resume_advice()),
+                    });
                 }
             };
             if self.request.stage != stage {
@@ -211,6 +230,9 @@ impl<'a> RequestWait<'a> {
         if self.request.state == "open" && !self.request.stale {
             if self.applies && self.request.ready && self.request.not_before.is_none() {
                 self.apply().await?;
+                if let Some(warning) = empty_cohort(&self.request) {
+                    status.note(&warning);
+                }
             } else if request_status(&self.request) != request_status(&before) {
                 status.note(&format!("Change request {id} {}.", request_status(&self.request)));
             }
@@ -228,6 +250,9 @@ impl<'a> RequestWait<'a> {
                 Some(Code::ChangeStale) => self.request.stale = true,
                 // The request or a policy has changed since the read. The next read says how.
                 Some(Code::ChangeClosed | Code::RolloutState | Code::ApprovalRequired | Code::Frozen) => {}
+                // Another user has started it.
+                Some(Code::RolloutInProgress) if advice::locking_request(&error) == Some(self.request.id) => {
+                }
                 _ => return Err(error),
             },
         }

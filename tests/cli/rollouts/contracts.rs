@@ -37,6 +37,7 @@ async fn a_contract_refuses_a_change_until_it_is_waived() {
     assert!(shell.run_line("contract get web proxy-2").fails(0).contains("suspended"));
     assert!(shell.run_line("alert list").ok().contains("contract suspended in default"));
 
+    assert!(shell.run_line("contract set wbe proxy-2 true --dry-run").fails(0).contains("has no config wbe"));
     shell.run_line("contract delete web proxy-2").ok();
     assert_eq!(shell.run_line("contract list -o name").ok(), "");
 }

@@ -126,6 +126,7 @@ async fn a_minimum_plan_says_what_to_type_and_survives_other_changes() {
     set.end().await.ok();
     assert_eq!(shell.run_line("get web").ok(), "2");
 
+    assert!(shell.run_line("policy set --no-min-plan").fails(4).contains("as soon as the policy allows"));
     let removed = shell.run_line("policy set --no-min-plan --emergency over").ok();
     assert!(!removed.contains("Stages"), "{removed}");
     shell.run_line("set web 3").ok();

@@ -9,11 +9,11 @@ use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status, stage_text};
 use crate::prompt::{confirm, is_terminal};
-use crate::proposal::RequestWait;
+use crate::proposal::{RequestWait, empty_cohort};
 use crate::staging::{StagingArgs, WaitLimitArg};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
-use guardian_client::{Call, Method};
+use guardian_client::{Call, Error, Method};
 
 /// `guardian change`.
 #[derive(Debug, Subcommand)]
@@ -211,7 +211,10 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Approve(args) => approve(invocation, args).await,
         ChangeRequestVerb::Apply(ApplyArgs { request: IdArg { id }, wait, limit }) => {
             let (target, project) = (&invocation.target, invocation.project()?);
-            let request = project.apply_change(id).await.map_err(|error| unapplied(error.into(), id))?;
+            let request = project.apply_change(id).await.map_err(|error| unapplied(error, id))?;
+            if let Some(warning) = empty_cohort(&request) {
+                note(&warning);
+            }
             if !wait && request.state != "aborted" {
                 return print_status(invocation, &request, "");
             }
@@ -343,7 +346,11 @@ async fn act(invocation: &Invocation, args: ActionArgs, verb: &str) -> Result {
 }
 
 /// Replaces the advice that is meant for a change which is not a request yet.
-fn unapplied(failure: Failure, id: u64) -> Failure {
+fn unapplied(error: Error, id: u64) -> Failure {
+    if let Some(advice) = advice::of_locked_request(&error, id) {
+        return Failure::from(error).advise(advice);
+    }
+    let failure = Failure::from(error);
     let wait = format!("to apply it as soon as possible: guardian change wait {id}");
     match failure.code {
         Some(Code::ApprovalRequired) => {

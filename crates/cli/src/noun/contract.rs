@@ -3,9 +3,10 @@
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::document::{self, Syntax};
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, inert, note};
+use crate::schema_warnings;
 use clap::{Args, Subcommand};
 use guardian_client::api::{Code, ContractBody, ContractPut, NoBody};
 use guardian_client::{Call, Method};
@@ -100,24 +101,7 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
                 _ => out.details(&contract, &name.consumer),
             }
         }
-        ContractVerb::Set(SetArgs { contract, schema, syntax, permanent, change }) => {
-            let mut body = ContractPut::new(document::argument_in(&schema, syntax)?);
-            body.permanent = permanent.then_some(true);
-            let ContractArg { key, consumer } = &contract;
-            let done = |_: &ContractBody| {
-                Confirmation::new(
-                    consumer,
-                    format!("Changes to {key} must satisfy the contract of {consumer}."),
-                )
-            };
-            let call = contract.call(invocation, Method::PUT)?.body(&body);
-            invocation.change(call, &change.into(), done).await.map_err(|failure| match failure.code {
-                Some(Code::ContractViolated) => failure.advise(
-                    "the consumer cannot read the present document or its candidate; change that first, or correct the schema",
-                ),
-                _ => failure,
-            })
-        }
+        ContractVerb::Set(args) => set(invocation, args).await,
         ContractVerb::Delete(DeleteArgs { contract, change }) => {
             let ContractArg { key, consumer } = &contract;
             let done = |_: &NoBody| {
@@ -126,4 +110,29 @@ pub async fn run(invocation: &Invocation, command: ContractVerb) -> Result {
             invocation.change(contract.call(invocation, Method::DELETE)?, &change.into(), done).await
         }
     }
+}
+
+async fn set(invocation: &Invocation, args: SetArgs) -> Result {
+    let SetArgs { contract, schema, syntax, permanent, change } = args;
+    let ContractArg { key, consumer } = &contract;
+    let mut body = ContractPut::new(document::argument_in(&schema, syntax)?);
+    body.permanent = permanent.then_some(true);
+    let call = contract.call(invocation, Method::PUT)?.body(&body).query_if("message", change.message);
+    let answer = call.query_if("dry_run", change.dry_run.then_some(true)).send().await;
+    let answer = answer.map_err(Failure::from).map_err(|failure| match failure.code {
+        Some(Code::ContractViolated) => failure.advise(
+            "the consumer cannot read the present document or its candidate; change that first, or correct the schema",
+        ),
+        _ => failure,
+    })?;
+    schema_warnings::print(&format_args!("contract of {consumer}"), &answer.json()?);
+    let environment = invocation.environment()?;
+    if environment.config(key).await.is_err_and(|error| error.code() == Some(Code::ConfigNotFound)) {
+        note(&format!("warning: {} has no config {key} yet", environment.name()));
+    }
+    if change.dry_run {
+        return invocation.out.dry_run(&answer.json()?, answer.impact()?.as_ref());
+    }
+    let text = || format!("Changes to {key} must satisfy the contract of {consumer}.");
+    invocation.out.value(&answer.json::<ContractBody>()?, consumer, text)
 }

@@ -169,7 +169,7 @@ impl ProtectedArg {
             Some(Code::VersionConflict) => {
                 failure.advise("the policy was changed concurrently; repeat the command")
             }
-            _ => failure,
+            _ => with_review_advice(failure),
         })
     }
 }
@@ -197,9 +197,20 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
         PolicyVerb::Delete(DeleteArgs { protected, change }) => {
             let name = protected.name(invocation)?;
             let done = |_: &NoBody| Confirmation::new(name, format!("{name} is no longer protected."));
-            invocation.change(protected.call(invocation, Method::DELETE)?, &change, done).await
+            invocation
+                .change(protected.call(invocation, Method::DELETE)?, &change, done)
+                .await
+                .map_err(with_review_advice)
         }
     }
+}
+
+/// A policy that only demands a plan has no approvals to ask for, and its own change has no rollout.
+fn with_review_advice(failure: Failure) -> Failure {
+    if failure.code != Some(Code::ApprovalRequired) {
+        return failure;
+    }
+    failure.advise("repeat the command with --propose; add --wait to apply it as soon as the policy allows")
 }
 
 async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
