@@ -2136,7 +2136,8 @@ paths:
       summary: Register a contract
       description: |-
         From then on, a change is refused if the consumer could not read the effective document. The present document and
-        its candidates must satisfy the schema; the config need not exist yet. Needs format version 3.
+        its candidates must satisfy the schema; the config need not exist yet. Keywords that check nothing are listed in
+        `warnings`. Needs format version 3.
       operationId: put_contract
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -4868,7 +4869,11 @@ components:
           description: A JSON Schema without references to other schemas. The consumer can read every document that satisfies it.
       additionalProperties: false
       example: {schema: {properties: {max_items: {maximum: 200}}, type: object}}
-    ContractResult: {allOf: [{$ref: '#/components/schemas/Contract'}, {$ref: '#/components/schemas/DryRun'}]}
+    ContractResult:
+      allOf:
+      - $ref: '#/components/schemas/Contract'
+      - $ref: '#/components/schemas/DryRun'
+      - $ref: '#/components/schemas/SchemaWarnings'
     ContractVerdict:
       type: object
       description: What a change does to one contract.

@@ -297,6 +297,9 @@ async fn bad_contracts_are_refused_and_contracts_end_with_their_environment() {
             .await
             .refused(422, "invalid_schema");
     }
+    let misspelt = json!({ "schema": { "properties": { "n": { "minimun": 0 } } } });
+    let warned = desk.set(&path("shared", "proxy"), &misspelt).send().await.is(200).json();
+    assert!(warned["warnings"].to_string().contains("minimun"), "{warned}");
     let large = json!({ "schema": { "description": "x".repeat(64 * 1024) } });
     desk.set(&path("own", "proxy"), &large).send().await.refused(413, "schema_too_large");
     register(&farm, "own", "No%20Name", 5).await.is(400);

@@ -99,7 +99,11 @@ async fn a_rejection_aborts_and_says_who_and_why() {
     let alerts = farm.alerts("rollout_aborted").await;
     assert_eq!(json!([alerts.len(), alerts[0]["change_request"], alerts[0]["state"]]), json!([1, 1, "open"]));
 
-    // The old report does not abort the next attempt.
+    // An instance that still runs the candidate is not current.
+    other.applies(&request).await;
+    assert_eq!(farm.desk.get(&other.path()).await.is(200).json()["state"], "behind");
+
+    // The old reports neither abort nor pass the next attempt.
     let again = farm.roll_own().await;
     farm.finish(&again, &canary, &other).await;
 }

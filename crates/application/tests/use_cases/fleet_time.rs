@@ -80,6 +80,10 @@ impl Campus {
 
     /// Starts a rollout to zone `a`, then to everyone.
     async fn roll(&mut self, bake_seconds: u32) {
+        self.roll_tolerating(bake_seconds, 1).await;
+    }
+
+    async fn roll_tolerating(&mut self, bake_seconds: u32, abort_after_failures: u32) {
         let step = Step::Put {
             id: config("k"),
             content: content("2"),
@@ -94,7 +98,10 @@ impl Campus {
             percent: 100,
             selector: zone("a"),
         }]);
-        let terms = RequestTerms { plan: Some(plan), ..RequestTerms::default() };
+        let terms = RequestTerms {
+            plan: Some(RolloutPlan { abort_after_failures, ..plan }),
+            ..RequestTerms::default()
+        };
         let (changes, admin) = (&self.world.test.application.changes, &self.world.test.admin);
         let transact = Transact { steps: vec![step], message: Message::default() };
         Box::pin(changes.submit(admin, transact, terms)).await.expect("submitted");
@@ -201,6 +208,19 @@ async fn a_hold_ends_with_an_abort_at_the_deadline() {
     assert_eq!(campus.progress(), (1, None));
     campus.pass(12, 10).await;
     assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+}
+
+#[tokio::test]
+async fn a_stage_does_not_pass_when_half_of_its_cohort_has_failed() {
+    let mut campus = Campus::new(&["a1", "a2", "b1"]).await;
+    campus.roll_tolerating(0, 5).await;
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.answer(&["a2"], &CandidateVerdict::Rejected("no".to_owned()));
+    campus.pass(59, 10).await;
+    assert_eq!(campus.progress(), (1, None));
+    campus.pass(3, 10).await;
+    assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
+    assert!(campus.reason().contains("1 of 2 failed"), "{}", campus.reason());
 }
 
 /// The instance is not lost yet when the bake time ends, but nothing shows that it has survived.

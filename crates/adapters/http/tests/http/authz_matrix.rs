@@ -345,7 +345,7 @@ async fn the_committed_matrix_is_up_to_date() {
         let world = fresh.as_mut().unwrap_or(&mut calm);
         match case.needs {
             Some(Obstacle::Rollout) => {
-                drop(world.names.insert("change", authz_fleet::roll(&world.server).await))
+                world.names.insert("change", authz_fleet::roll(&world.server).await);
             }
             Some(Obstacle::Contract) => authz_fleet::register(&world.server).await,
             None => {}
