@@ -64,8 +64,8 @@ pub(super) async fn reply(
     status: StatusCode,
     mut changed: ChangeResult<ChangeSummary>,
 ) -> Result<Reply, Problem> {
-    // The body has the impact already, also in a dry run.
-    changed.impact = None;
+    // The body has the impact already, also in a dry run. Only the readers are new.
+    changed.item.impact.readers = changed.impact.take().and_then(|impact| impact.readers);
     let mut body = [change_body(&changed.item)];
     add_names(api, ctx, Some(&changed.item.request.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Reply::changed(status, &body[0], &changed)

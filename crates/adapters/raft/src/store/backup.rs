@@ -177,10 +177,15 @@ impl BackupReader {
             Table::Requests => {
                 let body: ChangeBody = row::decode(value)?;
                 let contract = match &body.command {
-domain::Command::Contract(domain::ContractCommand::Register(new)) => self.state.contract(&new.id),
-_ => None,
-};
-self.requests += usize::from(self.state.change(&body.id).is_some() || contract.is_some_and(|one| one.body() == body.id));
+                    domain::Command::Contract(domain::ContractCommand::Register(new)) => {
+                        self.state.contract(&new.id)
+                    }
+                    _ => None,
+                };
+                self.requests += usize::from(
+                    self.state.change(&body.id).is_some()
+                        || contract.is_some_and(|one| one.body() == body.id),
+                );
             }
             Table::Changes | Table::Marker => {}
         }

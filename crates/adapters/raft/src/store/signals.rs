@@ -48,9 +48,12 @@ impl AffectedEnvironments {
     /// Adds the environments that the events affect. `state` is the state after the events. A change in one environment
     /// also affects all environments that inherit from it.
     pub(super) fn by(&mut self, state: &State, committed: &Commit) {
-// Every start, stage and end of a rollout writes the marks of its environments.
-let marked = committed.touched.iter().filter_map(|key| if let domain::RowKey::RolloutMark(id) = key { Some(id) } else { None });
-self.environments.extend(marked.cloned());
+        // Every start, stage and end of a rollout writes the marks of its environments.
+        let marked = committed
+            .touched
+            .iter()
+            .filter_map(|key| if let domain::RowKey::RolloutMark(id) = key { Some(id) } else { None });
+        self.environments.extend(marked.cloned());
         for event in &committed.events {
             match event {
                 #[cfg(feature = "simulation")]
@@ -82,7 +85,7 @@ self.environments.extend(marked.cloned());
                     None => self.all = true,
                 },
                 Event::EpochRaised { .. } => self.all = true,
-Event::Enrolment(event) => self.projects.extend(event.wakes().cloned()),
+                Event::Enrolment(event) => self.projects.extend(event.wakes().cloned()),
                 // An applied request or an emergency change has the events of its command too.
                 Event::Alert(_)
                 | Event::ApiKeyCreated { .. }
@@ -94,7 +97,7 @@ Event::Enrolment(event) => self.projects.extend(event.wakes().cloned()),
                 | Event::ClusterRestored { .. }
                 | Event::ConfigPurged(_)
                 | Event::ConfigUnchanged { .. }
-| Event::Contract(_)
+                | Event::Contract(_)
                 | Event::EnvironmentCreated { .. }
                 | Event::HistoryPruned(_)
                 | Event::KeyHeld { .. }
@@ -111,7 +114,7 @@ Event::Enrolment(event) => self.projects.extend(event.wakes().cloned()),
                 | Event::ReceiptExpired { .. }
                 | Event::ReceiptStored(_)
                 | Event::RightsChanged { .. }
-| Event::Rollout(_)
+                | Event::Rollout(_)
                 | Event::SchemaDeleted { .. }
                 | Event::SchemaHeld { .. }
                 | Event::SchemaRegistered(_)

@@ -24,7 +24,9 @@ fn submit(text: &str) -> Command {
         command,
         message: Message::default(),
         window,
-        replaces: None, plan: None, waive: std::collections::BTreeSet::new(),
+        replaces: None,
+        plan: None,
+        waive: std::collections::BTreeSet::new(),
     }))
 }
 
