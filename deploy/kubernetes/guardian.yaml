@@ -100,6 +100,9 @@ data:
     [identity]
     secrets_dir = "/etc/guardian/secrets"
 
+    [limits]
+    cluster_wide = true
+
     [peer]
     ca_file = "/etc/guardian/peer-tls/ca.crt"
     cert_file = "/etc/guardian/peer-tls/tls.crt"
@@ -249,7 +252,7 @@ spec:
         app.kubernetes.io/instance: guardian
         app.kubernetes.io/component: server
       annotations:
-        checksum/settings: 922fb36e809437aae13649acf17434d3c837627a9463ed15b1967a5c790857ee
+        checksum/settings: 81c869285b9ef6b4e6bc2296cc005b477d1f579ee9b445f299b43e81ec8f9dfa
     spec:
       serviceAccountName: guardian
       automountServiceAccountToken: false

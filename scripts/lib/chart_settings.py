@@ -57,7 +57,9 @@ def expect_setting(values: dict[str, Any], name: str, value: object) -> None:
         sys.exit(f"with {values}, {name} is {found}, not {value}")
 
 
-for own in effective(EVERYTHING):
+# This one is only a default, so a value of the user must win.
+expect_setting({"settings": {"limits": {"cluster_wide": False}}}, "limits.cluster_wide", False)
+for own in sorted(effective(EVERYTHING).keys() - {"limits.cluster_wide"}):
     section, _, setting = own.rpartition(".")
     advice = "remove it" if own in FIXED else "set .* instead"
     expect_refusal(EVERYTHING | {"settings": {section: {setting: 30}}}, f"settings.{own} would be ignored.*: {advice}")
