@@ -1,0 +1,250 @@
+//! A flag: its definition, checked as a whole, and its evaluation.
+
+use crate::check::check_rule;
+use crate::coercion::variant_name;
+use crate::context::FlagContext;
+use crate::evaluation::{PROPERTIES_BYTES_MAX, RuleEvaluation, WORK_BYTES_MAX};
+use crate::fault::{FlagFailure, FlagFault, FlagFaults, below, quoted};
+use crate::outcomes::{FlagVariants, OutcomeCheck, unknown_variant};
+use crate::rule::{RuleCost, TargetingRule};
+use crate::value::RuleValue;
+use exact_json::{JsonMember, JsonNode};
+
+const MEMBERS: [&str; 5] = ["state", "variants", "defaultVariant", "targeting", "metadata"];
+/// Maximum length of the targeting rule as compact JSON, in bytes.
+const RULE_BYTES_MAX: usize = 128 * 1024;
+/// The memory of a variant besides its texts, in bytes.
+const VARIANT_OVERHEAD_BYTES: usize = 96;
+/// How much more memory a compiled rule takes than the size of its source.
+const RULE_MEMORY_FACTOR: usize = 4;
+
+/// A checked flag.
+#[derive(Debug)]
+pub struct Flag {
+    is_enabled: bool,
+    variants: FlagVariants,
+    default_variant: String,
+    targeting: Option<FlagTargeting>,
+    metadata: String,
+}
+
+#[derive(Debug)]
+struct FlagTargeting {
+    rule: TargetingRule,
+    cost: RuleCost,
+    memory_bytes: usize,
+}
+
+/// The result of an evaluation.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct FlagResult<'f> {
+    pub variant: &'f str,
+    /// The JSON text of the variant as it was written. If any variant has a fraction or an exponent, integers end in
+    /// `.0`, so that a client that asks for a float gets one.
+    pub value: &'f str,
+    pub reason: FlagReason,
+}
+
+/// Why a variant was chosen.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum FlagReason {
+    /// The flag has no targeting rule.
+    Static,
+    /// The rule returned `null`.
+    Default,
+    /// The rule returned the variant.
+    TargetingMatch,
+    /// The flag is off. The result has the default variant.
+    Disabled,
+}
+
+impl Flag {
+    /// Checks a definition: one entry of flagd's `flags`. The error has from 1 to 100 faults.
+    pub fn parse(json: &str) -> Result<Self, Vec<FlagFault>> {
+        let whole = |message| vec![FlagFault { pointer: String::new(), message }];
+        let compact = exact_json::compact(json, exact_json::NESTING_MAX)
+            .map_err(|error| whole(format!("the flag is not valid JSON: {error}")))?;
+        let Some(JsonNode::Object(members)) = exact_json::parse(&compact) else {
+            return Err(whole("a flag is an object with state, variants and defaultVariant".to_owned()));
+        };
+        let mut faults = FlagFaults::default();
+        for name in members.iter().map(JsonMember::name).filter(|name| !MEMBERS.contains(&&**name)) {
+            faults.add(&below("", &name), format_args!("unknown member; a flag has {}", MEMBERS.join(", ")));
+        }
+        let member = |name| members.iter().find(|member| member.name() == name).map(|member| &member.value);
+        let text = |name| member(name).and_then(|node| RuleValue::from(node).as_text().map(str::to_owned));
+
+        let state = text("state");
+        if !matches!(state.as_deref(), Some("ENABLED" | "DISABLED")) {
+            faults.add("/state", "the state is \"ENABLED\" or \"DISABLED\"");
+        }
+        let variants = read_variants(member("variants"), &mut faults);
+        let default_variant = text("defaultVariant").unwrap_or_default();
+        if default_variant.is_empty() {
+            faults.add("/defaultVariant", "a flag needs the name of its default variant");
+        } else if !variants.is_empty() && !variants.contains_key(&default_variant) {
+            faults.add("/defaultVariant", unknown_variant(&default_variant, &variants));
+        }
+        let targeting = member("targeting").and_then(|node| read_targeting(node, &variants, &mut faults));
+        let metadata =
+            member("metadata").map_or_else(|| "{}".to_owned(), |node| read_metadata(node, &mut faults));
+        if !faults.0.is_empty() {
+            return Err(faults.0);
+        }
+        Ok(Self {
+            is_enabled: state.as_deref() == Some("ENABLED"),
+            variants,
+            default_variant,
+            targeting,
+            metadata,
+        })
+    }
+
+    /// Chooses the variant for a context. The rule sees `key` as `$flagd.flagKey`, and `unix_seconds` as
+    /// `$flagd.timestamp`.
+    ///
+    /// Fails if the rule returns something that is no variant, if an operator gets an operand that it cannot convert,
+    /// or if the rule handles more than 4 MiB of values.
+    pub fn evaluate(
+        &self,
+        key: &str,
+        context: &FlagContext,
+        unix_seconds: i64,
+    ) -> Result<FlagResult<'_>, FlagFailure> {
+        if !self.is_enabled {
+            return self.result(&self.default_variant, FlagReason::Disabled);
+        }
+        let Some(targeting) = &self.targeting else {
+            return self.result(&self.default_variant, FlagReason::Static);
+        };
+        let outcome = RuleEvaluation::new(key, context, unix_seconds).evaluate(&targeting.rule)?;
+        match variant_name(&outcome) {
+            Some(name) => self.result(&name, FlagReason::TargetingMatch),
+            None if outcome.is_null() => self.result(&self.default_variant, FlagReason::Default),
+            None => {
+                Err(FlagFailure::new(format!("the rule returned {}, which is no variant", outcome.kind())))
+            }
+        }
+    }
+
+    /// The member `metadata`: a JSON object of booleans, numbers and strings.
+    pub fn metadata(&self) -> &str {
+        &self.metadata
+    }
+
+    /// An estimate of the memory that the flag takes, in bytes.
+    pub fn weight(&self) -> usize {
+        let variants =
+            self.variants.iter().map(|(name, value)| VARIANT_OVERHEAD_BYTES + name.len() + value.len());
+        let rule = self.targeting.as_ref().map_or(0, |targeting| targeting.memory_bytes);
+        size_of::<Self>() + variants.sum::<usize>() + self.default_variant.len() + self.metadata.len() + rule
+    }
+
+    /// An upper bound of the work of one evaluation, as the bytes of the values that it handles; at most 4 MiB. Zero if
+    /// no rule is evaluated.
+    pub fn cost(&self, context: &FlagContext) -> usize {
+        let context_bytes = context.bytes + PROPERTIES_BYTES_MAX;
+        let targeting = self.targeting.as_ref().filter(|_| self.is_enabled);
+        targeting.map_or(0, |targeting| targeting.cost.with_context(context_bytes).min(WORK_BYTES_MAX))
+    }
+
+    fn result(&self, name: &str, reason: FlagReason) -> Result<FlagResult<'_>, FlagFailure> {
+        let found =
+            self.variants.get_key_value(name).map(|(variant, value)| FlagResult { variant, value, reason });
+        found.ok_or_else(|| {
+            FlagFailure::new(format!("the rule returned {}, which is no variant", quoted(name)))
+        })
+    }
+}
+
+fn read_variants(node: Option<&JsonNode<'_>>, faults: &mut FlagFaults) -> FlagVariants {
+    let members = if let Some(JsonNode::Object(members)) = node { members.as_slice() } else { &[] };
+    let Some(first) = members.first() else {
+        faults.add("/variants", "a flag needs an object with at least one variant");
+        return FlagVariants::new();
+    };
+    let (first_name, first_kind) = (quoted(&first.name()), kind(&first.value));
+    for member in members {
+        let (pointer, kind) = (below("/variants", &member.name()), kind(&member.value));
+        if member.name().is_empty() {
+            faults.add(&pointer, "a variant needs a name");
+        } else if !is_variant_value(&member.value) {
+            faults.add(
+                &pointer,
+                format_args!("a variant is a boolean, a number, a string or an object, not {kind}"),
+            );
+        } else if is_variant_value(&first.value) && kind != first_kind {
+            faults.add(
+                &pointer,
+                format_args!(
+                    "all variants must have one type; this is {kind}, but {first_name} is {first_kind}"
+                ),
+            );
+        }
+    }
+    let is_integer = |text: &str| text.bytes().all(|byte| byte == b'-' || byte.is_ascii_digit());
+    let mut variants: FlagVariants =
+        members.iter().map(|member| (member.name().into_owned(), member.value.text())).collect();
+    if !variants.values().all(|text| is_integer(text)) {
+        for text in variants.values_mut().filter(|text| is_integer(text)) {
+            text.push_str(".0");
+        }
+    }
+    variants
+}
+
+fn is_variant_value(node: &JsonNode<'_>) -> bool {
+    !node.is_null() && !matches!(node, JsonNode::Array(_))
+}
+
+/// The type, without converting what is inside.
+fn kind(node: &JsonNode<'_>) -> &'static str {
+    match node {
+        JsonNode::Scalar(_) => RuleValue::from(node).kind(),
+        JsonNode::Array(_) => "an array",
+        JsonNode::Object(_) => "an object",
+    }
+}
+
+/// `None` if the rule is the empty object, which stands for no rule, or if it has a fault.
+fn read_targeting(
+    node: &JsonNode<'_>,
+    variants: &FlagVariants,
+    faults: &mut FlagFaults,
+) -> Option<FlagTargeting> {
+    const POINTER: &str = "/targeting";
+    let JsonNode::Object(members) = node else {
+        faults.add(POINTER, "the targeting rule is an object; leave it out if the flag has none");
+        return None;
+    };
+    if members.is_empty() {
+        return None;
+    }
+    let bytes = node.text().len();
+    if bytes > RULE_BYTES_MAX {
+        faults.add(POINTER, format_args!("the rule has {bytes} bytes; the limit is {RULE_BYTES_MAX}"));
+        return None;
+    }
+    let (source, faults_before) = (RuleValue::from(node), faults.0.len());
+    check_rule(&source, POINTER, 0, faults);
+    if faults.0.len() > faults_before || variants.is_empty() {
+        return None;
+    }
+    OutcomeCheck { variants, faults }.check(&source, POINTER, None);
+    let rule = TargetingRule::compile(&source)?;
+    Some(FlagTargeting { cost: rule.cost(), rule, memory_bytes: source.bytes() * RULE_MEMORY_FACTOR })
+}
+
+fn read_metadata(node: &JsonNode<'_>, faults: &mut FlagFaults) -> String {
+    if let JsonNode::Object(members) = node {
+        for member in members {
+            if member.value.is_null() || !matches!(member.value, JsonNode::Scalar(_)) {
+                faults
+                    .add(&below("/metadata", &member.name()), "metadata is a boolean, a number or a string");
+            }
+        }
+    } else {
+        faults.add("/metadata", "the metadata is an object");
+    }
+    node.text()
+}
