@@ -8,6 +8,7 @@ use std::alloc::System;
 mod api_keys;
 mod commands;
 mod documents;
+mod flags;
 mod identity;
 mod names;
 mod parameters;
