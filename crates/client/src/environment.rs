@@ -3,6 +3,7 @@
 use crate::call::Call;
 use crate::change::{Change, Put};
 use crate::error::Error;
+use crate::flag::{EvaluationRequest, FlagEvaluation};
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter};
 use crate::operation;
 use crate::pages::{PAGE_SIZE_MAX, Pages};
@@ -10,7 +11,9 @@ use crate::precondition::CallPrecondition;
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
 use crate::watch::{Selection, Watch, WatchCalls};
-use guardian_api::{ConfigBody, ConfigItem, HistoryItem, INSTANCE_HEADER, JsonPatch, NoBody, RollbackBody};
+use guardian_api::{
+    ConfigBody, ConfigItem, Document, HistoryItem, INSTANCE_HEADER, JsonPatch, NoBody, RollbackBody,
+};
 use reqwest::Method;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -54,6 +57,33 @@ impl EnvironmentClient {
     /// Reads a config: document, version, schema, author.
     pub async fn config(&self, key: &str) -> Result<ConfigBody, Error> {
         self.call(Method::GET, &["configs", key]).json().await
+    }
+
+    /// Evaluates a feature flag on the server. `context` is an object with the attributes that the flag's rule reads;
+    /// percentages need `targetingKey`. The result reflects every change that was acknowledged before the call.
+    ///
+    /// - It needs the permission `config:flag:evaluate` or `config:document:read`. With the latter, any config can be
+    ///   evaluated: its value is its document.
+    /// - A missing flag is refused with `config_not_found`. An invalid context, and one for which the rule fails, are
+    ///   refused with `invalid_body`. The problem has OFREP's code in the member `errorCode`.
+    ///
+    /// ```no_run
+    /// # async fn example(environment: guardian_client::EnvironmentClient) -> Result<(), guardian_client::Error> {
+    /// let user = serde_json::json!({"targetingKey": "user-7", "plan": "pro"});
+    /// let evaluated = environment.evaluate_flag("new-cart", &user).await?;
+    /// let has_new_cart: bool = evaluated.value.and_then(|value| value.parse().ok()).unwrap_or(false);
+    /// # Ok(()) }
+    /// ```
+    pub async fn evaluate_flag<T: Serialize + ?Sized>(
+        &self,
+        key: &str,
+        context: &T,
+    ) -> Result<FlagEvaluation, Error> {
+        let context = Document::from_value(&context);
+        let context = context.map_err(|error| Error::Invalid(format!("the context is not JSON: {error}")))?;
+        let path = operation::evaluation_path(&self.project, &self.name, key);
+        let call = Call::new(self.transport.clone(), Method::POST, path).query("consistency", "linearizable");
+        call.body(&EvaluationRequest { context }).json().await
     }
 
     /// Creates or replaces a document.

@@ -2,6 +2,7 @@
 //! markup.
 
 use crate::answer::ApiResponse;
+use crate::operation::is_evaluation;
 use crate::slashes::has_encoded_slash;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Response, Url};
@@ -12,7 +13,8 @@ const QUOTED_CHARS_MAX: usize = 120;
 /// Whether the response is a web page, which no operation of the API returns. `path` is the path of the request.
 pub(crate) fn is_web_page(path: &str, response: &Response) -> bool {
     let kind = response.headers().get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
-    path.starts_with("/api/") && kind.is_some_and(|kind| kind.to_ascii_lowercase().contains("html"))
+    (path.starts_with("/api/") || is_evaluation(path))
+        && kind.is_some_and(|kind| kind.to_ascii_lowercase().contains("html"))
 }
 
 /// The sender of a response: `what`, with the name that its software gives itself.

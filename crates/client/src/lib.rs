@@ -1,7 +1,7 @@
 //! The Rust client of Guardian, a distributed configuration service.
 //!
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
-//! - [`EnvironmentClient`]: reads and changes the configs of one environment.
+//! - [`EnvironmentClient`]: reads and changes the configs of one environment, and evaluates its feature flags.
 //! - [`Watch`]: every change, once and in order, even across reconnections.
 //! - [`Snapshot`]: the configs of an environment in memory, updated with every change.
 //! - [`InstanceClient`]: snapshots that the application accepts or rejects, as a member of the fleet and of rollouts.
@@ -50,6 +50,7 @@ mod disposition;
 mod endpoints;
 mod environment;
 mod error;
+mod flag;
 mod foreign;
 mod instance;
 mod nodes;
@@ -76,6 +77,7 @@ pub use client::Client;
 pub use credential::Credential;
 pub use environment::EnvironmentClient;
 pub use error::Error;
+pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
 pub use instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot, InstanceStatus};

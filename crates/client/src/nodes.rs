@@ -4,8 +4,8 @@ use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};
 use crate::disposition::AttemptFailure;
 use crate::endpoints::Endpoints;
-use crate::foreign;
 use crate::request::Request;
+use crate::{flag, foreign, operation};
 use guardian_api::{ProblemBody, Secret};
 use reqwest::header::RETRY_AFTER;
 use reqwest::{Body, Response, StatusCode};
@@ -55,7 +55,7 @@ impl Nodes {
             if is_success || response.status() == StatusCode::NOT_MODIFIED {
                 return Ok(read(response).await?);
             }
-            Err(refusal(response).await)
+            Err(refusal(response, request, extra.request_id).await)
         });
         let answer = answer.await;
         if let Some(hook) = &self.on_attempt {
@@ -84,14 +84,17 @@ impl From<reqwest::Error> for AttemptFailure {
 }
 
 /// The refusal in a response.
-async fn refusal(response: Response) -> AttemptFailure {
+async fn refusal(response: Response, request: &Request, request_id: &str) -> AttemptFailure {
     let seconds = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
     let url = response.url().clone();
     let answer = match ApiResponse::read(response).await {
         Ok(answer) => answer,
         Err(error) => return error.into(),
     };
-    if let Ok(problem) = serde_json::from_slice::<ProblemBody>(&answer.body) {
+    let problem = serde_json::from_slice::<ProblemBody>(&answer.body).ok();
+    let translated =
+        || flag::problem(&answer, request_id).filter(|_| operation::is_evaluation(request.path()));
+    if let Some(problem) = problem.or_else(translated) {
         return AttemptFailure::Refused {
             problem: Box::new(problem),
             retry_after: seconds.map(Duration::from_secs),

@@ -5,13 +5,28 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Method;
 
 const BASE: &str = "/api/v1";
+const OFREP_BASE: &str = "/compat/ofrep";
 /// The characters that are encoded in a segment of a path: all but the unreserved ones (RFC 3986, section
 /// 2.3). A `/` in a key is encoded.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// The path of an operation below `/api/v1`.
 pub(crate) fn path(segments: &[&str]) -> String {
-    let mut path = BASE.to_owned();
+    below(BASE, segments)
+}
+
+/// The path that evaluates a feature flag.
+pub(crate) fn evaluation_path(project: &str, environment: &str, key: &str) -> String {
+    below(OFREP_BASE, &[project, environment, "ofrep", "v1", "evaluate", "flags", key])
+}
+
+/// Whether the path belongs to OFREP, which only reads, and has its own error bodies.
+pub(crate) fn is_evaluation(path: &str) -> bool {
+    path.starts_with(OFREP_BASE)
+}
+
+fn below(base: &str, segments: &[&str]) -> String {
+    let mut path = base.to_owned();
     for segment in segments {
         path.push('/');
         path.extend(utf8_percent_encode(segment, ENCODED));
@@ -20,8 +35,8 @@ pub(crate) fn path(segments: &[&str]) -> String {
 }
 
 /// Whether the request changes something.
-pub(crate) fn is_change(method: &Method) -> bool {
-    !method.is_safe()
+pub(crate) fn is_change(method: &Method, path: &str) -> bool {
+    !method.is_safe() && !is_evaluation(path)
 }
 
 /// Whether the operation accepts an `Idempotency-Key`. Changes to the replicated state accept one, except imports.
@@ -30,7 +45,7 @@ pub(crate) fn is_change(method: &Method) -> bool {
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
     let Some(rest) = path.strip_prefix("/api/v1/projects") else { return false };
     let below_project: Vec<&str> = rest.split('?').next().unwrap_or_default().split('/').skip(2).collect();
-    is_change(method)
+    is_change(method, path)
         && !matches!(
             below_project[..],
             ["import" | "members", ..]

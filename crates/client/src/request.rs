@@ -26,7 +26,7 @@ impl Request {
         let has_key = operation::accepts_idempotency_key(&method, &path);
         Self {
             // Repeating a PUT sets the same state again.
-            is_repeatable: has_key || !operation::is_change(&method) || method == Method::PUT,
+            is_repeatable: has_key || !operation::is_change(&method, &path) || method == Method::PUT,
             idempotency_key: has_key.then(|| Uuid::now_v7().to_string()),
             method,
             path,
@@ -50,7 +50,7 @@ impl Request {
 
     /// Whether the request changes something.
     pub(crate) fn is_change(&self) -> bool {
-        operation::is_change(&self.method)
+        operation::is_change(&self.method, &self.path)
     }
 
     pub(crate) fn set_header(&mut self, name: &str, value: String) {

@@ -298,3 +298,33 @@ async fn a_watch_replaces_a_silent_connection() {
     let event = tokio::time::timeout(Duration::from_secs(10), watch.next()).await.expect("a new connection");
     assert!(matches!(&event, Some(Ok(WatchUpdate::Put(put))) if put.meta.version == 2), "{event:?}");
 }
+
+/// An error of OFREP, with the code of the native API if there is one.
+fn evaluation_error(status: u16, code: Option<Code>) -> ScriptedResponse {
+    let mut body = json!({ "errorCode": "GENERAL", "errorDetails": "because" });
+    if let Some(code) = code {
+        body["code"] = code.as_str().into();
+    }
+    (status, None, body.to_string())
+}
+
+#[tokio::test]
+async fn an_evaluation_is_retried_and_refused_like_a_read() {
+    let evaluated = r#"{"key":"a","value":1.10,"variant":"x","reason":"STATIC"}"#;
+    let (client, _) = client([
+        evaluation_error(503, Some(Code::NoLeader)),
+        (502, None, "bad gateway".to_owned()),
+        (200, None, evaluated.to_owned()),
+        evaluation_error(400, Some(Code::EnvironmentNotFound)),
+        evaluation_error(400, None),
+    ])
+    .await;
+    let (environment, context) = (client.environment("p", "e"), json!({}));
+    let value = environment.evaluate_flag("a", &context).await.expect("the third attempt succeeds").value;
+    assert_eq!(value.expect("a value").as_str(), "1.10");
+    for code in [Code::EnvironmentNotFound, Code::InvalidBody] {
+        let error = environment.evaluate_flag("a", &context).await.expect_err("a refusal");
+        assert_eq!(error.code(), Some(code));
+        assert_eq!(error.problem().expect("a problem").other["errorCode"], "GENERAL");
+    }
+}
