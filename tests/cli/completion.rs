@@ -27,6 +27,9 @@ async fn names_of_the_server_are_completed() {
     assert_eq!(complete(&shell, &["get", "check"]), ["checkout.flags"]);
     assert_eq!(complete(&shell, &["get", "-e", "staging", "check"]), ["checkout.limits"]);
     assert_eq!(complete(&shell, &["schema", "get", "l"]), ["limits"]);
+    assert_eq!(complete(&shell, &["schema", "bind", "g"]), ["guardian.flag"]);
+    shell.run(&["flag", "set", "checkout.new"]).ok();
+    assert_eq!(complete(&shell, &["flag", "on", "check"]), ["checkout.new"]);
     assert_eq!(complete(&shell, &["get", "-e", "st"]), ["staging"]);
     assert_eq!(complete(&shell, &["proj"]), ["project"]);
 }

@@ -108,6 +108,10 @@ fn split(text: &str, operations: &mut BTreeSet<(String, String)>) -> String {
         let (method, rest) = line.split_once(' ').expect("a method");
         let path = rest.trim_start_matches("http://").split_once('/').expect("a path").1;
         let path = format!("/{}", path.split(' ').next().unwrap_or_default());
+        // The drop-in endpoints follow the contracts of other systems.
+        if path.starts_with("/compat/") {
+            continue;
+        }
         let template = contract().template(&path).unwrap_or_else(|| panic!("{path} is not in the contract"));
         operations.insert((method.to_owned(), template.to_owned()));
     }

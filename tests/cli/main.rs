@@ -13,6 +13,7 @@ mod dev_file;
 mod documentation;
 mod downloads;
 mod enrolment;
+mod flags;
 mod folder;
 mod folder_accidents;
 mod import_sources;

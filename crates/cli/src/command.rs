@@ -10,7 +10,7 @@ use crate::noun::{
 };
 use crate::output::Output;
 use crate::runtime::run_to_end;
-use crate::{complete, config, exit, folder, misspelt, process};
+use crate::{complete, config, exit, flag, folder, misspelt, process};
 use clap::{ArgMatches, Args as _, FromArgMatches, Subcommand};
 use std::process::ExitCode;
 
@@ -23,6 +23,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
             "log", "blame", "diff", "rollback", "promote",
         ],
     ),
+    ("Feature flags", &["flag"]),
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
     ("Protected environments", &["policy", "change", "alert", "webhook"]),
@@ -98,6 +99,9 @@ enum CommandTree {
     /// environments that inherit from the target.
     #[command(after_help = "Example: guardian promote --from staging --to prod --exclude /db/url")]
     Promote(config::PromoteArgs),
+    /// Switch, split and evaluate feature flags
+    #[command(subcommand)]
+    Flag(flag::FlagVerb),
     /// Print changes, or run a command for each change
     #[command(
         after_help = "Examples:\n  guardian watch checkout.\n  guardian watch checkout. -- ./notify.sh"
@@ -313,6 +317,7 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Diff(args) => config::diff(invocation, args).await,
         CommandTree::Rollback(args) => config::rollback(invocation, args).await,
         CommandTree::Promote(args) => config::promote(invocation, args).await,
+        CommandTree::Flag(command) => flag::run(invocation, command).await,
         CommandTree::Plan(args) => folder::plan(invocation, args).await,
         CommandTree::Apply(args) => folder::apply(invocation, args).await,
         CommandTree::Pull(args) => folder::pull(invocation, args).await,

@@ -1,11 +1,12 @@
 //! Shell completion. It fetches config keys, environments and schemas from the server.
 
+use crate::built_in::is_flag;
 use crate::context::{Options, Target};
 use crate::failure::{Failure, Result};
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
 use clap_complete::env::{CompleteEnv, Shells};
 use guardian_client::api::{ConfigItem, EnvironmentBody, List, PERMISSIONS, ProjectBody, SchemaItem};
-use guardian_client::{Call, Method, PAGE_SIZE_MAX};
+use guardian_client::{Call, FLAG_SCHEMA, Method, PAGE_SIZE_MAX};
 use serde::de::DeserializeOwned;
 use std::ffi::OsStr;
 use std::time::Duration;
@@ -36,15 +37,22 @@ pub fn completion_script(shell: &str, program: &str) -> Result<String> {
 
 /// Completes keys of configs.
 pub fn keys() -> ArgValueCompleter {
-    ArgValueCompleter::new(|typed: &OsStr| configs(typed, false))
+    ArgValueCompleter::new(|typed: &OsStr| configs(typed, false, |config| Some(config.meta.key)))
 }
 
 /// Completes keys of deleted configs.
 pub fn deleted_keys() -> ArgValueCompleter {
-    ArgValueCompleter::new(|typed: &OsStr| configs(typed, true))
+    ArgValueCompleter::new(|typed: &OsStr| configs(typed, true, |config| Some(config.meta.key)))
 }
 
-fn configs(typed: &OsStr, deleted: bool) -> Vec<CompletionCandidate> {
+/// Completes keys of feature flags.
+pub fn flags() -> ArgValueCompleter {
+    ArgValueCompleter::new(|typed: &OsStr| {
+        configs(typed, false, |config| is_flag(&config.meta).then_some(config.meta.key))
+    })
+}
+
+fn configs(typed: &OsStr, deleted: bool, key: fn(ConfigItem) -> Option<String>) -> Vec<CompletionCandidate> {
     let prefix = typed.to_string_lossy().into_owned();
     fetch(
         &prefix.clone(),
@@ -54,7 +62,7 @@ fn configs(typed: &OsStr, deleted: bool) -> Vec<CompletionCandidate> {
             let call = call.query_if("deleted", deleted.then_some(true));
             Ok(call.query_if("prefix", (!prefix.is_empty()).then_some(prefix)))
         },
-        |config: ConfigItem| config.meta.key,
+        key,
     )
 }
 
@@ -62,7 +70,7 @@ fn configs(typed: &OsStr, deleted: bool) -> Vec<CompletionCandidate> {
 pub fn projects() -> ArgValueCompleter {
     ArgValueCompleter::new(|typed: &OsStr| {
         let call = |target: &Target| Ok(target.client()?.call(Method::GET, &["projects"]));
-        fetch(&typed.to_string_lossy(), call, |item: ProjectBody| item.name)
+        fetch(&typed.to_string_lossy(), call, |item: ProjectBody| Some(item.name))
     })
 }
 
@@ -70,16 +78,29 @@ pub fn projects() -> ArgValueCompleter {
 pub fn environments() -> ArgValueCompleter {
     ArgValueCompleter::new(|typed: &OsStr| {
         let call = |target: &Target| Ok(target.project()?.call(Method::GET, &["environments"]));
-        fetch(&typed.to_string_lossy(), call, |item: EnvironmentBody| item.name)
+        fetch(&typed.to_string_lossy(), call, |item: EnvironmentBody| Some(item.name))
     })
 }
 
 /// Completes names of schemas.
 pub fn schemas() -> ArgValueCompleter {
+    ArgValueCompleter::new(|typed: &OsStr| registered_schemas(&typed.to_string_lossy()))
+}
+
+/// Completes names of schemas, and that of the built-in one.
+pub fn usable_schemas() -> ArgValueCompleter {
     ArgValueCompleter::new(|typed: &OsStr| {
-        let call = |target: &Target| Ok(target.project()?.call(Method::GET, &["schemas"]));
-        fetch(&typed.to_string_lossy(), call, |item: SchemaItem| item.name)
+        let typed = typed.to_string_lossy();
+        let mut names = registered_schemas(&typed);
+        names.retain(|name| name.get_value() != FLAG_SCHEMA);
+        names.extend(FLAG_SCHEMA.starts_with(&*typed).then(|| CompletionCandidate::new(FLAG_SCHEMA)));
+        names
     })
+}
+
+fn registered_schemas(typed: &str) -> Vec<CompletionCandidate> {
+    let call = |target: &Target| Ok(target.project()?.call(Method::GET, &["schemas"]));
+    fetch(typed, call, |item: SchemaItem| Some(item.name))
 }
 
 /// Completes permissions.
@@ -95,14 +116,14 @@ pub fn permissions() -> ArgValueCompleter {
 fn fetch<T: DeserializeOwned>(
     typed: &str,
     call: impl FnOnce(&Target) -> Result<Call>,
-    name: fn(T) -> String,
+    name: fn(T) -> Option<String>,
 ) -> Vec<CompletionCandidate> {
     let items = || -> Option<List<T>> {
         let target = Target::find(&typed_options(std::env::args(), |name| std::env::var(name).ok())).ok()?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
         runtime.block_on(call(&target).ok()?.timeout(TIMEOUT).json()).ok()
     };
-    let names = items().into_iter().flat_map(|list| list.items).map(name);
+    let names = items().into_iter().flat_map(|list| list.items).filter_map(name);
     names.filter(|name| name.starts_with(typed)).map(CompletionCandidate::new).collect()
 }
 

@@ -6,6 +6,7 @@
 
 mod advice;
 mod batches;
+mod built_in;
 mod change;
 mod command;
 mod complete;
@@ -15,6 +16,7 @@ pub mod document;
 mod download;
 pub mod exit;
 pub mod failure;
+mod flag;
 mod folder;
 pub mod follow;
 mod given_time;

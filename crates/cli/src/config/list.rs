@@ -1,12 +1,13 @@
 //! `guardian list`: the configs of an environment.
 
+use crate::built_in::BUILT_IN_VERSION;
 use crate::complete;
 use crate::failure::Result;
 use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::Args;
-use guardian_client::api::{ConfigItem, SchemaRefBody};
+use guardian_client::api::{ConfigItem, ConfigMeta, SchemaRefBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
 
 /// `guardian list`.
@@ -43,17 +44,21 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
         .column("CHANGED", |config| ago(&config.meta.updated_at))
         .column("SCHEMA", |config| schema(config.meta.schema.as_ref()))
         .column("MESSAGE", |config| config.meta.message.clone());
-    let table = if is_layered { table.column("LAYERS", layers) } else { table };
+    let table = if is_layered { table.column("LAYERS", |config| layers(&config.meta)) } else { table };
     invocation.out.list(&configs, &table)
 }
 
-/// A schema version as text for users, such as `limits@3`.
+/// A schema version as text for users, such as `limits@3`. The built-in schema has no number.
 pub fn schema(schema: Option<&SchemaRefBody>) -> String {
-    schema.map_or_else(String::new, |schema| format!("{}@{}", schema.name, schema.version))
+    match schema {
+        None => String::new(),
+        Some(SchemaRefBody { name, version: BUILT_IN_VERSION }) => name.clone(),
+        Some(SchemaRefBody { name, version }) => format!("{name}@{version}"),
+    }
 }
 
 /// The environments that the document comes from, such as `staging+common`.
-fn layers(config: &ConfigItem) -> String {
-    let layers = config.meta.layers.iter().flatten();
+pub fn layers(config: &ConfigMeta) -> String {
+    let layers = config.layers.iter().flatten();
     layers.map(|layer| layer.environment.as_str()).collect::<Vec<_>>().join("+")
 }

@@ -23,6 +23,7 @@ mod rollback;
 mod search;
 mod set;
 mod set_part;
+pub mod update;
 
 pub use blame::BlameArgs;
 pub use delete::{DeleteArgs, UndeleteArgs, delete, undelete};
@@ -31,7 +32,7 @@ pub use edit::EditArgs;
 pub use events::EventsArgs;
 pub use get::GetArgs;
 pub use history::HistoryArgs;
-pub use list::ListArgs;
+pub use list::{ListArgs, layers};
 pub use log::LogArgs;
 pub use matrix::MatrixArgs;
 pub use patch::PatchArgs;
@@ -55,6 +56,7 @@ pub use rollback::run as rollback;
 pub use search::run as search;
 pub use set::run as set;
 
+use crate::built_in::BUILT_IN_VERSION;
 use crate::failure::Result;
 use crate::invocation::Confirmation;
 use crate::suggest::similar;
@@ -62,7 +64,7 @@ use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody};
 use guardian_client::{CallPrecondition, EnvironmentClient};
 
 /// The message after a config was written.
-fn written(config: &ConfigBody) -> Confirmation {
+pub fn written(config: &ConfigBody) -> Confirmation {
     let (key, version) = (&config.meta.key, config.meta.version);
     let text = match config.unchanged {
         Some(true) => format!("{key} is unchanged, at version {version}."),
@@ -84,11 +86,14 @@ pub fn binding(text: &str) -> std::result::Result<BindingField, String> {
         }
         None => (text, None),
     };
+    if version == Some(BUILT_IN_VERSION) {
+        return Err(format!("versions begin at 1; a built-in schema is named without one: {name}"));
+    }
     Ok(BindingField::Named(BindingBody { name: name.to_owned(), version }))
 }
 
 /// Improves the error of a config command: suggests a similar key if the config is missing, or names an invalid key.
-async fn suggest<T>(environment: &EnvironmentClient, key: &str, result: Result<T>) -> Result<T> {
+pub async fn suggest<T>(environment: &EnvironmentClient, key: &str, result: Result<T>) -> Result<T> {
     let failure = match result {
         Err(failure) if failure.code == Some(Code::ConfigNotFound) => failure,
         Err(failure) if failure.code == Some(Code::InvalidName) => {

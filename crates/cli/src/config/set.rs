@@ -48,7 +48,7 @@ pub struct SetArgs {
 #[derive(Args, Debug)]
 struct SchemaArgs {
     /// Schema that the document must satisfy, such as limits, or limits@3 to pin version 3
-    #[arg(long, value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
+    #[arg(long, value_name = "NAME[@N]", value_parser = binding, add = complete::usable_schemas())]
     schema: Option<BindingField>,
     /// Remove the binding to a schema
     #[arg(long, conflicts_with = "schema")]

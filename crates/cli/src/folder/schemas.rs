@@ -4,6 +4,7 @@ use super::files::DocumentFile;
 use super::layout::DocumentFolder;
 use super::server;
 use super::submission::PlanSubmission;
+use crate::built_in;
 use crate::failure::{Failure, Result};
 use crate::output::{compact, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
@@ -33,6 +34,12 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
         let before: Option<SchemaVersionBody> = if existing.contains(&name) {
             Some(project.call(Method::GET, &["schemas", &name]).json().await?)
         } else {
+            let registrable = built_in::require_other(project, &name).await;
+            registrable.map_err(|failure| {
+                failure
+                    .during(path.display())
+                    .or_advise("remove the file; a binding to this schema needs none")
+            })?;
             None
         };
         let same =

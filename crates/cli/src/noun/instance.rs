@@ -3,11 +3,13 @@
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago, counted, inert, label_terms, note, span, tally};
+use crate::output::{INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, note, span, tally};
 use crate::readers::list_instances;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
-use guardian_client::api::{CandidateStateBody, Code, InstanceBody, InstanceListBody, NoBody};
+use guardian_client::api::{
+    CandidateStateBody, Code, InstanceBody, InstanceListBody, NoBody, SilentReaderBody,
+};
 use std::collections::BTreeMap;
 
 /// `guardian instance`.
@@ -41,6 +43,9 @@ pub struct ListArgs {
     /// Maximum number of instances. Default: all
     #[arg(long, value_name = "N")]
     limit: Option<usize>,
+    /// List the API keys that read through drop-in endpoints instead. These readers do not report
+    #[arg(long, conflicts_with_all = ["key", "state", "labels", "limit"])]
+    drop_in: bool,
 }
 
 /// The id of an instance.
@@ -53,16 +58,20 @@ pub struct IdArg {
 pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
     let (environment, out) = (invocation.environment()?, &invocation.out);
     match command {
-        InstanceVerb::List(ListArgs { key, state, labels, limit }) => {
+        InstanceVerb::List(ListArgs { key, state, labels, limit, drop_in }) => {
             let call = environment.call(Method::GET, &["instances"]).query_if("state", state);
             let call = labels.iter().fold(call, |call, label| call.query("label", label));
-            let limit = limit.unwrap_or(usize::MAX);
+            let limit = if drop_in { 0 } else { limit.unwrap_or(usize::MAX) };
             let (mut list, _) = list_instances(call.query_if("key", key.as_ref()), limit).await?;
             let is_whole = list.next_page_token.is_empty() && list.items.len() <= limit;
             list.items.truncate(limit);
-            out.list(&list.items, &table(key.is_some()))?;
-            if out.is_text() {
-                summarise(&list, key.filter(|_| is_whole).as_deref());
+            if drop_in {
+                out.list(&list.silent_readers, &drop_in_table())?;
+            } else {
+                out.list(&list.items, &table(key.is_some()))?;
+                if out.is_text() {
+                    summarise(&list, key.filter(|_| is_whole).as_deref());
+                }
             }
             if !list.complete {
                 note("warning: the node does not hear from all members, so the list may be incomplete");
@@ -100,6 +109,12 @@ fn table(has_key: bool) -> ListTable<InstanceBody> {
         .column("PROBLEM", |instance| problems(instance).join("; "))
 }
 
+fn drop_in_table() -> ListTable<SilentReaderBody> {
+    ListTable::new("drop-in readers", "CREDENTIAL", |reader: &SilentReaderBody| inert(&reader.credential))
+        .column("ENDPOINT", |reader| inert(&reader.dialect))
+        .column("LAST READ", |reader| ago(&reader.last_read_at))
+}
+
 /// Prints the numbers of instances by state, and by the version of `key` that they run.
 fn summarise(list: &InstanceListBody, key: Option<&str>) {
     let counts = &list.counts;
@@ -122,6 +137,17 @@ fn summarise(list: &InstanceListBody, key: Option<&str>) {
     }
     if list.silent_watchers > 0 {
         note(&format!("Not listed: {} without reports.", counted(&list.silent_watchers, "watcher")));
+    }
+    for SilentReaderBody { dialect, credential, last_read_at } in
+        list.silent_readers.iter().take(INSTANCES_SHOWN_MAX)
+    {
+        note(&inert(&format!(
+            "Reads without reports: {credential} through {dialect}, last {}.",
+            ago(last_read_at)
+        )));
+    }
+    if list.silent_readers.len() > INSTANCES_SHOWN_MAX {
+        note(&format!("To see all {}: guardian instance list --drop-in", list.silent_readers.len()));
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::whole;
 use crate::batches::BatchArgs;
+use crate::built_in;
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::config::binding;
@@ -66,7 +67,7 @@ pub enum SchemaCommand {
 #[derive(Args, Debug)]
 pub struct SchemaNameArg {
     /// Name of the schema, or NAME@N for version N
-    #[arg(value_name = "NAME[@N]", value_parser = binding, add = complete::schemas())]
+    #[arg(value_name = "NAME[@N]", value_parser = binding, add = complete::usable_schemas())]
     schema: BindingField,
 }
 
@@ -178,6 +179,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
             invocation.out.list(&call.pages().all().await?, &table)
         }
         SchemaCommand::Delete(DeleteArgs { name, change }) => {
+            built_in::require_other(&project()?, &name).await?;
             let call = project()?.call(Method::DELETE, &["schemas", &name]).header("If-Match", "*");
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the schema {name}."));
             invocation.change(call, &change, done).await
@@ -218,6 +220,7 @@ async fn set(invocation: &Invocation, project: &ProjectClient, args: SetArgs) ->
         Mode::Ratchet => SchemaModeBody::Ratchet,
     });
     let name = args.name;
+    built_in::require_other(project, &name).await?;
     let call = match project.call(Method::GET, &["schemas", &name]).json::<SchemaVersionBody>().await {
         Ok(newest) => {
             let call = project.call(Method::PUT, &["schemas", &name]);

@@ -1,0 +1,116 @@
+//! A change that is worked out from the present document.
+//!
+//! A command reads the config, and writes on the condition that no layer has changed. After a concurrent change, it
+//! starts again, so no update is lost.
+
+use super::pointer::uncover;
+use crate::change::ReviewArgs;
+use crate::exit;
+use crate::failure::{Failure, Result};
+use backon::{BackoffBuilder as _, ExponentialBuilder};
+use exact_json::{JsonNode, compose, merge_patch, parse};
+use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody};
+use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use std::time::Duration;
+
+/// Maximum number of retries after concurrent changes, and the bounds of the pause before one.
+const RETRIES_MAX: usize = 60;
+const PAUSE_MIN: Duration = Duration::from_millis(10);
+const PAUSE_MAX: Duration = Duration::from_millis(300);
+/// The advice for a change that a merge layer cannot express.
+pub const REPLACE: &str = "to stop inheriting, write the whole document: guardian set KEY VALUE --replace";
+
+/// Repeats an attempt while concurrent changes make its precondition fail.
+pub async fn until_unopposed(attempt: impl AsyncFn() -> Result) -> Result {
+    let pauses = ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX).with_jitter();
+    let mut pauses = pauses.with_max_times(RETRIES_MAX).build();
+    loop {
+        match (attempt().await, pauses.next()) {
+            (Err(failure), Some(pause)) if failure.code == Some(Code::VersionConflict) => {
+                tokio::time::sleep(pause).await;
+            }
+            (done, _) => return done,
+        }
+    }
+}
+
+/// A config as it was read. Its calls fail if it has changed since.
+#[derive(Debug)]
+pub struct ConfigUpdate<'a> {
+    environment: &'a EnvironmentClient,
+    pub config: ConfigBody,
+}
+
+impl<'a> ConfigUpdate<'a> {
+    /// Reads the config. Fails if it does not have the version `expected`.
+    pub async fn read(environment: &'a EnvironmentClient, key: &str, expected: Option<u64>) -> Result<Self> {
+        let config = environment.config(key).await?;
+        let version = config.meta.version;
+        if let Some(expected) = expected.filter(|expected| *expected != version) {
+            return Err(Failure::new(exit::CONFLICT, format!("{key} has version {version}, not {expected}")));
+        }
+        Ok(Self { environment, config })
+    }
+
+    /// Whether the document is inherited, or merged from layers.
+    pub fn is_merged(&self) -> bool {
+        let meta = &self.config.meta;
+        let top = meta.layers.iter().flatten().next();
+        top.is_some_and(|top| top.environment != meta.environment || top.mode != LayerModeBody::Replace)
+    }
+
+    /// The call that replaces a document that is not merged.
+    pub fn replace(&self, document: &JsonNode<'_>) -> Result<Call> {
+        let meta = &self.config.meta;
+        let mode = meta.layers.is_some().then_some(LayerModeBody::Replace);
+        Ok(self.put(document, mode)?.precondition(CallPrecondition::Version(meta.version)))
+    }
+
+    /// The call that adds a merge patch to the environment's layer, so that the effective document becomes `wanted`.
+    /// `None` if no layer can express the change.
+    pub async fn merge(
+        &self,
+        patch: JsonNode<'_>,
+        wanted: &JsonNode<'_>,
+        review: &ReviewArgs,
+    ) -> Result<Option<Call>> {
+        let ConfigMeta { version, revision, .. } = self.config.meta;
+        let precondition = CallPrecondition::Layers { version, revision };
+        let simple = self.call(Method::PATCH).precondition(precondition);
+        let simple = simple.bytes("application/merge-patch+json", patch.text().into_bytes());
+        if version == 0 {
+            return Ok(Some(simple));
+        }
+        let own: ConfigBody = self.call(Method::GET).query("layer", "own").json().await?;
+        let mut layer = tree(own.content.as_str())?;
+        if !uncover(&mut layer, &patch) {
+            return Ok(Some(simple));
+        }
+        // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
+        // the base.
+        let Some(layer) = compose(layer, patch) else { return Ok(None) };
+        let trial = self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition);
+        let trial: ConfigBody = review.attach(trial).query("dry_run", true).json().await?;
+        let removals = merge_patch(&tree(trial.content.as_str())?, wanted);
+        let Some(layer) = removals.and_then(|removals| compose(layer, removals)) else { return Ok(None) };
+        Ok(Some(self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition)))
+    }
+
+    fn put(&self, document: &JsonNode<'_>, mode: Option<LayerModeBody>) -> Result<Call> {
+        Ok(self.call(Method::PUT).body(&ConfigPut { mode, ..put_body(document)? }))
+    }
+
+    fn call(&self, method: Method) -> Call {
+        self.environment.call(method, &["configs", &self.config.meta.key])
+    }
+}
+
+/// The body that writes a document.
+pub fn put_body(document: &JsonNode<'_>) -> Result<ConfigPut> {
+    Ok(ConfigPut::new(Document::new(document.text()).map_err(|error| Failure::usage(error.to_string()))?))
+}
+
+/// Parses compact JSON.
+pub fn tree(text: &str) -> Result<JsonNode<'_>> {
+    parse(text).ok_or_else(|| Failure::new(exit::FAILED, "the document is not compact JSON"))
+}

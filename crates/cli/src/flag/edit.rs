@@ -1,0 +1,194 @@
+//! Turns the options of `guardian flag set` into the new definition of a flag. It makes no request.
+
+use super::object::{TextObject, loose_value, quoted};
+use super::split::{VariantSplit, require_variant};
+use super::summary::{DEFAULT, DISABLED, ENABLED, STATE, TARGETING, TargetingForm, VARIANTS};
+use crate::exit;
+use crate::failure::{Failure, Result};
+use clap::Args;
+
+/// What `guardian flag set` changes.
+#[derive(Args, Debug)]
+pub struct FlagEditArgs {
+    /// Switch the flag on
+    #[arg(long)]
+    on: bool,
+    #[command(flatten)]
+    variants: VariantArgs,
+    #[command(flatten)]
+    rule: RuleArgs,
+    /// The whole definition, in the format of flagd: JSON, @FILE, or - for standard input
+    #[arg(long, value_name = "DEFINITION", conflicts_with_all = ["VariantArgs", "RuleArgs"])]
+    definition: Option<String>,
+}
+
+#[derive(Args, Debug)]
+struct VariantArgs {
+    /// Add or change a variant. A value that is not JSON is a string; without one, it is the name. May be repeated
+    #[arg(long = "variant", value_name = "NAME[=VALUE]")]
+    added: Vec<String>,
+    /// Remove a variant. May be repeated
+    #[arg(long = "remove-variant", value_name = "NAME")]
+    removed: Vec<String>,
+    /// The variant that is served unless a rule chooses one. Default for a new flag: the first
+    #[arg(long, value_name = "VARIANT")]
+    default: Option<String>,
+}
+
+#[derive(Args, Debug)]
+struct RuleArgs {
+    /// Percentages of users, such as on=25 or a=30,b=30. The only other variant, or the default one, gets the rest
+    #[arg(long, value_name = "LIST", value_parser = VariantSplit::parse)]
+    split: Option<VariantSplit>,
+    /// Allow --split to replace a rule that is more than percentages
+    #[arg(long, requires = "split")]
+    replace_rule: bool,
+    /// The targeting rule: JSON, @FILE, or - for standard input
+    #[arg(long, value_name = "RULE", conflicts_with = "split")]
+    targeting: Option<String>,
+    /// Remove the rule or the percentages
+    #[arg(long, conflicts_with_all = ["split", "targeting"])]
+    no_targeting: bool,
+}
+
+/// A change to a flag, with its files read.
+#[derive(Debug, Default)]
+pub struct FlagEdit {
+    is_on: Option<bool>,
+    definition: Option<TextObject>,
+    added: TextObject,
+    removed: Vec<String>,
+    default: Option<String>,
+    rule: RuleEdit,
+}
+
+#[derive(Debug, Default)]
+enum RuleEdit {
+    #[default]
+    Keep,
+    Remove,
+    Replace(TextObject),
+    Split {
+        split: VariantSplit,
+        replaces_rule: bool,
+    },
+}
+
+/// The result of an edit.
+#[derive(Debug, Default)]
+pub struct EditedFlag {
+    pub definition: TextObject,
+    /// The members that the edit has set, whether or not their values are new.
+    pub given: TextObject,
+}
+
+impl FlagEditArgs {
+    /// Reads the values and the files of the options.
+    pub fn read(self) -> Result<FlagEdit> {
+        let Self { on, variants: VariantArgs { added: terms, removed, default }, rule, definition } = self;
+        let mut added = TextObject::default();
+        for term in &terms {
+            let (name, value) = match term.split_once('=') {
+                Some((name, value)) => (name, loose_value(value)),
+                None => (term.as_str(), Ok(quoted(term))),
+            };
+            if added.get(name).is_some() || removed.iter().any(|other| other == name) {
+                return Err(Failure::usage(format!("the variant `{name}` is named twice")));
+            }
+            added.set(name, value.map_err(|failure| failure.during(format_args!("--variant {name}")))?);
+        }
+        let rule = match (rule.split, rule.targeting) {
+            (Some(split), _) => RuleEdit::Split { split, replaces_rule: rule.replace_rule },
+            (None, Some(text)) => RuleEdit::Replace(TextObject::argument("--targeting", &text)?),
+            (None, None) if rule.no_targeting => RuleEdit::Remove,
+            (None, None) => RuleEdit::Keep,
+        };
+        let definition = definition.map(|text| TextObject::argument("--definition", &text)).transpose()?;
+        Ok(FlagEdit { is_on: on.then_some(true), definition, added, removed, default, rule })
+    }
+}
+
+impl FlagEdit {
+    /// The edit that changes only the state.
+    pub fn switch(is_on: bool) -> Self {
+        Self { is_on: Some(is_on), ..Self::default() }
+    }
+
+    /// Edits the present definition, or that of a new flag.
+    pub fn apply(&self, present: Option<&TextObject>) -> Result<EditedFlag> {
+        let mut flag = match (&self.definition, present) {
+            (Some(whole), _) => EditedFlag { definition: whole.clone(), given: whole.clone() },
+            (None, Some(present)) => EditedFlag { definition: present.clone(), ..EditedFlag::default() },
+            (None, None) => self.new_flag(),
+        };
+        if let Some(is_on) = self.is_on {
+            flag.set(STATE, &quoted(if is_on { ENABLED } else { DISABLED }));
+        }
+        self.change_variants(&mut flag)?;
+        match &self.rule {
+            RuleEdit::Keep => {}
+            RuleEdit::Remove => flag.definition.remove(TARGETING),
+            RuleEdit::Replace(rule) => flag.set(TARGETING, &rule.text()),
+            RuleEdit::Split { split, replaces_rule } => self.split(&mut flag, split, *replaces_rule)?,
+        }
+        Ok(flag)
+    }
+
+    fn new_flag(&self) -> EditedFlag {
+        let mut flag = EditedFlag::default();
+        let is_boolean = self.added.is_empty();
+        flag.set(STATE, &quoted(DISABLED));
+        flag.set(VARIANTS, if is_boolean { r#"{"on":true,"off":false}"# } else { "{}" });
+        flag.set(DEFAULT, &quoted(self.added.names().first().unwrap_or(&"on")));
+        flag
+    }
+
+    fn change_variants(&self, flag: &mut EditedFlag) -> Result {
+        let mut variants = flag.definition.object(VARIANTS);
+        for name in &self.removed {
+            require_variant("--remove-variant", name, &variants)?;
+            variants.remove(name);
+        }
+        for (name, value) in self.added.members() {
+            variants.set(name, value);
+        }
+        if !self.added.is_empty() || !self.removed.is_empty() {
+            flag.definition.set(VARIANTS, variants.text());
+            flag.given.set(VARIANTS, self.added.text());
+        }
+        if let Some(name) = &self.default {
+            require_variant("--default", name, &variants)?;
+            flag.set(DEFAULT, &quoted(name));
+        }
+        Ok(())
+    }
+
+    fn split(&self, flag: &mut EditedFlag, split: &VariantSplit, replaces_rule: bool) -> Result {
+        let variants = flag.definition.object(VARIANTS);
+        let mut split = split.completed(&variants, flag.definition.string(DEFAULT).as_deref())?;
+        match TargetingForm::of(&flag.definition) {
+            TargetingForm::Split(earlier) => split.keep_order(&earlier),
+            TargetingForm::Custom if !replaces_rule => {
+                return Err(Failure::new(exit::CONFLICT, "the flag has a rule that --split would overwrite")
+                    .advise("see the rule with `guardian get KEY`; to give it up, add --replace-rule"));
+            }
+            TargetingForm::Custom | TargetingForm::Absent => {}
+        }
+        flag.set(TARGETING, &split.rule());
+        // Without a targeting key, a user gets the default variant. That must not be `true` while others get `false`.
+        let members: Vec<_> = variants.members().collect();
+        if let [(yes, "true"), (no, "false")] | [(no, "false"), (yes, "true")] = members[..]
+            && self.default.is_none()
+        {
+            flag.set(DEFAULT, &quoted(if split.is_only(yes) { yes } else { no }));
+        }
+        Ok(())
+    }
+}
+
+impl EditedFlag {
+    fn set(&mut self, name: &str, value: &str) {
+        self.definition.set(name, value);
+        self.given.set(name, value);
+    }
+}

@@ -1,0 +1,72 @@
+//! `guardian flag list`. It downloads no document other than those of flags.
+
+use super::summary::FlagOutline;
+use crate::built_in::is_flag;
+use crate::complete;
+use crate::failure::Result;
+use crate::invocation::Invocation;
+use crate::output::{ListTable, ago};
+use clap::Args;
+use futures_util::TryStreamExt as _;
+use guardian_client::api::{ConfigBody, ConfigItem};
+use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+
+/// The server takes 100 keys in a request, and a URL of 8 KiB.
+const KEYS_MAX: usize = 100;
+const QUERY_BYTES_MAX: usize = 6 * 1024;
+
+/// `guardian flag list`.
+#[derive(Args, Debug)]
+pub struct ListArgs {
+    /// Key prefix
+    #[arg(add = complete::flags())]
+    prefix: Option<String>,
+}
+
+/// Runs the command.
+pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
+    let flags = read(&invocation.environment()?, args.prefix.as_deref().unwrap_or_default()).await?;
+    let table = ListTable::new("flags", "KEY", |flag: &ConfigBody| flag.meta.key.clone())
+        .column("STATE", |flag| FlagOutline::of(&flag.content).state.to_owned())
+        .column("DEFAULT", |flag| FlagOutline::of(&flag.content).default)
+        .column("TARGETING", |flag| FlagOutline::of(&flag.content).targeting)
+        .minor_column("VARIANTS", |flag| FlagOutline::of(&flag.content).variants)
+        .minor_column("CHANGED", |flag| ago(&flag.meta.updated_at));
+    let is_layered = flags.iter().any(|flag| flag.meta.layers.is_some());
+    let table =
+        if is_layered { table.column("LAYERS", |flag| crate::config::layers(&flag.meta)) } else { table };
+    invocation.out.list(&flags, &table)
+}
+
+/// The flags, sorted by key. The list of a schema's configs would not do: it omits the bases that the caller may not
+/// read, and with them the flags that the environment inherits.
+async fn read(environment: &EnvironmentClient, prefix: &str) -> Result<Vec<ConfigBody>> {
+    let keys = environment
+        .list(prefix)
+        .try_filter_map(async |item: ConfigItem| Ok(is_flag(&item.meta).then_some(item.meta.key)));
+    let keys: Vec<String> = keys.try_collect().await?;
+    let (mut flags, mut rest) = (Vec::new(), &keys[..]);
+    while !rest.is_empty() {
+        let (batch, later) = rest.split_at(batch_length(rest));
+        let call = environment.call(Method::GET, &["configs"]).query("include", "content");
+        let call =
+            batch.iter().fold(call.query("page_size", PAGE_SIZE_MAX), |call, key| call.query("key", key));
+        for ConfigItem { meta, content, .. } in call.pages().all().await? {
+            let content = content.filter(|_| is_flag(&meta));
+            flags.extend(content.map(|content| ConfigBody { meta, content, unchanged: None }));
+        }
+        rest = later;
+    }
+    Ok(flags)
+}
+
+/// How many of the keys fit into one request; at least one.
+fn batch_length(keys: &[String]) -> usize {
+    let mut bytes = 0;
+    let fitting = keys.iter().take(KEYS_MAX).take_while(|key| {
+        // A percent-encoded character has three bytes.
+        bytes += "&key=".len() + 3 * key.len();
+        bytes <= QUERY_BYTES_MAX
+    });
+    fitting.count().max(1)
+}

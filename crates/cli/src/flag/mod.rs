@@ -1,0 +1,53 @@
+//! `guardian flag`: configs that are bound to the built-in schema of feature flags.
+
+mod change;
+mod edit;
+mod evaluate;
+mod list;
+mod object;
+mod split;
+mod summary;
+
+use crate::failure::Result;
+use crate::invocation::Invocation;
+use clap::Subcommand;
+
+/// `guardian flag`.
+#[derive(Debug, Subcommand)]
+pub enum FlagVerb {
+    /// List the flags of the environment, with those that it inherits
+    #[command(after_help = "Example: guardian flag list checkout.")]
+    List(list::ListArgs),
+    /// Create a flag, or change its variants, percentages or rule
+    ///
+    /// A new flag is off, unless --on or its definition says otherwise. Without --variant, it has the variants on
+    /// (true) and off (false), and serves on. An existing flag keeps what the options do not name.
+    #[command(
+        after_help = "Examples:\n  guardian flag set new-cart\n  guardian flag set new-cart --split on=25\n  guardian flag set theme --variant light --variant dark --default light --on\n  guardian flag set theme --targeting @rule.yaml"
+    )]
+    Set(Box<change::SetArgs>),
+    /// Switch a flag on: it serves what its rule chooses, or else its default variant
+    #[command(after_help = "Example: guardian flag on new-cart --env prod -m 'launch'")]
+    On(change::ChangedFlagArgs),
+    /// Switch a flag off: applications use the default in their code. Its rule is kept
+    #[command(after_help = "Example: guardian flag off new-cart --env prod -m 'carts are lost'")]
+    Off(change::ChangedFlagArgs),
+    /// Show what a flag serves to a user
+    ///
+    /// `-o raw` prints only the value, and nothing if the flag is off.
+    #[command(
+        after_help = "Example: guardian flag evaluate new-cart --targeting-key user-7 --attribute plan=pro"
+    )]
+    Evaluate(evaluate::EvaluateArgs),
+}
+
+/// Runs the command.
+pub async fn run(invocation: &Invocation, command: FlagVerb) -> Result {
+    match command {
+        FlagVerb::List(args) => list::run(invocation, args).await,
+        FlagVerb::Set(args) => change::set(invocation, *args).await,
+        FlagVerb::On(args) => change::switch(invocation, &args, true).await,
+        FlagVerb::Off(args) => change::switch(invocation, &args, false).await,
+        FlagVerb::Evaluate(args) => evaluate::run(invocation, args).await,
+    }
+}

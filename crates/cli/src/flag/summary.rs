@@ -1,0 +1,76 @@
+//! What the definition of a flag says, for tables and messages. In an abstract environment, it may be incomplete.
+
+use super::object::TextObject;
+use super::split::VariantSplit;
+use crate::output::inert;
+use guardian_client::api::Document;
+
+pub const STATE: &str = "state";
+pub const VARIANTS: &str = "variants";
+pub const DEFAULT: &str = "defaultVariant";
+pub const TARGETING: &str = "targeting";
+pub const ENABLED: &str = "ENABLED";
+pub const DISABLED: &str = "DISABLED";
+/// What applications do with a flag that is off.
+pub const OFF_MEANS: &str = "applications use the default in their code";
+
+/// How a flag chooses among its variants.
+#[derive(Debug)]
+pub enum TargetingForm {
+    Absent,
+    Split(VariantSplit),
+    /// Any other rule. The options of a command could not write it again.
+    Custom,
+}
+
+impl TargetingForm {
+    pub fn of(flag: &TextObject) -> Self {
+        match flag.get(TARGETING) {
+            None | Some("{}" | "null") => Self::Absent,
+            Some(rule) => VariantSplit::of_rule(rule).map_or(Self::Custom, Self::Split),
+        }
+    }
+}
+
+/// The parts of a definition, as text for a terminal.
+#[derive(Debug)]
+pub struct FlagOutline {
+    /// `on` or `off`.
+    pub state: &'static str,
+    pub default: String,
+    pub variants: String,
+    /// The percentages, or `rule`; empty without targeting.
+    pub targeting: String,
+    /// What the flag serves while it is on.
+    pub serves: String,
+}
+
+impl FlagOutline {
+    pub fn of(definition: &Document) -> Self {
+        let flag = TextObject::parse(definition.as_str()).unwrap_or_default();
+        let state = match flag.string(STATE).as_deref() {
+            Some(ENABLED) => "on",
+            Some(DISABLED) => "off",
+            _ => "incomplete",
+        };
+        let (variants, name) = (flag.object(VARIANTS), flag.string(DEFAULT).unwrap_or_default());
+        let default = match variants.get(&name) {
+            Some(value @ ("true" | "false")) => format!("{name} ({value})"),
+            _ => name.clone(),
+        };
+        let (targeting, serves) = match TargetingForm::of(&flag) {
+            TargetingForm::Absent => (String::new(), default),
+            TargetingForm::Split(split) => {
+                (split.to_string(), format!("{split}; without a targeting key, {default}"))
+            }
+            TargetingForm::Custom => ("rule".to_owned(), format!("what its rule chooses, or else {default}")),
+        };
+        Self {
+            state,
+            default: inert(&name),
+            variants: inert(&variants.names().join(", ")),
+            targeting: inert(&targeting),
+            serves: inert(&serves),
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! `guardian flag`, and the other commands with the built-in schema.
+
+use crate::shell::Shell;
+use std::fs;
+
+const RULE: &str = r#"{"if":[{"==":[{"var":"plan"},"pro"]},"on","off"]}"#;
+
+fn value(shell: &Shell, arguments: &str) -> String {
+    shell.run_line(&format!("flag evaluate {arguments} -o raw")).ok()
+}
+
+#[tokio::test]
+async fn a_flag_is_true_only_while_it_is_on() {
+    let shell = Shell::new().await;
+    shell.run_line("flag set team/cart").ok();
+    assert_eq!(value(&shell, "team/cart"), "");
+    assert!(shell.run_line("flag on team/cart --dry-run").ok().contains("+  \"state\": \"ENABLED\""));
+    shell.run_line("flag on team/cart --if-version 1").ok();
+    assert_eq!(value(&shell, "team/cart"), "true");
+    assert!(shell.run_line("flag set team/cart").ok().contains("is unchanged, at version 2"));
+
+    shell.run_line(&format!("flag set team/cart --targeting {RULE}")).ok();
+    assert_eq!(value(&shell, r#"team/cart --context-json {"plan":"free"}"#), "false");
+    assert_eq!(value(&shell, r#"team/cart --context-json {"plan":"free"} -a plan=pro"#), "true");
+    shell.run_line("flag off team/cart").ok();
+    assert_eq!(value(&shell, "team/cart -a plan=pro"), "");
+    assert_eq!(shell.run_line("get team/cart --pointer /targeting").ok(), RULE);
+}
+
+#[tokio::test]
+async fn mistakes_are_refused_and_change_nothing() {
+    let shell = Shell::new().await;
+    shell.run_line(r#"set plain {"state":"x"}"#).ok();
+    shell.run_line(&format!("flag set cart --targeting {RULE}")).ok();
+    for (command, status, cause) in [
+        ("flag on plain", 4, "not a flag"),
+        ("flag set plain", 4, "not a flag"),
+        ("flag off carts", 3, "did you mean `cart`"),
+        ("flag evaluate carts", 3, "did you mean `cart`"),
+        ("flag evaluate cart -e defaul", 3, "did you mean `default`"),
+        ("flag on cart --if-version 2", 4, "has version 1"),
+        ("flag set cart --split on=10", 4, "--replace-rule"),
+        ("flag set cart --split on=60,off=60", 2, "add up to 120"),
+        ("flag set cart --split on=10,off=10 --replace-rule", 2, "remaining 80%"),
+        ("flag set cart --split yes=10 --replace-rule", 2, "no variant `yes`"),
+        ("flag set cart --variant big={", 2, "--variant big"),
+        ("flag set cart --remove-variant on", 5, "/defaultVariant"),
+        ("flag set cart --definition [1]", 2, "not an object"),
+        ("schema set guardian.flag true", 2, "built in"),
+        ("schema delete guardian.flag", 2, "built in"),
+        ("schema bind guardian.flag@0 --key cart", 2, "versions begin at 1"),
+    ] {
+        let refused = shell.run_line(command).fails(status);
+        assert!(refused.contains(cause), "{command}: {refused}");
+    }
+    assert_eq!(shell.run_line("flag list -o name").ok(), "cart");
+    let replaced = shell.run_line("flag set cart --split on=10 --replace-rule").ok();
+    assert!(replaced.contains("has version 2.") && replaced.contains("earlier rule is gone"), "{replaced}");
+}
+
+#[tokio::test]
+async fn an_inherited_flag_gets_a_layer_with_only_the_named_members() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    shell.run_line(&format!("flag set cart --targeting {RULE}")).ok();
+    shell.run_line("flag set theme --variant light --variant dark").ok();
+    let shell = shell.with("GUARDIAN_ENVIRONMENT", "prod");
+    let check = |change: &str, layer: &str| {
+        shell.run_line(&format!("flag {change}")).ok();
+        assert_eq!(shell.run_line("get cart --own").ok(), layer, "{change}");
+    };
+    check("off cart", r#"{"state":"DISABLED"}"#);
+    check("on cart -e default", r#"{"state":"DISABLED"}"#);
+    check("set cart --no-targeting --on", r#"{"state":"ENABLED","targeting":null}"#);
+    check(
+        "set cart --split on=10",
+        r#"{"state":"ENABLED","targeting":{"fractional":[["on",10],["off",90]],"if":null},"defaultVariant":"off"}"#,
+    );
+    assert_eq!(value(&shell, "cart"), "false");
+    check(
+        "set cart --split off=0",
+        r#"{"state":"ENABLED","targeting":{"fractional":[["on",100],["off",0]],"if":null},"defaultVariant":"on"}"#,
+    );
+    assert_eq!(value(&shell, "cart -t user-1"), "true");
+    shell.run_line("delete theme --hide").ok();
+    assert!(shell.run_line("flag set theme").fails(4).contains("theme is hidden in prod"));
+    shell.run_line("delete theme").ok();
+
+    // This API key may not read the base.
+    let key = shell.run_line("api-key create reader --only-env prod -o raw").ok();
+    let reader = Shell::without_project().await.with("GUARDIAN_TOKEN", &key);
+    let reader = reader.with("GUARDIAN_PROJECT", shell.variable("GUARDIAN_PROJECT"));
+    assert_eq!(reader.run_line("flag list -e prod -o name").ok(), "cart\ntheme");
+    assert_eq!(value(&reader, "cart -e prod"), "true");
+    assert!(shell.run_line("instance list").fails(0).contains("through ofrep"));
+    assert!(shell.run_line("instance list --drop-in -o raw").ok().contains(r#""dialect":"ofrep""#));
+
+    shell.run_line("policy set prod --approvals 1").ok();
+    shell.run_line("flag on theme").fails(4);
+    assert_eq!(shell.run_line("flag on theme --propose -o name").ok(), "1");
+    assert_eq!(value(&shell, "theme"), "");
+}
+
+#[tokio::test]
+async fn flags_travel_through_a_folder_and_an_export_without_their_schema() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    shell.run_line("flag set cart").ok();
+    shell.run_line("flag on cart -e prod").ok();
+    shell.run_line("pull -f config").ok();
+    let manifest = fs::read_to_string(shell.path("config/guardian.yaml")).expect("the manifest");
+    assert!(manifest.ends_with("  cart: guardian.flag\n"), "{manifest}");
+    assert!(!shell.path("config/schemas/guardian.flag.json").exists());
+    assert_eq!(shell.run_line("plan -f config --exit-code").ok(), "No changes.");
+    shell.run_line("export all.ndjson --all").ok();
+
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let (applied, imported) = (format!("{project}-a"), format!("{project}-i"));
+    shell.write("config/guardian.yaml", manifest.replace(project, &applied));
+    for (copy, command) in [(&applied, "apply -f config --yes"), (&imported, "import all.ndjson")] {
+        shell.run_line(&format!("project create {copy}")).ok();
+        shell.run_line(&format!("{command} -p {copy}")).ok();
+        assert_eq!(value(&shell, &format!("cart -e prod -p {copy}")), "true", "{command}");
+        assert_eq!(shell.run_line(&format!("schema list -o name -p {copy}")).ok(), "", "{command}");
+        assert!(shell.run_line(&format!("list -p {copy}")).ok().ends_with("  guardian.flag"), "{command}");
+    }
+    shell.write("config/schemas/guardian.flag.json", shell.run_line("schema get guardian.flag").ok());
+    assert!(
+        shell.run_line(&format!("apply -f config --yes -p {applied}")).fails(2).contains("remove the file")
+    );
+}
+
+#[tokio::test]
+async fn many_flags_with_long_keys_are_listed() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let manifest =
+        format!("project: {project}\nenvironments: {{default: {{}}}}\nbindings: {{'*': guardian.flag}}");
+    shell.write("guardian.yaml", manifest);
+    let short = (0..120).map(|n| format!("a{n:03}"));
+    let keys: Vec<String> = short.chain((0..20).map(|n| format!("b{}{n:02}", "+".repeat(200)))).collect();
+    for key in &keys {
+        shell.write(
+            &format!("default/{key}.json"),
+            r#"{"state":"ENABLED","variants":{"a":1},"defaultVariant":"a"}"#,
+        );
+    }
+    shell.run_line("apply --yes").ok();
+    assert_eq!(shell.run_line("flag list -o name").ok(), keys.join("\n"));
+}
