@@ -5,4 +5,3 @@ pub mod env_file;
 pub mod properties;
 pub mod toml;
 pub mod yaml;
-mod yaml_scalar;

@@ -1,7 +1,7 @@
-//! Java properties with the names that Spring uses: `a.b[0]`. Only ASCII is written, so that readers of Latin-1 and of
-//! UTF-8 get the same text.
+//! Java properties with the names that Spring uses: `a.b[0]`.
 
 use crate::document::{PathStep, leaves};
+use format_writers::properties::{escaped_name, escaped_value};
 use guardian_client::api::Document;
 use std::collections::BTreeMap;
 
@@ -16,11 +16,11 @@ pub fn write(document: &Document) -> Result<String, String> {
             "null" | "[]" => String::new(),
             _ => leaf.plain(),
         };
-        let name = escaped(&name(&leaf.path), true);
+        let name = escaped_name(&name(&leaf.path));
         if let Some(other) = pointers.insert(name.clone(), leaf.pointer()) {
             return Err(format!("{other} and {} both map to the property {name}", leaf.pointer()));
         }
-        text.extend([name.as_str(), "=", &escaped(&value, false), "\n"]);
+        text.extend([name.as_str(), "=", &escaped_value(&value), "\n"]);
     }
     Ok(text)
 }
@@ -32,22 +32,4 @@ fn name(path: &[PathStep]) -> String {
         PathStep::Item(index) => format!("[{index}]"),
     });
     parts.collect()
-}
-
-/// Escapes a name or a value for `java.util.Properties`.
-fn escaped(text: &str, is_name: bool) -> String {
-    let mut escaped = String::new();
-    for (at, c) in text.char_indices() {
-        match c {
-            '\n' => escaped += "\\n",
-            '\r' => escaped += "\\r",
-            '\t' => escaped += "\\t",
-            '\\' => escaped += "\\\\",
-            ' ' if is_name || at == 0 => escaped += "\\ ",
-            '=' | ':' | '#' | '!' if is_name => escaped.extend(['\\', c]),
-            ' '..='~' => escaped.push(c),
-            _ => escaped.extend(c.encode_utf16(&mut [0; 2]).iter().map(|unit| format!("\\u{unit:04x}"))),
-        }
-    }
-    escaped
 }
