@@ -1,5 +1,5 @@
-//! The board: the shared state of each target (a file or folder that the agent writes). The status endpoint, the
-//! metrics and waiting tasks read it.
+//! The board: the shared state of each target (a file, folder or `ConfigMap` that the agent writes). The status
+//! endpoint, the metrics and waiting tasks read it.
 
 use guardian_cli::follow::{ConfigsByKey, Replica};
 use guardian_cli::output::note;
@@ -63,7 +63,7 @@ pub struct TargetStatus {
 /// The tracked state of a target.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// The status. [`TargetState::Unauthorized`] is not stored here.
+    /// The status. That Guardian refuses the credential is not stored here.
     pub status: TargetStatus,
     /// The configs from which the content was made.
     pub applied: Option<Arc<ConfigsByKey>>,
@@ -104,7 +104,7 @@ pub struct UpdateOutcome {
 }
 
 /// What an update of a target did with candidates.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct CandidateUse {
     /// The change requests that ran in the processed state.
     pub handled: BTreeSet<u64>,

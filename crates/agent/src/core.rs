@@ -2,6 +2,7 @@
 
 use super::accept::request_file;
 use super::board::Board;
+use super::config_map::{ConfigMapKeeper, ConfigMapTarget};
 use super::instance::{CandidateJudge, InstancePlan};
 use super::keep::{Keeper, KeptTarget};
 use super::last_known_good::{LastKnownGood, Saver};
@@ -37,6 +38,8 @@ pub struct AgentPlan {
     pub environment: String,
     /// The files and folders to update.
     pub targets: Vec<Arc<AgentTarget>>,
+    /// The `ConfigMap`s to update. On the board, they follow `targets`.
+    pub config_maps: Vec<Arc<ConfigMapTarget>>,
     /// Additional configs that the local API serves, from the default environment.
     pub served: Vec<Pattern>,
     /// Whether a pattern in `served` may become empty. If not, the agent keeps serving the last config that matches the
@@ -54,7 +57,13 @@ impl AgentPlan {
     /// The environments that the agent follows.
     pub fn environments(&self) -> BTreeSet<&str> {
         let served = (!self.served.is_empty()).then_some(self.environment.as_str());
-        self.targets.iter().map(|target| self.environment_of(target)).chain(served).collect()
+        let config_maps = self.config_maps.iter().map(|target| target.environment.as_str());
+        self.targets
+            .iter()
+            .map(|target| self.environment_of(target))
+            .chain(config_maps)
+            .chain(served)
+            .collect()
     }
 
     pub fn environment_of<'a>(&'a self, target: &'a AgentTarget) -> &'a str {
@@ -97,6 +106,7 @@ struct Start {
     name: String,
     /// The targets with their indices.
     targets: Vec<(usize, Arc<AgentTarget>)>,
+    config_maps: Vec<(usize, Arc<ConfigMapTarget>)>,
     copy: Option<(LastKnownGood, Duration)>,
 }
 
@@ -118,7 +128,8 @@ impl RunningAgent {
         let entries = plan.targets.iter().enumerate();
         let entries =
             entries.map(|(index, target)| (target.path.display().to_string(), applied.remove(&index)));
-        let board = Arc::new(Board::new(entries));
+        let board =
+            Arc::new(Board::new(entries.chain(plan.config_maps.iter().map(|target| (target.path(), None)))));
         let reloaders = reloaders(plan, folder);
         let mut agent = Self {
             followed: BTreeMap::new(),
@@ -149,18 +160,22 @@ impl RunningAgent {
     fn follow<U: Upstream + 'static>(
         &mut self,
         plan: &AgentPlan,
-        Start { name, targets, copy }: Start,
+        Start { name, targets, config_maps, copy }: Start,
         folder: &Arc<StateFolder>,
         processes: &Arc<dyn Processes>,
         upstream: impl Fn(&str, Selection) -> Result<U>,
     ) -> Result {
         let served = if name == plan.environment { &plan.served[..] } else { &[] };
-        let patterns: Vec<Pattern> =
+        let mut patterns: Vec<Pattern> =
             targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
         let lasting = targets.iter().filter(|(_, target)| !target.allow_empty);
         let lasting_served: &[Pattern] = if plan.allow_empty { &[] } else { served };
         let protected = lasting.flat_map(|(_, target)| &target.patterns);
-        let protected = protected.chain(lasting_served).cloned().collect();
+        let mut protected: Vec<Pattern> = protected.chain(lasting_served).cloned().collect();
+        for (_, target) in &config_maps {
+            patterns.push(target.pattern());
+            protected.extend((!target.allow_empty).then(|| target.pattern()));
+        }
         let replica =
             copy.map(|(copy, age)| Replica::from_copy(copy.state, age).with_rejections(copy.rejections));
         let (replica, receiver) = watch::channel(replica.unwrap_or_default());
@@ -191,6 +206,22 @@ impl RunningAgent {
             };
             self.tasks.spawn(keeper.run());
         }
+        let mut indices: Vec<usize> = targets.iter().map(|(index, _)| *index).collect();
+        for (index, target) in config_maps {
+            indices.push(index);
+            let keeper = ConfigMapKeeper {
+                target,
+                index,
+                project: plan.project.clone(),
+                replica: receiver.clone(),
+                board: self.board.clone(),
+                processes: processes.clone(),
+                refresh: self.refresh.subscribe(),
+                accept_step: plan.accept_step.clone(),
+                folder: folder.clone(),
+            };
+            self.tasks.spawn(keeper.run());
+        }
         if let Some((plan, reporter)) = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new)) {
             self.reporters.push((replica.clone(), reporter.clone()));
             let judge = CandidateJudge {
@@ -207,7 +238,6 @@ impl RunningAgent {
         let acceptance =
             Arc::new(ClusterAcceptance::from_file(request_file(folder.path(), &plan.project, &name)));
         self.tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
-        let indices = targets.iter().map(|(index, _)| *index).collect();
         let all_or_nothing =
             targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
         let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
@@ -271,13 +301,15 @@ fn starts(plan: &AgentPlan, folder: &StateFolder) -> Vec<Start> {
     let start = |name: &str| {
         let targets = plan.targets.iter().cloned().enumerate();
         let targets = targets.filter(|(_, target)| plan.environment_of(target) == name).collect();
+        let config_maps = (plan.targets.len()..).zip(plan.config_maps.iter().cloned());
+        let config_maps = config_maps.filter(|(_, target)| target.environment == name).collect();
         let copy =
             folder.read::<LastKnownGood>(&format!("{}.{name}", plan.project)).unwrap_or_else(|error| {
                 note(&format!("the last known good state of {name} is not used: {error}"));
                 None
             });
         let copy = copy.filter(|(_, age)| plan.max_stale.is_none_or(|max| *age <= max));
-        Start { name: name.to_owned(), targets, copy }
+        Start { name: name.to_owned(), targets, config_maps, copy }
     };
     plan.environments().into_iter().map(start).collect()
 }

@@ -207,6 +207,7 @@ fn plan(folder: &Path) -> AgentPlan {
         project,
         environment,
         targets,
+        config_maps: Vec::new(),
         served: Vec::new(),
         allow_empty: false,
         max_stale: None,

@@ -1,6 +1,6 @@
 //! The table `[enrolment]`: the agent gets short-lived tokens instead of using an API key.
 
-use super::settings::AgentSettings;
+use super::settings::{AgentSettings, InstanceSettings};
 use guardian_cli::context::Target as Origin;
 use guardian_cli::failure::{Failure, Result};
 use guardian_cli::follow::instance_options;
@@ -11,8 +11,8 @@ use std::path::Path;
 /// The folder with the key and the enrolment, below that of the last known good state.
 const FOLDER: &str = "enrolment";
 
-/// Gives `origin` the credential that the settings describe, and makes an agent with such a credential an instance.
-/// Paths are relative to `home`.
+/// Gives `origin` the credential that the settings describe, and makes an agent with such a credential an instance,
+/// unless it writes only `ConfigMap`s. Paths are relative to `home`.
 pub fn adopt(settings: &mut AgentSettings, origin: &mut Origin, home: &Path, state: &Path) -> Result {
     let Some(own) = &settings.enrolment else { return Ok(()) };
     if settings.context.as_ref().is_some_and(|context| context.api_key_file.is_some()) {
@@ -20,7 +20,12 @@ pub fn adopt(settings: &mut AgentSettings, origin: &mut Origin, home: &Path, sta
             Failure::usage("[enrolment] cannot be combined with api_key_file").advise("remove api_key_file")
         );
     }
-    let instance = settings.instance.get_or_insert_default();
+    let mut unreported = InstanceSettings::default();
+    let instance = if settings.has_only_config_maps() {
+        &mut unreported
+    } else {
+        settings.instance.get_or_insert_default()
+    };
     let credential = match (&own.join_token_file, &own.trust_rule, &own.token_file) {
         (Some(file), None, None) => {
             let folder = EnrolmentFolder::new(state.join(FOLDER));

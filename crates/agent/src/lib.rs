@@ -5,6 +5,7 @@ mod accept;
 mod api;
 mod board;
 mod command;
+mod config_map;
 mod conflicts;
 mod contracts;
 mod core;
@@ -35,6 +36,7 @@ use api::Source;
 use board::TargetState;
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
+use config_map::ConfigMapTarget;
 use conflicts::{refuse_overlap, refuse_split_group};
 use disk::Attributes;
 use futures_util::FutureExt as _;
@@ -274,14 +276,16 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
     refuse_split_group(&targets, origin.environment_name())?;
     let served: Vec<Pattern> =
         settings.api.iter().flat_map(|api| &api.configs).map(|text| Pattern::parse(text)).collect();
-    if targets.is_empty() && served.is_empty() {
-        let advice = "add a [[file]], [[tree]] or [[template]], or `configs` in [api]";
+    let config_maps = ConfigMapTarget::all(settings, origin.environment_name(), home)?;
+    if targets.is_empty() && config_maps.is_empty() && served.is_empty() {
+        let advice = "add a [[file]], [[tree]], [[template]] or [[configmap]], or `configs` in [api]";
         return Err(Failure::usage("the agent has nothing to do").advise(advice));
     }
     Ok(AgentPlan {
         project: origin.project_name()?.to_owned(),
         environment: origin.environment_name().to_owned(),
         targets,
+        config_maps,
         served,
         allow_empty: settings.api.as_ref().is_some_and(|api| api.allow_empty),
         max_stale: settings.max_stale_seconds.map(Duration::from_secs),

@@ -34,6 +34,60 @@ pub struct AgentSettings {
     /// Templates that are written to files.
     #[serde(default, rename = "template")]
     pub templates: Vec<TargetSettings>,
+    /// Configs that are written to `ConfigMap`s.
+    #[serde(default, rename = "configmap")]
+    pub config_maps: Vec<ConfigMapSettings>,
+    /// The Kubernetes API that has the `ConfigMap`s.
+    #[serde(default)]
+    pub kubernetes: KubernetesSettings,
+}
+
+/// A `ConfigMap` to write.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ConfigMapSettings {
+    pub name: String,
+    /// Default: the namespace of the agent's pod.
+    pub namespace: Option<String>,
+    /// The prefix of the keys.
+    pub prefix: String,
+    /// The environment. Default: the environment of the context.
+    pub environment: Option<String>,
+    /// The format. Default: JSON.
+    pub format: Option<TargetFormat>,
+    /// Whether each value of a document gets its own key, named as an environment variable.
+    #[serde(default)]
+    pub variables: bool,
+    /// Whether the last keys are removed when the server deletes the last config.
+    #[serde(default)]
+    pub allow_empty: bool,
+    /// Whether keys are taken from other field managers.
+    #[serde(default)]
+    pub force: bool,
+    /// A command that must accept new content. `{path}` stands for a folder with a file for each key.
+    #[serde(default)]
+    pub check: Vec<String>,
+    /// The time limit of the check.
+    pub check_timeout_ms: Option<u64>,
+    /// The workloads to restart after a change, each as `KIND/NAME`.
+    #[serde(default)]
+    pub restart: Vec<String>,
+}
+
+/// The Kubernetes API. Default: that of the agent's pod, with its service account.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct KubernetesSettings {
+    /// The URL of the API server.
+    pub server: Option<String>,
+    /// A file with a bearer token.
+    pub token_file: Option<PathBuf>,
+    /// A file with the CA certificates to trust (PEM).
+    pub ca_file: Option<PathBuf>,
+    /// The time limit of a request.
+    pub timeout_ms: Option<u64>,
+    /// The time between two comparisons of a `ConfigMap` and its workloads with Kubernetes.
+    pub poll_ms: Option<u64>,
 }
 
 /// The agent as an instance.
@@ -163,6 +217,13 @@ pub struct ReloadSettings {
 }
 
 impl AgentSettings {
+    /// Whether the agent writes `ConfigMap`s, and delivers configs in no other way.
+    pub fn has_only_config_maps(&self) -> bool {
+        !self.config_maps.is_empty()
+            && [&self.files, &self.trees, &self.templates].iter().all(|targets| targets.is_empty())
+            && self.api.as_ref().is_none_or(|api| api.configs.is_empty())
+    }
+
     /// Parses the text of the file at `path`.
     pub fn parse(text: &str, path: &Path) -> Result<Self> {
         Ok(user_files::deserialize(text, Syntax::Toml).map_err(|error| error.in_file(path.display()))?)

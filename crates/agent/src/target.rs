@@ -14,7 +14,7 @@ use std::time::Duration;
 
 /// The default mode of files: the group may read them.
 const MODE: u32 = 0o640;
-const CHECK_TIMEOUT_MS: u64 = 10_000;
+pub const CHECK_TIMEOUT_MS: u64 = 10_000;
 
 /// The kind of a target. Each kind has its own table in the settings file.
 #[derive(Clone, Copy, Debug)]

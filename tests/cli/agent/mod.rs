@@ -3,6 +3,7 @@
 
 mod candidates;
 mod certificates;
+mod config_maps;
 mod daemon;
 mod files;
 mod fleet;

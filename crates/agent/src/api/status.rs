@@ -15,7 +15,7 @@ use std::sync::Arc;
 pub struct Status {
     pub project: String,
     pub environments: Vec<EnvironmentStatus>,
-    /// The files and folders that the agent writes.
+    /// The files, folders and `ConfigMap`s that the agent writes.
     pub targets: Vec<TargetStatus>,
 }
 
