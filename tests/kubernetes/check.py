@@ -1,4 +1,4 @@
-"""Checks the chart with a real control plane and simulated hosts. See `scripts/kubernetes check`.
+"""Checks the chart and the agent with a real control plane and simulated hosts. See `scripts/kubernetes check`.
 
 check.py WORK GUARDIAN DEFINITIONS: an empty folder, the program under test, and the third-party
 CustomResourceDefinitions
@@ -8,7 +8,8 @@ import os
 import sys
 from pathlib import Path
 
-from cluster import ADDRESS, PORT, Cluster, Failure, Refused, output, step, within
+from cluster import ACCOUNT, ADDRESS, PORT, STRICT, Cluster, Failure, Refused, output, step, within
+from configmaps import ConfigMapCheck
 from hosts import SimulatedHosts
 
 CHART = Path("deploy/helm/guardian")
@@ -16,10 +17,6 @@ PLAIN = Path("deploy/kubernetes/guardian.yaml")
 NAMESPACE = "guardian"
 PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
 SET = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/guardian"
-# Where a pod finds the token of its service account.
-ACCOUNT = Path("/run/secrets/kubernetes.io/serviceaccount")
-# Refuses pods that break the strictest Pod Security Standard, and warns about objects that would create such pods.
-STRICT = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn")}
 
 
 class Check:
@@ -46,6 +43,7 @@ class Check:
         self.scale()
         step("the service accounts have no other rights")
         self.rights()
+        ConfigMapCheck(self.cluster, self.program).run()
         step("everything holds")
 
     def prepare(self):

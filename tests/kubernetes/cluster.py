@@ -7,12 +7,17 @@ import ssl
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 # The address of the machine, on its loopback interface. Pods reach the API server and the DNS server here.
 ADDRESS = "10.0.0.1"
 SERVICES = "10.96.0.0/16"
 PODS = "10.244.0.0/24"
 PORT = 6443
+# Where a pod finds the token of its service account.
+ACCOUNT = Path("/run/secrets/kubernetes.io/serviceaccount")
+# Refuses pods that break the strictest Pod Security Standard, and warns about objects that would create such pods.
+STRICT = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn")}
 # Tokens, users and groups. `host` is the host that runs pods.
 USERS = """admin,admin,1,system:masters
 controllers,system:kube-controller-manager,2
