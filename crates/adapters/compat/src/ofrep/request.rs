@@ -1,0 +1,105 @@
+//! The path, the query and the body of an OFREP request.
+
+use crate::wire::{decoded, invalid, parameter};
+use application::ports::Consistency;
+use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName};
+use drop_in::{Code, DropInError};
+use flag_rules::FlagContext;
+use http::Uri;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+
+/// The parts of a path, not decoded.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct OfrepPath<'a> {
+    pub(super) project: &'a str,
+    environment: &'a str,
+    pub(super) operation: OfrepOperation<'a>,
+}
+
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(super) enum OfrepOperation<'a> {
+    /// The evaluation of the flag with this key. Some providers encode its slashes, and some do not.
+    Single(&'a str),
+    Bulk,
+    Events,
+}
+
+#[derive(Deserialize)]
+struct OfrepBody<'a> {
+    #[serde(borrow)]
+    context: Option<&'a RawValue>,
+}
+
+impl<'a> OfrepPath<'a> {
+    pub(super) fn split(path: &'a str) -> Option<Self> {
+        let (project, rest) = path.strip_prefix("/compat/ofrep/")?.split_once('/')?;
+        let (environment, rest) = rest.split_once('/')?;
+        // Some providers append their path to a base URL that ends with a slash.
+        let operation = match rest.strip_prefix('/').unwrap_or(rest).strip_prefix("ofrep/v1/")? {
+            "evaluate/flags" => OfrepOperation::Bulk,
+            "events" => OfrepOperation::Events,
+            other => OfrepOperation::Single(other.strip_prefix("evaluate/flags/")?),
+        };
+        Some(Self { project, environment, operation })
+    }
+
+    pub(super) fn environment(&self) -> Result<EnvironmentId, DropInError> {
+        Ok(EnvironmentId {
+            project: ProjectName::parse(self.project).map_err(invalid)?,
+            name: EnvironmentName::parse(self.environment).map_err(invalid)?,
+        })
+    }
+}
+
+impl OfrepOperation<'_> {
+    pub(super) fn method(self) -> &'static str {
+        match self {
+            Self::Single(_) | Self::Bulk => "POST",
+            Self::Events => "GET",
+        }
+    }
+}
+
+pub(super) fn unknown_path() -> DropInError {
+    let detail = "the base URL is /compat/ofrep/{project}/{environment}; below it are ofrep/v1/evaluate/flags, \
+                  ofrep/v1/evaluate/flags/{key} and ofrep/v1/events";
+    DropInError::Refused(Code::RouteNotFound, detail.to_owned())
+}
+
+pub(super) fn key(encoded: &str) -> Result<ConfigKey, DropInError> {
+    ConfigKey::parse(&decoded(encoded)?).map_err(invalid)
+}
+
+/// Whether a change event caused the request.
+pub(super) fn follows_event(uri: &Uri) -> bool {
+    parameter(uri, "flagConfigEtag").is_some()
+}
+
+/// Stale by default. The event before a request may have come from a node that is ahead of this one, and the provider
+/// does not ask twice, so such a request waits for this node to catch up.
+pub(super) fn consistency(uri: &Uri) -> Result<Consistency, DropInError> {
+    match parameter(uri, "consistency").as_deref() {
+        Some("linearizable") => Ok(Consistency::Linearizable),
+        None | Some("stale") if follows_event(uri) => Ok(Consistency::LinearizableOrStale),
+        None | Some("stale") => Ok(Consistency::Stale),
+        Some(_) => Err(invalid("consistency must be stale or linearizable")),
+    }
+}
+
+/// The evaluation context in a body. Without a body or a `context`, it is empty.
+pub(super) fn context(body: &[u8]) -> Result<FlagContext, DropInError> {
+    let malformed = |cause: &dyn std::fmt::Display| {
+        let detail = format!(r#"the body must have the form {{"context": {{…}}}}: {cause}"#);
+        DropInError::Refused(Code::InvalidJson, detail)
+    };
+    let context = match body.trim_ascii_start().first() {
+        None => None,
+        Some(b'{') => {
+            serde_json::from_slice::<OfrepBody<'_>>(body).map_err(|error| malformed(&error))?.context
+        }
+        Some(_) => return Err(malformed(&"it is not a JSON object")),
+    };
+    FlagContext::parse(context.map_or("{}", RawValue::get))
+        .map_err(|message| DropInError::Refused(Code::InvalidBody, message))
+}
