@@ -18,6 +18,15 @@ test('README', async ({ page, demo }) => {
   await page.screenshot({ path: join(ROOT, 'docs/pictures/review.png') });
 });
 
+test('a flag', async ({ page, demo }) => {
+  await page.setViewportSize({ width: 1440, height: 720 });
+  await openAs(page, demo, 'ana', '/projects/shop/flags?env=prod&key=search.typo-tolerance');
+  await button(page, 'Evaluate for this context').click();
+  await expect(page.getByText('The targeting chose it')).toBeVisible();
+  await expect(page.getByText('Live', { exact: true })).toBeVisible();
+  await page.screenshot({ path: join(ROOT, 'docs/pictures/flag.png') });
+});
+
 async function inEveryLook(page: Page, name: string): Promise<void> {
   for (const width of [1440, 390]) {
     await page.setViewportSize({ width, height: 900 });

@@ -10,6 +10,8 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   history: [`${SHOP}/config?env=prod&key=checkout.service&tab=history`, 'Card checks time out'],
   contracts: [`${SHOP}/config?env=prod&key=orders.database&tab=contracts`, 'This config has no contracts'],
   editor: [`${SHOP}/edit?env=prod&key=gateway.service`, 'Number of instances.'],
+  flags: [`${SHOP}/flags`, '25% on'],
+  flag: [`${SHOP}/flags?env=prod&key=search.typo-tolerance`, 'Variants and targeting'],
   compare: [`${SHOP}/compare`, 'orders.staging.internal'],
   activity: [`${SHOP}/activity?prefix=payments.`, 'Never retry a charge'],
   changes: [`${SHOP}/changes`, 'No change request is open'],

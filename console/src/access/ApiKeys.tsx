@@ -1,5 +1,5 @@
 // The API keys of a project. A secret is shown once.
-import type { ReactElement } from 'react';
+import { useState, type ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
@@ -23,6 +23,32 @@ function showSecret({ name, key }: Schemas['CreatedApiKey']): void {
   );
 }
 
+/** The permissions of a new key, which start from a preset. */
+function KeyPermissions(): ReactElement {
+  const [preset, setPreset] = useState('config:document:read');
+  return (
+    <>
+      <Select
+        label="Preset"
+        value={preset}
+        onChange={(event) => setPreset(event.target.value)}
+        options={[
+          ['config:document:read', 'A service: reads configs and flags'],
+          ['config:flag:evaluate', 'A browser: only evaluates flags'],
+        ]}
+      />
+      {preset === 'config:flag:evaluate' && (
+        <Notice>
+          A web page may publish this key, if it has no other permission. Anyone can then evaluate the flags in its
+          scope, but read no rule and no other config. Limit it to one environment, and add the origin of the page to{' '}
+          <code>http.cors_origins</code>.
+        </Notice>
+      )}
+      <PermissionFields key={preset} all={KEY_PERMISSIONS} chosen={[preset]} />
+    </>
+  );
+}
+
 function create(project: string): void {
   ask({
     title: 'New API key',
@@ -30,7 +56,7 @@ function create(project: string): void {
     content: (
       <>
         <Field label="Name" name="name" required hint="The program that uses it." />
-        <PermissionFields all={KEY_PERMISSIONS} chosen={['config:document:read']} />
+        <KeyPermissions />
         <ScopeFields />
         <Select
           label="Expires"

@@ -13,6 +13,7 @@ export const KEY_PERMISSIONS: Permission[] = [
   'config:document:read',
   'config:document:write',
   'config:document:delete',
+  'config:flag:evaluate',
   'config:schema:read',
   'config:schema:write',
   'config:schema:delete',

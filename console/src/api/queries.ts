@@ -149,14 +149,25 @@ export function useReviewRefusals(target: Target): (permission: Proposable) => s
   return (permission) => refusals('change:request:propose') && refusals(permission);
 }
 
-/** Why the caller may change no config of a project or environment. Writers of only some keys find out for each one. */
-export function useWriteRefusal(project: string, environment?: string): string | undefined {
-  const [session, refusal] = [useSession(), useReviewRefusals({ project, environment })('config:document:write')];
+interface Grant {
+  permissions: string[];
+  environments?: string[] | null;
+  key_prefixes?: string[] | null;
+}
+
+/** The caller's roles in a project, or the caller's API key. */
+export function useGrants(project: string): Grant[] {
+  const session = useSession();
   const caller = session.kind === 'open' ? session.caller : undefined;
   const grants = !caller ? [] : 'user' in caller ? caller.grants : [caller.api_key];
+  return grants.filter((grant) => grant.project === project);
+}
+
+/** Why the caller may change no config of a project or environment. Writers of only some keys find out for each one. */
+export function useWriteRefusal(project: string, environment?: string): string | undefined {
+  const [grants, refusal] = [useGrants(project), useReviewRefusals({ project, environment })('config:document:write')];
   const isPartial = grants.some(
     (grant) =>
-      grant.project === project &&
       grant.permissions.some((one) => one === 'config:document:write' || one === 'change:request:propose') &&
       (environment
         ? grant.key_prefixes && (grant.environments?.includes(environment) ?? true)

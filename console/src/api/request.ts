@@ -19,6 +19,8 @@ export interface ApiRequest<T = unknown> {
   method: string;
   /** The path below `/api/v1`, with the query. */
   url: string;
+  /** Whether `url` is that of the OFREP endpoint instead, below the URL of the server. */
+  isOfrep?: boolean;
   body?: string;
   headers?: Record<string, string>;
   /** Never set: it carries the type of the response. */

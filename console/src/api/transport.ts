@@ -46,9 +46,28 @@ export class ApiError extends Error {
     return this.problem?.body.code;
   }
 
+  get requestId(): string | undefined {
+    return this.problem?.body.instance;
+  }
+
   /** Whether the same request may succeed in a moment. */
   get isTransient(): boolean {
     return [0, 502, 503, 504].includes(this.status) && this.code !== 'read_only';
+  }
+}
+
+/** A refusal by the OFREP endpoint, which has its own form of body. */
+class OfrepError extends ApiError {
+  constructor(readonly reply: Reply<{ errorDetails?: string; code?: string }>) {
+    super(reply.status, reply.body.errorDetails ?? `The server answered with status ${reply.status}.`);
+  }
+
+  override get code(): string | undefined {
+    return this.reply.body.code;
+  }
+
+  override get requestId(): string | undefined {
+    return this.reply.headers.get('x-request-id') ?? undefined;
   }
 }
 
@@ -60,7 +79,7 @@ const unreachable = (): ApiError => new ApiError(0, 'The server cannot be reache
 
 /** Sends a request, and returns the response if it is a success. Without `signal`, the whole exchange has a deadline. */
 export async function exchange(call: ApiRequest, headers: object, signal?: AbortSignal): Promise<Response> {
-  const response = await fetch(`${SERVER}api/v1${call.url}`, {
+  const response = await fetch(`${SERVER}${call.isOfrep ? '' : 'api/v1'}${call.url}`, {
     method: call.method,
     body: call.body,
     headers: { ...(call.body && { 'Content-Type': 'application/json' }), ...call.headers, ...headers },
@@ -68,7 +87,9 @@ export async function exchange(call: ApiRequest, headers: object, signal?: Abort
     signal: signal ?? AbortSignal.timeout(TIMEOUT_MS),
   }).catch(() => Promise.reject(unreachable()));
   if (response.ok) return response;
-  if (!response.headers.get('content-type')?.includes('problem+json')) {
+  const type = response.headers.get('content-type') ?? '';
+  if (call.isOfrep && type.startsWith('application/json')) throw new OfrepError(await read(response));
+  if (!type.includes('problem+json')) {
     throw new ApiError(response.status, `Something in front of Guardian answered with status ${response.status}.`);
   }
   const problem = await read<Schemas['Problem']>(response);

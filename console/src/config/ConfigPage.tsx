@@ -6,7 +6,8 @@ import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
-import { configHref, editorHref, fleetHref, href, useQueryString } from '../shell/links';
+import { isBuiltIn, schemaLabel } from '../schemas/builtIn';
+import { configHref, editorHref, flagHref, fleetHref, href, useQueryString } from '../shell/links';
 import { Button, Copyable, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { Facts, PageHead, Tabs } from '../ui/layout';
@@ -33,6 +34,7 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
   return (
     <>
       <CopyAs call={request('get', CONFIG, { path: place })} command={['get', key, '-p', project, '-e', environment]} />
+      {isBuiltIn(effective?.meta.schema) && <Button to={flagHref(place)}>Open the flag</Button>}
       {own && (
         <Button
           tone="danger"
@@ -94,9 +96,7 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
       </span>
     ),
     Schema: schema ? (
-      <Link href={href(`/projects/${place.project}/schemas`, { name: schema.name })}>
-        {schema.name} v{schema.version}
-      </Link>
+      <Link href={href(`/projects/${place.project}/schemas`, { name: schema.name })}>{schemaLabel(schema)}</Link>
     ) : (
       'None: any JSON is accepted'
     ),

@@ -3,6 +3,10 @@ import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { unlessMissing } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
+import { hasCode } from '../api/transport';
+
+const KEY_RULE =
+  'A key has up to 255 letters, digits and . _ : @ + ~ - /. Each part between slashes starts and ends with a letter or a digit.';
 
 export interface Layer {
   meta: Schemas['Config'];
@@ -31,6 +35,22 @@ export async function readLayer(
       tag: (reply.headers.get('etag') ?? '').replace(/^W\//, ''),
     }
   );
+}
+
+/** The document of a config in a base; `null` if there is none, or if the caller may not read it. */
+export function readBase(place: ConfigPlace): Promise<string | null> {
+  return readLayer(place).then(
+    (layer) => layer?.text ?? null,
+    (error: unknown) => (hasCode(error, 'forbidden') ? null : Promise.reject(error)),
+  );
+}
+
+/** Refuses the key of a new config, if it is invalid or in use. */
+export async function checkUnused(place: ConfigPlace): Promise<void> {
+  const existing = await readLayer(place).catch((error: unknown) => {
+    throw hasCode(error, 'invalid_name') ? new Error(KEY_RULE) : error;
+  });
+  if (existing) throw new Error(`${place.environment} has ${place.key} already. Open it in the matrix.`);
 }
 
 export async function readSource(place: ConfigPlace): Promise<ConfigSource> {

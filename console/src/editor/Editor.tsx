@@ -10,6 +10,7 @@ import { ANY } from '../json/shape';
 import { compact, parse, pretty, type TextFault } from '../json/text';
 import { dryRun, mustPropose } from '../review/dryRun';
 import { review } from '../review/Review';
+import { schemaLabel } from '../schemas/builtIn';
 import { configHref, useQueryString } from '../shell/links';
 import { Button, ProtectedEnvironments, Select } from '../ui/controls';
 import { Failure, Loading, Notice } from '../ui/states';
@@ -50,7 +51,7 @@ interface Props {
   source: ConfigSource;
   /** The document of the base, if the caller may read it. */
   base?: string;
-  schemas: Schemas['SchemaItem'][];
+  schemas: Schemas['SchemaRef'][];
   refusal?: string;
   /** Whether the caller may only propose. */
   isProposal: boolean;
@@ -177,7 +178,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
             value={draft.schema ?? ''}
             onChange={(event) => setDraft({ ...draft, schema: event.target.value || undefined })}
             options={[
-              ['', bound ? `${bound.name} v${bound.version}` : 'None'],
+              ['', bound ? schemaLabel(bound) : 'None'],
               ...schemas.map(({ name }) => name).filter((name) => name !== bound?.name),
             ]}
           />

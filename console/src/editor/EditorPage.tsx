@@ -3,10 +3,10 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { CHECKING, useAll, useEnvironments, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
-import { hasCode } from '../api/transport';
 import { OpenRequests } from '../changes/OpenRequests';
 import { Replaced } from '../changes/Replaced';
-import { readLayer, useSource } from '../config/source';
+import { readBase, useSource } from '../config/source';
+import { withBuiltIn } from '../schemas/builtIn';
 import { useQueryString } from '../shell/links';
 import { EnvironmentBadge } from '../ui/controls';
 import { PageHead } from '../ui/layout';
@@ -22,11 +22,7 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
   const base = useQuery({
     queryKey: [request('get', CONFIG, { path: below }).url, 'base'],
     // Without the right to read the base, the form takes inherited values from the effective document.
-    queryFn: () =>
-      readLayer(below).then(
-        (layer) => layer?.text ?? null,
-        (error: unknown) => (hasCode(error, 'forbidden') ? null : Promise.reject(error)),
-      ),
+    queryFn: () => readBase(below),
     enabled: baseName !== undefined,
   });
   const schemas = useAll(
@@ -53,7 +49,7 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
           place={place}
           source={source.data}
           base={base.data ?? undefined}
-          schemas={schemas.data ?? []}
+          schemas={schemas.data ? withBuiltIn(schemas.data) : []}
           refusal={refusal}
           isProposal={isProposal}
           replaces={replaces}

@@ -3,6 +3,9 @@ import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { ANY, shapeOf, type SchemaSource, type Shape } from '../json/shape';
+import { isBuiltIn } from '../schemas/builtIn';
+
+const SCHEMA = '/projects/{project}/schemas/{schema}';
 
 async function readSchema(
   project: string,
@@ -10,7 +13,9 @@ async function readSchema(
   known: Map<string, Promise<SchemaSource>>,
 ): Promise<SchemaSource> {
   const path = { project, schema: name, version };
-  const reply = await send(request('get', '/projects/{project}/schemas/{schema}/versions/{version}', { path }));
+  const reply = await send(
+    isBuiltIn(path) ? request('get', SCHEMA, { path }) : request('get', `${SCHEMA}/versions/{version}`, { path }),
+  );
   const uses = new Map<string, SchemaSource>();
   for (const use of reply.body.uses) {
     const id = `${use.name}@${use.version}`;

@@ -12,6 +12,7 @@ import { counted, isProduction } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
+import { SilentReaders } from './SilentReaders';
 import './fleet.css';
 
 type Instance = Schemas['Instance'];
@@ -249,6 +250,7 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
           Not listed, and in no cohort: {counted(first.silent_watchers, 'watcher')} without reports.
         </p>
       )}
+      {!!first?.silent_readers?.length && <SilentReaders project={project} readers={first.silent_readers} />}
     </>
   );
 }

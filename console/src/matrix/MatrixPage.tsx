@@ -1,10 +1,9 @@
 // The first page of a project: its keys by its environments.
 import { useEffect, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { unlessMissing, useEnvironments, usePaged, useRefusals, useWriteRefusal } from '../api/queries';
-import { CONFIG, request } from '../api/request';
-import { send } from '../api/session';
-import { hasCode } from '../api/transport';
+import { useEnvironments, usePaged, useRefusals, useWriteRefusal } from '../api/queries';
+import { request } from '../api/request';
+import { checkUnused } from '../config/source';
 import { editorHref, useQueryString } from '../shell/links';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
@@ -18,8 +17,6 @@ import { MatrixTable } from './MatrixTable';
 import './matrix.css';
 
 const PAGE_SIZE = 200;
-const KEY_RULE =
-  'A key has up to 255 letters, digits and . _ : @ + ~ - /. Each part between slashes starts and ends with a letter or a digit.';
 
 export function MatrixPage({ project }: { project: string }): ReactElement {
   const [, navigate] = useLocation();
@@ -53,11 +50,7 @@ export function MatrixPage({ project }: { project: string }): ReactElement {
       ),
       action: async ({ text }) => {
         const place = { project, environment: text('environment'), key: text('key').trim() };
-        const existing = await send(request('get', CONFIG, { path: place })).catch((error: unknown) => {
-          if (hasCode(error, 'invalid_name')) throw new Error(KEY_RULE);
-          return unlessMissing(error);
-        });
-        if (existing) throw new Error(`${place.environment} has ${place.key} already. Open it in the matrix.`);
+        await checkUnused(place);
         closeDialog();
         navigate(editorHref(place));
       },

@@ -14,6 +14,7 @@ import { Button, Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PageHead } from '../ui/layout';
 import { Failure, Loading, Notice } from '../ui/states';
+import { BUILT_IN_REFUSAL, isBuiltIn } from './builtIn';
 
 const SCHEMA = '/projects/{project}/schemas/{schema}';
 /** Inference reads at most this many documents. */
@@ -100,6 +101,13 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
       summary="The review shows which documents would break."
     />
   );
+  if (isBuiltIn(current.data?.body))
+    return (
+      <>
+        {head}
+        <Notice tone="warn">{BUILT_IN_REFUSAL}</Notice>
+      </>
+    );
   if (name && !current.data)
     return (
       <>

@@ -12,6 +12,7 @@ import { ask } from '../ui/dialogs';
 import { author } from '../ui/format';
 import { PageHead, PagedList, PagedTable, Tabs } from '../ui/layout';
 import { Empty, Failures, Loaded } from '../ui/states';
+import { BUILT_IN_REFUSAL, FLAG_SCHEMA, isBuiltIn } from './builtIn';
 import '../config/config.css';
 
 const SCHEMA = '/projects/{project}/schemas/{schema}';
@@ -31,7 +32,10 @@ function Text({ path }: Props): ReactElement {
     <Loaded query={read}>
       {(reply) => (
         <div className="documents">
-          <Copyable label={`Version ${reply.body.version}`} text={pretty(reply.raw('schema') ?? '')} />
+          <Copyable
+            label={isBuiltIn(reply.body) ? 'Built-in schema' : `Version ${reply.body.version}`}
+            text={pretty(reply.raw('schema') ?? '')}
+          />
         </div>
       )}
     </Loaded>
@@ -123,16 +127,19 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
 function Schema({ path }: Props): ReactElement {
   const { project, schema } = path;
   const [refusals, environments] = [useReviewRefusals({ project }), useEnvironments(project)];
+  const isFixed = isBuiltIn(
+    useRead(schema === FLAG_SCHEMA.name ? request('get', SCHEMA, { path }) : undefined).data?.body,
+  );
   return (
     <>
-      <PageHead title={schema} isCode beside={<Badge>schema</Badge>}>
+      <PageHead title={schema} isCode beside={<Badge>{isFixed ? 'built-in schema' : 'schema'}</Badge>}>
         <CopyAs call={request('get', SCHEMA, { path })} command={['schema', 'get', schema, '-p', project]} />
         <Button refusal={refusals('config:document:write')} onClick={() => bind(path, environments)}>
           Bind configs
         </Button>
         <Button
           tone="primary"
-          refusal={refusals('config:schema:write')}
+          refusal={isFixed ? BUILT_IN_REFUSAL : refusals('config:schema:write')}
           to={href(`/projects/${project}/schemas/edit`, { name: schema })}
         >
           New version
@@ -141,7 +148,7 @@ function Schema({ path }: Props): ReactElement {
       <Tabs
         tabs={{
           Schema: <Text path={path} />,
-          Versions: <Versions path={path} />,
+          ...(!isFixed && { Versions: <Versions path={path} /> }),
           'Bound configs': <Bound path={path} />,
           'Failing documents': <Failing path={path} />,
         }}
@@ -187,6 +194,9 @@ function List({ project }: { project: string }): ReactElement {
           Changed: (item) => <When at={item.created_at} />,
         }}
       />
+      <p className="muted">
+        Feature flags have the built-in schema <Link href={link({ name: FLAG_SCHEMA.name })}>{FLAG_SCHEMA.name}</Link>.
+      </p>
     </>
   );
 }

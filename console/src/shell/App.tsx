@@ -25,6 +25,7 @@ const ChangesPage = lazy(() => import('../changes/ChangesPage'));
 const ChangePage = lazy(() => import('../changes/ChangePage'));
 const InboxPage = lazy(() => import('../changes/InboxPage'));
 const FleetPage = lazy(() => import('../fleet/FleetPage'));
+const FlagsPage = lazy(() => import('../flags/FlagsPage'));
 const PoliciesPage = lazy(() => import('../policies/PoliciesPage'));
 const AlertsPage = lazy(() => import('../alerts/AlertsPage'));
 const WebhooksPage = lazy(() => import('../webhooks/WebhooksPage'));
@@ -58,6 +59,9 @@ function ProjectPages({ project }: { project: string }): ReactElement {
       </Route>
       <Route path={`${root}/edit`}>
         <EditorPage key={id} place={place} />
+      </Route>
+      <Route path={`${root}/flags`}>
+        <FlagsPage key={project} project={project} />
       </Route>
       <Route path={`${root}/compare`}>
         <ComparePage project={project} />

@@ -21,6 +21,10 @@ export function editorHref(place: ConfigPlace, at?: string): string {
   return configHref(place, { at }, 'edit');
 }
 
+export function flagHref(place: ConfigPlace): string {
+  return configHref(place, {}, 'flags');
+}
+
 export function changeHref(project: string, id: number): string {
   return `/projects/${project}/changes/${id}`;
 }

@@ -18,6 +18,7 @@ export function projectPages(project: string): Destination[] {
   const root = `/projects/${project}`;
   return [
     { name: 'Matrix', icon: 'matrix', path: root, also: [`${root}/config`, `${root}/edit`] },
+    { name: 'Flags', icon: 'flag', path: `${root}/flags` },
     { name: 'Compare', icon: 'compare', path: `${root}/compare` },
     { name: 'Change requests', icon: 'request', path: `${root}/changes`, also: [`${root}/changes/`] },
     { name: 'Fleet', icon: 'fleet', path: `${root}/fleet` },

@@ -14,6 +14,7 @@ const PATHS = {
   compare: 'M4 8h15l-4-4m5 12H5l4 4',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
   differs: 'M5 9h14M5 15h14M15 4 9 20',
+  flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
   fleet: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   folder: 'M3 6h7l2 2h9v11H3z',
   hidden: 'M12 4a8 8 0 1 0 0 16 8 8 0 0 0 0-16M6.5 17.5l11-11',

@@ -93,9 +93,9 @@ export function Failure({ error, retry }: { error: Error; retry?: () => unknown 
         )}
         {problem?.errors && <Violations errors={problem.errors} />}
         {problem?.failures && <Failures failures={problem.failures} total={problem.total} />}
-        {problem && (
+        {error instanceof ApiError && error.requestId && (
           <small>
-            Request <code>{problem.instance}</code>
+            Request <code>{error.requestId}</code>
           </small>
         )}
       </div>
