@@ -11,8 +11,11 @@ const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api", "user-files"]),
-    ("guardian-cli", &["backup-files", "exact-json", "guardian-client", "user-files"]),
-    ("guardian-agent", &["exact-json", "guardian-cli", "guardian-client", "user-files"]),
+    ("guardian-cli", &["backup-files", "exact-json", "format-writers", "guardian-client", "user-files"]),
+    (
+        "guardian-agent",
+        &["adapter-kubernetes", "exact-json", "guardian-cli", "guardian-client", "user-files"],
+    ),
     // This crate does not know the content of backups, so that servers and clients can use it.
     ("backup-files", &["backup-names"]),
     ("backup-names", &[]),
@@ -23,10 +26,16 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("exact-json", &[]),
     // This crate is independent of Guardian too.
     ("user-files", &[]),
+    ("format-writers", &["exact-json"]),
     // Only openraft uses this crate.
     ("openraft-rt", &[]),
     ("application", &["backup-names", "domain", "exact-json"]),
-    ("adapter-http", &["application", "domain", "exact-json", "guardian-api", "share"]),
+    // This crate is independent of Guardian too.
+    ("flag-rules", &["exact-json"]),
+    // What the adapters `http` and `compat` know of each other.
+    ("drop-in", &["application", "domain", "guardian-api"]),
+    ("adapter-compat", &["application", "domain", "drop-in", "exact-json", "flag-rules", "format-writers"]),
+    ("adapter-http", &["application", "domain", "drop-in", "exact-json", "guardian-api", "share"]),
     ("adapter-backup", &["application", "backup-files", "domain"]),
     ("adapter-egress", &["application", "domain"]),
     ("adapter-kubernetes", &[]),
@@ -34,7 +43,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
     ("adapter-raft", &["application", "domain", "openraft-rt", "planted", "share"]),
-    ("adapter-schema", &["application", "domain", "planted"]),
+    ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "planted"]),
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain", "share"]),
     ("adapter-system", &["application", "domain"]),
@@ -43,6 +52,7 @@ const INSIDE: &[(&str, &[&str])] = &[
         "guardian",
         &[
             "adapter-backup",
+            "adapter-compat",
             "adapter-egress",
             "adapter-http",
             "adapter-kubernetes",

@@ -150,7 +150,7 @@ pub struct RunningVersionBody {
 
 /// A page of the instances of an environment.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"items": [], "next_page_token": "", "counts": {"current": 0, "behind": 0, "rejected": 0, "lost": 0}, "silent_watchers": 0, "complete": true})))]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"items": [], "next_page_token": "", "counts": {"current": 0, "behind": 0, "rejected": 0, "lost": 0}, "silent_watchers": 0, "silent_readers": [], "complete": true})))]
 pub struct InstanceListBody {
     /// The instances, sorted by id.
     pub items: Vec<InstanceBody>,
@@ -160,8 +160,24 @@ pub struct InstanceListBody {
     pub counts: InstanceCountsBody,
     /// The watchers of the environment that do not report.
     pub silent_watchers: u64,
+    /// The API keys that have read through a drop-in endpoint in the last 24 hours. Such readers do not report.
+    #[serde(default)]
+    pub silent_readers: Vec<SilentReaderBody>,
     /// False while this node has just started or hears nothing from another member.
     pub complete: bool,
+}
+
+/// The clients that read with one API key through one drop-in endpoint.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SilentReaderBody {
+    /// The endpoint: `spring`, `consul`, `ofrep` or `eso`.
+    pub dialect: String,
+    /// The API key, as an actor.
+    pub credential: String,
+    /// The time of a read at most 10 seconds before the last one.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub last_read_at: String,
 }
 
 /// Numbers of instances by state.

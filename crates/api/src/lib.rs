@@ -91,6 +91,7 @@ pub use history::{HistoryItem, HistoryVersion};
 pub use instance::{
     CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, INSTANCE_HEADER, InstanceBody,
     InstanceCountsBody, InstanceListBody, InstanceReportBody, RejectedKeyBody, RunningVersionBody,
+    SilentReaderBody,
 };
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 pub use join_token::{

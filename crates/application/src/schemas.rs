@@ -1,5 +1,6 @@
 //! Use cases for schemas: creating, updating, reading, deleting.
 
+mod built_in;
 pub(crate) mod followers;
 mod listing;
 
@@ -307,8 +308,10 @@ impl Schemas {
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
-        let schema = view.state.schema(id).ok_or_else(|| Error::no_schema(id))?;
-        let validator = self.engine.committed(id, schema.latest, &*view.archive).await?;
+        let stored = view.state.schema(id).map(|schema| schema.latest);
+        let version = stored.or(view.state.is_built_in(id).then_some(domain::BUILT_IN_VERSION));
+        let version = version.ok_or_else(|| Error::no_schema(id))?;
+        let validator = self.engine.committed(id, version, &*view.archive).await?;
         let may_read = self.may_read(ctx, &view);
         let merged = &self.core.merged;
         let survey = Survey { view: &view, schema: id, validator: &*validator, may_read: &may_read, merged };
@@ -316,7 +319,7 @@ impl Schemas {
         let stretch = survey.stretch(after, page.size, FAILURES_SCANNED_MAX).await?;
         let (revision, stale_for_ms) = (view.state.revision(), view.stale_for_ms);
         let page = Page { items: stretch.failures, next: stretch.more_after, revision, stale_for_ms };
-        Ok(FailuresPage { page, hidden: stretch.hidden, version: schema.latest })
+        Ok(FailuresPage { page, hidden: stretch.hidden, version })
     }
 
     /// Deletes a schema. Fails if a config is bound to it or another schema refers to it.
@@ -327,23 +330,6 @@ impl Schemas {
         expected: Option<SchemaVersion>,
     ) -> Result<ChangeResult<()>, Error> {
         Ok(self.core.commit(ctx, Command::DeleteSchema { id, expected }).await?.done())
-    }
-
-    /// A version of a schema; the newest if `version` is `None`.
-    pub async fn get(
-        &self,
-        ctx: &RequestContext,
-        id: &SchemaId,
-        version: Option<SchemaVersion>,
-        freshness: Freshness,
-    ) -> Result<SchemaDetail, Error> {
-        let resource = Resource::Project(&id.project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
-        view.state
-            .project(&id.project)
-            .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
-        let schema = view.state.schema(id).ok_or_else(|| Error::no_schema(id))?;
-        detail(&view, schema, version.unwrap_or(schema.latest))
     }
 
     /// The newest versions of a project's schemas, sorted by name.

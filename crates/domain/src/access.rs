@@ -140,6 +140,8 @@ permissions! {
     ContractWrite = "config:contract:write" since 3,
     /// Manage join tokens, trust rules and enrolled instances.
     EnrolmentWrite = "project:enrolment:write" since 3,
+    /// Evaluate feature flags, without reading their rules or any other config.
+    FlagEvaluate = "config:flag:evaluate" since 3,
     /// Stands for any new permission of editors.
     #[cfg(test)]
     Newer = "test:newer:write" since 3,
@@ -223,6 +225,7 @@ impl Permission {
             | Self::DocumentDelete
             | Self::SchemaWrite
             | Self::ChangePropose
+            | Self::FlagEvaluate
             | Self::InstanceReport => BuiltInRole::Editor,
             #[cfg(test)]
             Self::Newer => BuiltInRole::Editor,

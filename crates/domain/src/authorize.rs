@@ -62,7 +62,8 @@ pub fn authorize(
     let rights = match &rights {
         EffectiveRights::All => return Ok(()),
         EffectiveRights::Key(key)
-            if permission == Permission::DocumentRead && is_unnamed(state, key, resource) =>
+            if matches!(permission, Permission::DocumentRead | Permission::FlagEvaluate)
+                && is_unnamed(state, key, resource) =>
         {
             return Err(Denial::OutOfScope);
         }

@@ -85,7 +85,8 @@ pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };
 pub use entities::schema::{
-    Dialect, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
+    BUILT_IN_VERSION, Dialect, FLAG_SCHEMA, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef,
+    SchemaUpdate, SchemaUse,
 };
 pub use entities::webhook::{
     Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPause, WebhookProgress, WebhookSecret,

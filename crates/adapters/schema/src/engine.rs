@@ -4,6 +4,7 @@
 use crate::closure::{ClosureSchema, SchemaOrigin, SchemaSource};
 use crate::compile::{CompileStep, CompiledProgram, compile};
 use crate::evaluate::{CHECK_STEPS_MAX, Stop};
+use crate::flag::{self, FlagValidator};
 use crate::pool::Pool;
 use crate::violation::in_schema;
 use application::ports::{
@@ -11,7 +12,9 @@ use application::ports::{
     Violation,
 };
 use async_trait::async_trait;
-use domain::{ConfigId, Content, ProjectName, SchemaId, SchemaName, SchemaVersion, Version};
+use domain::{
+    BUILT_IN_VERSION, ConfigId, Content, ProjectName, SchemaId, SchemaName, SchemaVersion, Version,
+};
 use moka::sync::Cache;
 use std::fmt;
 use std::sync::Arc;
@@ -89,6 +92,32 @@ impl JsonSchemaEngine {
         Ok(CompiledSchema { dialect, uses, validator: Arc::new(validator) })
     }
 
+    /// The compiled form of a registered version or of the built-in schema.
+    async fn cached(
+        &self,
+        id: &SchemaId,
+        version: SchemaVersion,
+        archive: &dyn Archive,
+    ) -> Result<Arc<CachedValidator>, SchemaFault> {
+        let key = (id.project.clone(), id.name.clone(), version);
+        if let Some(validator) = self.cache.get(&key) {
+            self.hits.fetch_add(1, Ordering::Relaxed);
+            return Ok(validator);
+        }
+        self.misses.fetch_add(1, Ordering::Relaxed);
+        let first = if version == BUILT_IN_VERSION {
+            ClosureSchema::first(flag::schema(), SchemaOrigin::Submitted, &[])
+        } else {
+            let found = archive.schema_revision(id, version)?;
+            let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
+            ClosureSchema::first(found.schema, SchemaOrigin::Stored, &found.uses)
+        };
+        let source = SchemaSource { project: &id.project, archive, offered: None };
+        let compiled = Arc::new(self.compile_closure(first, &source).await?);
+        self.cache.insert(key, compiled.clone());
+        Ok(compiled)
+    }
+
     /// Compiles `first` with the schemas that it references; one round for each level of references.
     async fn compile_closure(
         &self,
@@ -142,19 +171,16 @@ impl SchemaEngine for JsonSchemaEngine {
         version: SchemaVersion,
         archive: &dyn Archive,
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
-        let key = (id.project.clone(), id.name.clone(), version);
-        if let Some(validator) = self.cache.get(&key) {
-            self.hits.fetch_add(1, Ordering::Relaxed);
-            return Ok(validator);
+        let validator = self.cached(id, version, archive).await?;
+        if version == BUILT_IN_VERSION {
+            let (pool, project) = (self.pool.clone(), id.project.clone());
+            return Ok(Arc::new(FlagValidator { shape: validator, pool, project }));
         }
-        self.misses.fetch_add(1, Ordering::Relaxed);
-        let found = archive.schema_revision(id, version)?;
-        let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
-        let source = SchemaSource { project: &id.project, archive, offered: None };
-        let first = ClosureSchema::first(found.schema, SchemaOrigin::Stored, &found.uses);
-        let compiled = Arc::new(self.compile_closure(first, &source).await?);
-        self.cache.insert(key, compiled.clone());
-        Ok(compiled)
+        Ok(validator)
+    }
+
+    fn flag_schema(&self) -> Option<Content> {
+        Some(flag::schema())
     }
 }
 

@@ -23,6 +23,7 @@ mod cost;
 mod dialect;
 mod engine;
 mod evaluate;
+mod flag;
 mod format;
 mod keywords;
 mod limits;

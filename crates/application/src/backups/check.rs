@@ -166,6 +166,9 @@ fn failure(state: &State, id: &ConfigId, version: Version, violations: Vec<Viola
 fn required(state: &State, id: &ConfigId, checked: Option<&SchemaRef>) -> Option<SchemaKey> {
     let binding = state.stack(id).binding()?;
     let schema = id.schema_id(&binding.schema);
+    if state.is_built_in(&schema) {
+        return Some((schema, domain::BUILT_IN_VERSION));
+    }
     let newest = state.schema(&schema).filter(|schema| schema.mode == SchemaMode::Strict);
     let version =
         binding.pinned.or(newest.map(|schema| schema.latest)).or(checked.map(|checked| checked.version))?;

@@ -165,7 +165,13 @@ pub trait SchemaEngine: Send + Sync {
         self.compile(id, schema, view).await
     }
 
-    /// The validator of a registered version, whichever release registered it. Cached, because versions are immutable.
+    /// The body of the built-in schema of feature flags; `None` if the engine has none.
+    fn flag_schema(&self) -> Option<Content> {
+        None
+    }
+
+    /// The validator of a registered version, whichever release registered it, or of the built-in schema. Cached,
+    /// because versions are immutable.
     async fn committed(
         &self,
         id: &SchemaId,

@@ -90,6 +90,10 @@ impl SchemaEngine for FakeSchemas {
         version: SchemaVersion,
         archive: &dyn Archive,
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
+        if version == domain::BUILT_IN_VERSION {
+            let any_object = Content::from_compact(r#"{"type":"object"}"#).expect("a small document");
+            return Ok(Arc::new(compile(&any_object, &|_, _| None)?.0));
+        }
         let found = archive.schema_revision(id, version)?;
         let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
         let find = |name: &SchemaName, version: Option<SchemaVersion>| {

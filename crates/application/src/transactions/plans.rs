@@ -206,7 +206,9 @@ impl SchemaEngine for PlanEngine {
         version: SchemaVersion,
         archive: &dyn Archive,
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
-        if self.real.schema(id).is_some_and(|schema| schema.has(version)) {
+        if version == domain::BUILT_IN_VERSION
+            || self.real.schema(id).is_some_and(|schema| schema.has(version))
+        {
             return self.inner.committed(id, version, archive).await;
         }
         self.planned().get(id).cloned().ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))

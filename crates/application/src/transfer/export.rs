@@ -265,5 +265,8 @@ fn bound_schemas(view: &View, environment: &EnvironmentId) -> BTreeSet<SchemaNam
             }
         }
     }
+    // Every cluster has the built-in schema.
+    let project = &environment.project;
+    names.retain(|name| !view.state.is_built_in(&SchemaId { project: project.clone(), name: name.clone() }));
     names
 }

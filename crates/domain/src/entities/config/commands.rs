@@ -318,6 +318,9 @@ impl State {
         let Some(binding) = binding else { return Ok(None) };
         let schema_id = id.schema_id(&binding.schema);
         let unknown = || Rejection::BindingUnknown { id: schema_id.clone(), version: binding.pinned };
+        if binding.pinned.is_none() && self.is_built_in(&schema_id) {
+            return Ok(Some(SchemaRef { name: binding.schema.clone(), version: crate::BUILT_IN_VERSION }));
+        }
         let schema = self.schema(&schema_id).ok_or_else(unknown)?;
         let version = binding.pinned.unwrap_or(schema.latest);
         if !schema.has(version) {

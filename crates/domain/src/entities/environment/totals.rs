@@ -15,6 +15,11 @@ impl State {
         self.layer_totals.get(environment).copied().unwrap_or_default()
     }
 
+    /// The highest revision that wrote or deleted a layer of the environment, unless that deletion was purged.
+    pub fn last_layer_change(&self, environment: &EnvironmentId) -> crate::Revision {
+        self.layer_totals(environment).changed
+    }
+
     /// The environment's first layer, in config key order, that needs a base. A layer needs a base if its mode is
     /// `Merge` or `Hide`.
     pub(crate) fn needs_base(&self, environment: &EnvironmentId) -> Option<&ConfigId> {

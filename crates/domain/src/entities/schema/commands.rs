@@ -38,7 +38,8 @@ impl Decision<'_> {
         let SchemaCreation { id, schema, dialect, mode, uses } = creation;
         self.require(Permission::SchemaWrite, Resource::Project(&id.project))?;
         self.existing_project(&id.project)?;
-        if self.state.schema(id).is_some() {
+        // A schema of the project hides the built-in one, which must not happen to configs that are bound to that.
+        if self.state.schema(id).is_some() || (self.state.is_built_in(id) && self.state.bound_count(id) > 0) {
             return Err(Rejection::SchemaExists(id.clone()));
         }
         within(Limit::SchemasPerProject, self.state.schemas(&id.project).count(), SCHEMAS_PER_PROJECT_MAX)?;

@@ -1,7 +1,10 @@
 //! Schemas: named series of immutable JSON Schemas. The bodies are in the archive.
 
+mod built_in;
 mod commands;
 mod events;
+
+pub use built_in::{BUILT_IN_VERSION, FLAG_SCHEMA};
 
 use crate::limits::SCHEMA_HOLD_MS;
 use crate::{Actor, Content, NumberGaps, Revision, SchemaId, SchemaName, SchemaVersion, Timestamp};
