@@ -3859,6 +3859,7 @@ components:
             - fleet:instance:report
             - config:contract:write
             - project:enrolment:write
+            - config:flag:evaluate
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -5654,6 +5655,10 @@ components:
           items: {$ref: '#/components/schemas/Instance'}
           description: The instances, sorted by id.
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+        silent_readers:
+          type: array
+          items: {$ref: '#/components/schemas/SilentReader'}
+          description: The API keys that have read through a drop-in endpoint in the last 24 hours. Such readers do not report.
         silent_watchers:
           type: integer
           format: int64
@@ -5664,6 +5669,7 @@ components:
         counts: {behind: 0, current: 0, lost: 0, rejected: 0}
         items: []
         next_page_token: ''
+        silent_readers: []
         silent_watchers: 0
     InstanceReport:
       type: object
@@ -6203,6 +6209,7 @@ components:
             - fleet:instance:report
             - config:contract:write
             - project:enrolment:write
+            - config:flag:evaluate
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -6542,6 +6549,7 @@ components:
             - fleet:instance:report
             - config:contract:write
             - project:enrolment:write
+            - config:flag:evaluate
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -8028,6 +8036,17 @@ components:
       - {$ref: '#/components/schemas/SignIn', description: The sign-in is complete.}
       - {$ref: '#/components/schemas/SecondFactorChallenge', description: The second factor is required.}
       description: The result of the first step of a sign-in.
+    SilentReader:
+      type: object
+      description: The clients that read with one API key through one drop-in endpoint.
+      required: [dialect, credential, last_read_at]
+      properties:
+        credential: {type: string, description: 'The API key, as an actor.'}
+        dialect: {type: string, description: 'The endpoint: `spring`, `consul`, `ofrep` or `eso`.'}
+        last_read_at:
+          type: string
+          format: date-time
+          description: The time of a read at most 10 seconds before the last one.
     Stage:
       type: object
       description: One stage of a plan. Its cohort includes those of the earlier stages.

@@ -10,6 +10,7 @@ mod commit;
 mod configs;
 mod contracts;
 mod debug;
+pub mod drop_in;
 pub mod enrolment;
 mod error;
 pub mod fleet;
@@ -120,6 +121,8 @@ pub struct Application {
     /// The removal of deleted configs.
     pub purges: Purges,
     pub watches: Watches,
+    /// Reads for clients of other systems.
+    pub drop_in: Box<drop_in::DropInReads>,
     /// Reads across the environments of a project.
     pub overview: overview::Overview,
     /// Exports and imports.
@@ -195,6 +198,7 @@ impl Application {
             enrolments: None,
             housekeeping: Housekeeping::new(core.clone()),
             watches: Watches::new(core.clone()),
+            drop_in: Box::new(drop_in::DropInReads::new(core.clone())),
             overview: overview::Overview::new(core.clone()),
             transfer: Transfer::new(core.clone(), projects.clone(), transactions.clone(), engine.clone()),
             projects,

@@ -3,6 +3,7 @@
 //! - A handler extracts its input, calls one use case, and builds the response.
 //! - `problem` maps every refusal to a problem document.
 //! - `edge` is the middleware of every response.
+//! - `dialects` serves the drop-in endpoints of another adapter, behind the same middleware.
 //! - `deprecated` keeps the old forms of requests and responses working.
 //! - Every operation is registered together with its documentation.
 //! - [`server`] accepts connections.
@@ -15,6 +16,7 @@ mod console;
 mod convert;
 mod cookie;
 mod deprecated;
+mod dialects;
 mod docs;
 mod edge;
 mod export_stream;

@@ -162,6 +162,8 @@ pub struct EdgeRules {
     pub cors_origins: Vec<String>,
     /// How browsers reach the node, and its console.
     pub site: SiteRules,
+    /// The drop-in endpoints; none by default.
+    pub dialects: Vec<Arc<dyn drop_in::DropInDialect>>,
     /// Rate limits.
     pub limits: LimitRules,
     /// Maximum number of requests in progress in each `Pool`; 0 means unlimited. Watches, waiting reads and imports do

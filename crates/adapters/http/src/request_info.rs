@@ -11,9 +11,20 @@ use domain::{Actor, Digest, RequestId};
 use http::header::USER_AGENT;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::Duration;
 
 /// The trace header (W3C Trace Context).
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
+
+/// The dialect that serves a request, and what it has told the middleware about it.
+#[derive(Debug)]
+pub(crate) struct DropInRoute {
+    pub(crate) dialect: Arc<dyn drop_in::DropInDialect>,
+    /// Without its credential.
+    pub(crate) plan: drop_in::DropInPlan,
+    /// The path of the request.
+    pub(crate) path: String,
+}
 
 /// Metadata of a request.
 #[derive(Debug)]
@@ -39,6 +50,8 @@ pub(crate) struct RequestInfo {
     pub(crate) tenant: OnceLock<Tenant>,
     /// What the idempotency digest covers besides the body; set if the request has an idempotency key.
     pub(crate) head: OnceLock<Vec<u8>>,
+    /// Set if the request is for a drop-in endpoint.
+    pub(crate) drop_in: Option<Box<DropInRoute>>,
     /// The slot of the request while it is in progress.
     slot: Mutex<Option<RequestSlot>>,
 }
@@ -50,6 +63,7 @@ impl RequestInfo {
         operation: Option<&'static OperationInfo>,
         method: &Method,
         headers: &HeaderMap,
+        drop_in: Option<Box<DropInRoute>>,
     ) -> Self {
         let class = Class::of_operation(method, operation);
         let trace = headers.get(TRACEPARENT).and_then(|value| trace_id(value.to_str().ok()?));
@@ -67,6 +81,7 @@ impl RequestInfo {
             over_limit: OnceLock::new(),
             tenant: OnceLock::new(),
             head: OnceLock::new(),
+            drop_in,
             slot: Mutex::default(),
         }
     }
@@ -79,6 +94,11 @@ impl RequestInfo {
     /// How the edge handles the request.
     pub(crate) fn handling(&self) -> Handling {
         self.operation.map(|known| known.handling).unwrap_or_default()
+    }
+
+    /// How long the request asks to wait for a change.
+    pub(crate) fn wait(&self, native: impl FnOnce() -> Duration) -> Duration {
+        self.drop_in.as_ref().map_or_else(native, |route| route.plan.wait.min(drop_in::WAIT_MAX))
     }
 
     pub(crate) fn tenant(&self) -> &Tenant {

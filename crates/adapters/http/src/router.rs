@@ -6,7 +6,7 @@ use crate::openapi::Operations;
 use crate::ports::HttpPorts;
 use crate::problem::{Code, Problem};
 use crate::state::{Api, ApiDescription, ApiState};
-use crate::{console, docs, openapi, prefix, probes, v1};
+use crate::{console, dialects, docs, openapi, prefix, probes, v1};
 use application::Application;
 use axum::Router;
 use http::{HeaderName, HeaderValue, Method};
@@ -46,6 +46,7 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
     let service = routes
         .clone()
         .merge(docs::assets())
+        .merge(dialects::routes(&api.ports.edge.dialects))
         .merge(site.console.map(console::routes).unwrap_or_default())
         .fallback(async || Problem::new(Code::RouteNotFound, "see /openapi.yaml for the available paths"))
         .method_not_allowed_fallback(async || {

@@ -54,6 +54,7 @@ struct FleetNews {
     /// `None` if unchanged.
     watchers: Option<Vec<(EnvironmentId, u64)>>,
     usage: Vec<(UsageBucket, u32)>,
+    readers: Vec<super::readers::ReaderNews>,
 }
 
 impl FleetPull {
@@ -119,6 +120,7 @@ impl FleetTable {
         let cursor = if pull.cursor.origin == origin { pull.cursor } else { PullCursor::default() };
         let mut news = FleetNews { cursor: PullCursor { origin, ..cursor }, ..FleetNews::default() };
         news.fill(&locked(&self.rows), pull);
+        news.readers = locked(&self.readers).after(cursor.position);
         (news.usage, news.cursor.usage) = locked(&self.usage).read(cursor.usage, now);
         news.sent = self.now();
         serde_json::to_vec(&news)
@@ -130,6 +132,7 @@ impl FleetTable {
         let mut news: FleetNews = serde_json::from_slice(message)?;
         let (usage, has_more) =
             (std::mem::take(&mut news.usage), news.cursor.complete < news.cursor.position);
+        locked(&self.readers).merge(std::mem::take(&mut news.readers));
         let mut peers = locked(&self.peers);
         let Some(peer) = peers.get_mut(&peer) else { return Ok(false) };
         if peer.cursor.origin != news.cursor.origin {

@@ -54,6 +54,8 @@ pub struct InstanceList {
     /// The instances on all pages, whatever state the filter selects.
     pub counts: InstanceCounts,
     pub silent_watchers: u64,
+    /// The credentials with which clients of other systems have read.
+    pub silent_readers: Vec<super::SilentReader>,
     /// Whether this node hears all other members.
     pub is_complete: bool,
 }
@@ -94,6 +96,7 @@ impl Fleet {
             page,
             counts,
             silent_watchers: self.table().silent_watchers(environment),
+            silent_readers: self.table().silent_readers(&view.state, environment, reader.now),
             is_complete,
         })
     }

@@ -34,6 +34,7 @@ pub struct FleetTable {
     /// The other members, by node id.
     pub(super) peers: Mutex<BTreeMap<u64, FleetPeer>>,
     pub(super) has_peers: AtomicBool,
+    pub(super) readers: Mutex<super::readers::ReaderRows>,
     pub(super) usage: Mutex<UsageLog>,
     pub(super) usage_listener: OnceLock<UsageListener>,
     pub(super) urgency_listener: OnceLock<Box<dyn Fn() + Send + Sync>>,
@@ -71,6 +72,7 @@ impl FleetTable {
             rows: Mutex::default(),
             peers: Mutex::default(),
             has_peers: AtomicBool::new(false),
+            readers: Mutex::default(),
             usage: Mutex::default(),
             usage_listener: OnceLock::new(),
             urgency_listener: OnceLock::new(),

@@ -82,7 +82,7 @@ impl RequestContext {
     }
 
     /// Runs work on `bytes` of documents. Large work leaves the threads that serve requests, in the tenant's turn.
-    pub(crate) async fn work<T: Send + 'static>(
+    pub async fn work<T: Send + 'static>(
         &self,
         bytes: usize,
         work: impl FnOnce() -> T + Send + 'static,

@@ -2,7 +2,8 @@
 
 use crate::members::{A, B, C, FleetMembers, environment, key, report};
 use application::fleet::{InstanceReport, PullReadiness, UsageBucket};
-use domain::{NumberedId, Revision};
+use application::ports::Consistency;
+use domain::{NumberedId, Revision, Timestamp};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -146,6 +147,32 @@ async fn notes_and_watchers_reach_the_peers_and_end() {
     members.advance(10_000);
     members.sync();
     assert_eq!((members.table(C).note(&id), members.table(C).silent_watchers(&within)), (None, 0));
+}
+
+#[tokio::test]
+async fn a_reader_of_a_drop_in_endpoint_is_listed_on_every_member_for_a_day() {
+    let mut members = FleetMembers::new().await;
+    let (within, caller) = (environment("default"), members.test.admin.clone());
+    let listed = |members: &FleetMembers, node: usize, now: Timestamp| -> Vec<String> {
+        let readers = members.table(node).silent_readers(&members.test.node.state(), &within, now);
+        readers.into_iter().map(|reader| reader.dialect).collect()
+    };
+    let reads = &members.app(A).drop_in;
+    let reading =
+        reads.open(&caller, "spring", &within.project, Consistency::Stale).await.expect("permitted");
+    assert!(
+        reading.config(&within.name, &crate::members::key("a"), None).await.expect("permitted").is_none()
+    );
+    let now = reading.now();
+    drop(reading);
+    members.sync();
+    assert_eq!(listed(&members, C, now), ["spring"]);
+    members.table(A).note_reader(&within, "spring", &caller.actor, Timestamp(now.0 + 9_000));
+    assert_eq!(members.readiness(C, A), PullReadiness::Idle, "a further read causes no message");
+    members.restart(A);
+    members.sync();
+    assert_eq!(listed(&members, A, now), ["spring"], "the peers tell a restarted member");
+    assert!(listed(&members, C, Timestamp(now.0 + 24 * 60 * 60 * 1000)).is_empty());
 }
 
 #[tokio::test]

@@ -4,6 +4,7 @@ mod access;
 mod bases;
 mod configs;
 mod contention;
+mod drop_in;
 mod failures;
 mod fleet_time;
 mod inherited_bindings;

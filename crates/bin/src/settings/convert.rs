@@ -25,6 +25,7 @@ impl Settings {
             trusted_proxies: self.http.trusted_proxies,
             cors_origins: self.http.cors_origins.clone(),
             site: self.site_rules(),
+            dialects: adapter_compat::dialects(),
             limits: limit_rules(&self.limits),
             requests_max: requests_max(&self.limits),
             large_bytes_per_second: self.limits.large_bytes_per_second(),

@@ -22,8 +22,8 @@ pub(super) struct AuditedRequest {
 }
 
 impl AuditedRequest {
-    pub(super) fn new(api: &Api, request: &Request, route: &str) -> Self {
-        let audited = api.app.identity.is_some() && route.starts_with("/api/");
+    pub(super) fn new(api: &Api, request: &Request, is_api: bool) -> Self {
+        let audited = api.app.identity.is_some() && is_api;
         Self { method: request.method().clone(), uri: request.uri().clone(), audited }
     }
 
@@ -49,7 +49,7 @@ impl AuditedRequest {
         let refusal = RefusedRequest {
             operation: operation.unwrap_or_else(|| self.method.to_string()),
             resource: path[..path.floor_char_boundary(PATH_BYTES_MAX)].to_owned(),
-            project: project(path),
+            project: info.drop_in.as_ref().map_or_else(|| project(path), |route| route.plan.project.clone()),
             code: code.as_str().to_owned(),
         };
         identity.audit.record_refusal(&info.anonymous_caller(), info.actor.get(), refusal);

@@ -92,10 +92,10 @@ where
             let problem = counted.err().unwrap_or(problem);
             return Box::pin(async move { Ok(problem.into_response()) });
         }
-        let read_only = request.method().is_safe();
+        let read_only = request.method().is_safe() || info.drop_in.is_some();
         let import = handling == Handling::Import;
-        let limit =
-            handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + asked_wait(request.uri()));
+        let wait = || info.wait(|| asked_wait(request.uri()));
+        let limit = handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + wait());
         let (answering, progress) = (self.inner.call(request), InProgress(info.clone()));
         // A change continues after a disconnect or a timeout. Release its slot only when it has really ended.
         let answering = async move {
@@ -269,7 +269,11 @@ fn own_page(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
 /// Refuses a request early if its `Accept` header rules out the response.
 fn accept(request: &Request, info: &RequestInfo) -> Result<(), Problem> {
     match info.operation {
-        Some(known) if known.handling != Handling::Probe && !known.old_forms.ignores_accept => {
+        Some(known)
+            if info.drop_in.is_none()
+                && known.handling != Handling::Probe
+                && !known.old_forms.ignores_accept =>
+        {
             negotiate::accept(request.headers(), &known.produces)
         }
         _ => Ok(()),

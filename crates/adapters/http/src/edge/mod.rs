@@ -3,6 +3,7 @@
 
 mod access_log;
 mod audit;
+mod dialect;
 mod guard;
 mod headers;
 mod negotiate;
@@ -79,7 +80,16 @@ where
         if ports.edge.trusted_proxies == 0 && is_forwarded(request.headers()) {
             ports.observer.forwarded_for_ignored();
         }
-        let observer = RequestObserver::new(ports.observer.clone(), self.api.operations, &request);
+        let mut observer = RequestObserver::new(ports.observer.clone(), self.api.operations, &request);
+        let mut drop_in = None;
+        if observer.operation().is_none() {
+            drop_in = dialect::planned(&ports.edge.dialects, observer.route(), &mut request);
+            if let Some(route) = &drop_in {
+                observer.set_operation(dialect::operation(&route.plan));
+            }
+        }
+        let read_only = request.method().is_safe() || drop_in.is_some();
+        let is_private = observer.route().starts_with("/api/") || drop_in.is_some();
         let has_plain_cookies =
             self.api.ports.edge.site.is_plain_loopback && plain_cookies::accept(request.headers_mut());
         let info = Arc::new(RequestInfo::new(
@@ -88,10 +98,10 @@ where
             observer.operation(),
             request.method(),
             request.headers(),
+            drop_in,
         ));
-        let read_only = request.method().is_safe();
         let coding = Coding::of(request.headers());
-        let audited = AuditedRequest::new(&self.api, &request, observer.route());
+        let audited = AuditedRequest::new(&self.api, &request, is_private);
         let access = AccessRecord::of(&request);
         if let Some(access) = &access {
             access.set_request(&request, &info);
@@ -109,7 +119,7 @@ where
                 audited.refused(&api, &info, code);
             }
             let code = response.extensions().get::<Problem>().map(|problem| problem.code().as_str());
-            let mut response = finish(response, &info, observer);
+            let mut response = finish(response, &info, observer, is_private);
             if has_plain_cookies {
                 plain_cookies::add(response.headers_mut());
             }
@@ -127,7 +137,7 @@ where
 /// When all waits of the request for limiters end. That is before its timeout, so the client of a refused change learns
 /// that nothing was changed. `None` for a request with a timeout of its own, such as an import.
 fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<Instant> {
-    let wait = || asked_wait(uri) + api.ports.request_timeout * 3 / 4;
+    let wait = || info.wait(|| asked_wait(uri)) + api.ports.request_timeout * 3 / 4;
     info.handling().timeout().is_none().then(|| Instant::now() + wait())
 }
 
@@ -174,18 +184,26 @@ async fn bounded(api: &Api, info: &RequestInfo, read_only: bool, mut response: R
 }
 
 /// Renders a problem, adds the common headers and notifies the observer.
-fn finish(mut response: Response, info: &RequestInfo, observer: RequestObserver) -> Response {
+fn finish(
+    mut response: Response,
+    info: &RequestInfo,
+    observer: RequestObserver,
+    is_private: bool,
+) -> Response {
     let id = &info.id;
     let problem = response.extensions_mut().remove::<Problem>();
     if let Some(problem) = &problem {
         let headers = std::mem::take(response.headers_mut());
         response = problem.render(id.as_str(), headers);
+        if let Some(route) = &info.drop_in {
+            response = dialect::refused(route, problem, id.as_str(), response);
+        }
     }
     let headers = response.headers_mut();
     if let Ok(value) = HeaderValue::from_str(id.as_str()) {
         headers.insert(REQUEST_ID, value);
     }
-    headers::harden(headers, info.client.https, observer.route().starts_with("/api/"));
+    headers::harden(headers, info.client.https, is_private);
     if let Some(limit_state) = info.limit_state.get() {
         limit_state.write(headers);
     }

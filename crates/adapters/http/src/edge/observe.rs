@@ -49,6 +49,10 @@ impl RequestObserver {
         self.operation
     }
 
+    pub(super) fn set_operation(&mut self, operation: &'static OperationInfo) {
+        self.operation = Some(operation);
+    }
+
     pub(super) fn route(&self) -> &str {
         self.route.as_ref().map_or("unmatched", MatchedPath::as_str)
     }

@@ -170,6 +170,12 @@ pub(super) async fn receive(
     Ok(ReceivedBody { bytes: body, envelope: limits.envelope, info, threads, digest: OnceLock::new() })
 }
 
+/// Reads a body of any type, of at most `bytes_max` bytes.
+pub(crate) async fn any_body(request: Request, api: &Api, bytes_max: usize) -> Result<Bytes, Problem> {
+    let late = |_| Problem::new(Code::RequestTimeout, "the body did not arrive in time");
+    timeout(api.ports.request_timeout / 2, read(request, bytes_max)).await.map_err(late)?
+}
+
 fn acceptable(headers: &HeaderMap, types: &[&'static str], bytes_max: usize) -> Result<(), Problem> {
     if headers.contains_key(CONTENT_ENCODING) {
         let detail = "bodies must not be compressed: send no Content-Encoding";

@@ -40,10 +40,16 @@ impl FromRequestParts<Api> for Caller {
             Err(problem) => return Err(count_as_anonymous(api, info, problem)),
         };
         admit(api, info, &ctx)?;
-        let tenant = info.tenant.get_or_init(|| Tenant::of(&ctx, parts.uri.path()));
-        occupy(api, info, &parts.uri).await?;
-        info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
-        info.operation.map_or(Ok(()), |operation| check_preconditions(operation, parts))?;
+        let tenant = info.tenant.get_or_init(|| match &info.drop_in {
+            Some(route) => Tenant::in_project(&ctx, route.plan.project.as_ref()),
+            None => Tenant::of(&ctx, parts.uri.path()),
+        });
+        // A drop-in endpoint takes its own slot, and has its own rules for parameters.
+        if info.drop_in.is_none() {
+            occupy(api, info, &parts.uri).await?;
+            info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
+            info.operation.map_or(Ok(()), |operation| check_preconditions(operation, parts))?;
+        }
         ctx.threads = Some(Arc::new(api.document_threads.of(tenant)));
         Ok(Self(ctx))
     }

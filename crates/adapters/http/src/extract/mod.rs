@@ -30,6 +30,7 @@ pub(crate) use auth::{
     CallbackQuery, ExceptCurrentQuery, ModeQuery, RedirectQuery, RequestHead, RevokeKeysQuery,
 };
 pub(crate) use batch::BatchQuery;
+pub(crate) use body::any_body;
 pub(crate) use body::{BoundedBody, JsonBody, PlanBytes, TransactionBytes};
 pub(crate) use caller::{Anonymous, Caller, by_cookie, enrolments, has_credential};
 pub(crate) use change::ChangeContext;

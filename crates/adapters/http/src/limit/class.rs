@@ -42,6 +42,7 @@ impl Class {
         match handling {
             Handling::SignIn | Handling::Login | Handling::Token | Handling::Callback => Self::SignIn,
             Handling::Watch => Self::WatchOpen,
+            Handling::DropIn => Self::Read,
             Handling::Standard | Handling::Probe | Handling::Import if method.is_safe() => Self::Read,
             Handling::Standard | Handling::Probe | Handling::Import => Self::Write,
         }

@@ -40,6 +40,9 @@ pub(crate) enum Handling {
     /// An import: many changes, with its own timeout. It ends when its client disconnects, and it can be repeated
     /// without an idempotency key, because it skips items that are already imported.
     Import,
+    /// A read through a drop-in endpoint, with any method. Its dialect checks media types and parameters.
+    #[serde(skip)]
+    DropIn,
 }
 
 impl Handling {

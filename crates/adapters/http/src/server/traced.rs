@@ -9,8 +9,8 @@ const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 /// The response header of W3C Trace Context Level 2.
 const TRACERESPONSE: HeaderName = HeaderName::from_static("traceresponse");
 
-/// The path prefix of all API operations. Probes and metrics scrapes are not traced.
-const API: &str = "/api/";
+/// The path prefixes of the API and the drop-in endpoints. Probes and metrics scrapes are not traced.
+const TRACED: [&str; 3] = ["/api/", "/compat/", "/v1/"];
 
 /// How the spans of requests are made.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +27,7 @@ impl RequestSpans {
     /// Begins the span of a request. If the span is exported, its ids overwrite the request's `traceparent` header. The
     /// access log and the audit then record the id of the exported trace.
     pub(super) fn open<B>(self, request: &mut Request<B>) -> Span {
-        if !request.uri().path().starts_with(API) {
+        if !TRACED.iter().any(|prefix| request.uri().path().starts_with(prefix)) {
             return Span::none();
         }
         let parent = request.headers().get(TRACEPARENT).and_then(|value| value.to_str().ok());

@@ -85,6 +85,7 @@ async fn list_instances(
         next_page_token: list.token(next.as_deref(), page.revision)?,
         counts: counts_body(&found.counts),
         silent_watchers: found.silent_watchers,
+        silent_readers: found.silent_readers.iter().map(bodies::reader_body).collect(),
         complete: found.is_complete,
     };
     Ok(Reply::json(StatusCode::OK, &body)?

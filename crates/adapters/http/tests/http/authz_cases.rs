@@ -35,7 +35,7 @@ const PLAIN: Case = Case {
     needs: None,
 };
 
-fn body(body: &'static str) -> Case {
+pub fn body(body: &'static str) -> Case {
     Case { body, ..PLAIN }
 }
 

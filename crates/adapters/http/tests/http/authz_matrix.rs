@@ -5,8 +5,8 @@
 //! that a request removed are restored before the next request.
 
 use crate::authz_cases::{Case, Obstacle, case};
-use crate::authz_fleet;
 use crate::support::{CONFIGS, PASSWORD, Server};
+use crate::{authz_drop_in, authz_fleet};
 use adapter_http::EdgeRules;
 use application::identity::{IdentityRules, RegistrationMode};
 use axum::body::Body;
@@ -52,7 +52,8 @@ struct World {
 impl World {
     async fn new() -> Self {
         let rules = IdentityRules { registration: RegistrationMode::Invitation, ..IdentityRules::default() };
-        let edge = EdgeRules { trusted_proxies: 1, ..EdgeRules::default() };
+        let edge =
+            EdgeRules { trusted_proxies: 1, dialects: adapter_compat::dialects(), ..EdgeRules::default() };
         let mut server = Server::with_users_by(rules, edge).await;
         // This test sends thousands of requests, so skip the slow check against the API document. Other tests cover it.
         server.unchecked = true;
@@ -102,6 +103,7 @@ impl World {
         server.post("/api/v1/projects/demo/environments", r#"{"name":"empty"}"#).await.is(201);
         names.extend(crate::authz_reviews::populate(&server, &signed).await);
         names.extend(authz_fleet::populate(&server).await);
+        authz_drop_in::populate(&server).await;
         let export = server.get("/api/v1/projects/demo/export").await.is(200).body;
         let export = String::from_utf8(export).expect("UTF-8");
         Self { server, names, keys, export, users: 0, signed: BTreeMap::new(), changed: true }
@@ -232,7 +234,9 @@ impl World {
 const ENDLESS: Duration = Duration::from_millis(50);
 
 /// Stored values, each with the permissions that suffice to read it.
-const CANARIES: [(&str, &[Permission]); 15] = [
+const CANARIES: [(&str, &[Permission]); 17] = [
+    ("canary-variant", &[Permission::DocumentRead, Permission::FlagEvaluate]),
+    ("canary-rule", &[Permission::DocumentRead]),
     ("canary-rejection", &[Permission::DocumentRead]),
     ("canary-contract", &[Permission::DocumentRead]),
     ("canary-join", &[Permission::EnrolmentWrite, Permission::AuditRead]),
@@ -291,7 +295,7 @@ struct Endpoint {
 
 impl Endpoint {
     fn harmless(&self) -> bool {
-        self.tried || self.method == "GET"
+        self.tried || self.method == "GET" || self.path.starts_with("/compat/")
     }
 }
 
@@ -313,6 +317,12 @@ fn endpoints() -> Vec<Endpoint> {
             });
         }
     }
+    endpoints.extend(authz_drop_in::REQUESTS.map(|(id, method, path)| Endpoint {
+        id: id.to_owned(),
+        method: method.to_owned(),
+        path: path.to_owned(),
+        tried: false,
+    }));
     endpoints
 }
 
@@ -338,7 +348,8 @@ async fn the_committed_matrix_is_up_to_date() {
         "\n# The responses to platform keys with a single permission; 403 for each permission that is not listed.\n",
     );
     for endpoint in endpoints() {
-        let case = case(&endpoint.id).unwrap_or_else(|| panic!("{}: the operation has no case", endpoint.id));
+        let case = case(&endpoint.id).or_else(|| authz_drop_in::case(&endpoint.id));
+        let case = case.unwrap_or_else(|| panic!("{}: the operation has no case", endpoint.id));
         write!(table, "{:<28}", endpoint.id).expect("writing to a string succeeds");
         let mut fresh =
             if endpoint.harmless() && case.needs.is_none() { None } else { Some(World::new().await) };

@@ -135,6 +135,14 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
     }
 }
 
+pub(super) fn reader_body(reader: &application::fleet::SilentReader) -> guardian_api::SilentReaderBody {
+    guardian_api::SilentReaderBody {
+        dialect: reader.dialect.clone(),
+        credential: reader.credential.to_string(),
+        last_read_at: rfc3339(reader.last_read),
+    }
+}
+
 fn candidate_body(id: u64, verdict: &CandidateVerdict) -> CandidateReportBody {
     let CandidateVerdict::Rejected(reason) = verdict else {
         return CandidateReportBody::new(id, CandidateStateBody::Applied);
