@@ -62,6 +62,18 @@ async fn a_legacy_section_ranks_with_its_profile() {
 }
 
 #[tokio::test]
+async fn layers_suit_the_order_of_the_spring_endpoint() {
+    let shell = Shell::new().await;
+    let shared = "a: shared\n---\nspring.config.activate.on-profile: '!prod'\na: elsewhere\n\
+        ---\nspring.config.activate.on-profile: prod\nb: section\n";
+    let files = [("application.yml", shared), ("web.yml", "a: own\nb: own\n"), ("web-default.yml", "c: 1\n")];
+    let imported = import(&shell, "tree", &files, &["--profiles", "prod"]);
+    has(&imported.err, &["web in prod: Spring's server gives other values", "check b, c"]);
+    imported.ok();
+    assert_eq!(shell.run(&["get", "web", "-e", "prod", "--own"]).ok(), r#"{"a":"own","c":null}"#);
+}
+
+#[tokio::test]
 async fn profiles_are_named_or_shown_as_a_guess() {
     let shell = Shell::new().await;
     let files = [("api.yml", "a: 1\n"), ("api-gateway.yml", "b: 2\n"), ("my-shop.yml", "c: 3\n")];

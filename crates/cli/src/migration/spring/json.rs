@@ -2,7 +2,7 @@
 //! `null`, so a `null` in a layer always removes a member.
 
 use super::scalar::quoted;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A member of a document.
 #[derive(Debug)]
@@ -51,26 +51,54 @@ pub fn object(members: &[SpringMember]) -> String {
     braces(members.iter().map(|member| (member.name.as_str(), member.json())))
 }
 
-/// The merge patch from `base` to `wanted`. Names keep the spelling of the base.
-pub fn layer(base: &[SpringMember], wanted: &[SpringMember]) -> String {
+/// The merge patch from `base` to `wanted`. Names keep the spelling of the base. A value whose id is in `set` is in the
+/// patch even if the base has it too. The ids of the patch's values that no profile sets are added to `set`.
+pub fn layer(base: &[SpringMember], wanted: &[SpringMember], set: &mut BTreeSet<String>) -> String {
+    patch(base, wanted, "", set)
+}
+
+fn patch(base: &[SpringMember], wanted: &[SpringMember], parent: &str, set: &mut BTreeSet<String>) -> String {
     let names: BTreeMap<&str, &str> = base.iter().map(|member| (&*member.id, &*member.name)).collect();
     let mut unmatched: BTreeMap<&str, &SpringMember> =
         base.iter().map(|member| (&*member.name, member)).collect();
     let mut changes = Vec::new();
     for member in wanted {
         let lower = unmatched.remove(&*member.name).or_else(|| unmatched.remove(names.get(&*member.id)?));
+        let id = format!("{parent}.{}", member.id);
         let json = match (lower.map(|lower| &lower.content), &member.content) {
             (Some(MemberContent::Object(base)), MemberContent::Object(wanted)) => {
-                Some(layer(base, wanted)).filter(|layer| layer != "{}")
+                Some(patch(base, wanted, &id, set)).filter(|layer| layer != "{}")
             }
-            (Some(MemberContent::Value { json: before, .. }), MemberContent::Value { json, is_specific }) => {
-                (*is_specific || json != before).then(|| json.clone())
+            (_, MemberContent::Object(wanted)) => Some(patch(&[], wanted, &id, set)),
+            (Some(MemberContent::Value { json: before, .. }), MemberContent::Value { json, is_specific })
+                if json == before && !is_specific && !set.contains(&id) =>
+            {
+                None
             }
-            _ => Some(member.json()),
+            (_, MemberContent::Value { json, is_specific }) => {
+                set.extend((!is_specific).then_some(id));
+                Some(json.clone())
+            }
         };
         changes.extend(json.map(|json| (lower.unwrap_or(member).name.as_str(), json)));
     }
     braces(changes.into_iter().chain(unmatched.into_keys().map(|name| (name, "null".to_owned()))))
+}
+
+/// The scalars and lists with their whole names, by their ids.
+pub fn values(members: &[SpringMember]) -> BTreeMap<String, (String, &str)> {
+    let mut found = BTreeMap::new();
+    for SpringMember { name, id, content } in members {
+        match content {
+            MemberContent::Value { json, .. } => found.extend([(id.clone(), (name.clone(), json.as_str()))]),
+            MemberContent::Object(below) => {
+                for (inner_id, (inner, json)) in values(below) {
+                    found.insert(format!("{id}.{inner_id}"), (format!("{name}.{inner}"), json));
+                }
+            }
+        }
+    }
+    found
 }
 
 fn braces<'a>(members: impl Iterator<Item = (&'a str, String)>) -> String {

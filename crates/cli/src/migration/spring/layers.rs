@@ -9,6 +9,7 @@ use super::tree::{PropertyTree, SourceKind};
 use crate::failure::Result;
 use crate::migration::findings::{Findings, ForeignConfig};
 use guardian_client::api::Document;
+use std::collections::BTreeSet;
 use std::ptr;
 
 /// What is the same for all applications of an import.
@@ -46,15 +47,41 @@ impl SpringLayout {
             };
             let has_file = files.own.iter().any(|file| is_above(&file));
             if has_base || has_file {
-                let layer = json::layer(&base, &self.members(files, profiles, &below, findings)?);
+                let wanted = self.members(files, profiles, &below, findings)?;
+                let layer = json::layer(&base, &wanted, &mut self.shared_ids(files, profiles, &below));
                 if has_file || layer != "{}" {
                     let own = files.own.iter().filter(is_above);
                     findings.configs.push(config(name, Some(environment), layer, own));
                 }
             }
+            let first = files.retained(&below, profiles)?;
+            if let Some(names) = ambiguous(&first, &sections) {
+                findings.warn(format_args!(
+                    "{name} in {environment}: Spring's server gives other values to Spring Boot than to other \
+                     clients; check {names}"
+                ));
+            }
             used.extend(sections);
         }
         Ok(used)
+    }
+
+    /// The ids of the values that the shared config's layer has although no profile sets them, as when a section of the
+    /// base no longer applies. The Spring endpoint ranks this layer above the application's base, so the application's
+    /// layer must repeat its own values for them.
+    fn shared_ids(
+        &self,
+        files: ApplicationFiles<'_>,
+        profiles: &[String],
+        below: &[ActiveSection<'_>],
+    ) -> BTreeSet<String> {
+        let (shared, mut ids) = (ApplicationFiles { shared: &[], own: files.shared }, BTreeSet::new());
+        // Warnings and failures belong to the shared config, which is imported on its own.
+        let members = |profiles| self.members(shared, profiles, below, &mut Findings::default());
+        if let (Ok(base), Ok(wanted)) = (members(&self.base_profiles), members(profiles)) {
+            json::layer(&base, &wanted, &mut ids);
+        }
+        ids
     }
 
     /// The document of an application with these profiles. `below` has the sections of the base.
@@ -72,6 +99,29 @@ impl SpringLayout {
         }
         tree.members(findings)
     }
+}
+
+/// The names whose values depend on the client. Spring Boot asks a config server twice, and ranks the sections of the
+/// `first` response, which is for no profile, below all others.
+fn ambiguous(first: &[ActiveSection<'_>], sections: &[ActiveSection<'_>]) -> Option<String> {
+    let is_new = |later: &&ActiveSection<'_>| !first.iter().any(|it| ptr::eq(it.section, later.section));
+    let twice: Vec<_> = first.iter().chain(sections.iter().filter(is_new)).copied().collect();
+    if twice
+        .iter()
+        .map(|it| ptr::from_ref(it.section))
+        .eq(sections.iter().map(|it| ptr::from_ref(it.section)))
+    {
+        return None;
+    }
+    // The import reports only the warnings and failures of the order that it uses.
+    let mut unreported = Findings::default();
+    let once = merged(sections, &[], &mut unreported).ok()?.members(&mut unreported).ok()?;
+    let twice = merged(&twice, &[], &mut unreported).ok()?.members(&mut unreported).ok()?;
+    let (once, twice) = (json::values(&once), json::values(&twice));
+    let differing =
+        twice.iter().filter(|(id, (_, json))| once.get(*id).is_none_or(|(_, other)| other != json));
+    let names: Vec<&str> = differing.map(|(_, (name, _))| name.as_str()).collect();
+    (!names.is_empty()).then(|| names.join(", "))
 }
 
 fn merged(

@@ -43,6 +43,18 @@ impl<'a> ApplicationFiles<'a> {
         Ok(sections)
     }
 
+    /// The sections whose conditions hold with these profiles, whatever the profiles of their files.
+    pub fn retained(
+        self,
+        sections: &[ActiveSection<'a>],
+        requested: &[String],
+    ) -> Result<Vec<ActiveSection<'a>>> {
+        let active = self.active(requested)?;
+        let holds =
+            |it: &&ActiveSection<'a>| it.section.condition.as_ref().is_none_or(|it| it.holds(&active));
+        Ok(sections.iter().filter(holds).copied().collect())
+    }
+
     /// The requested profiles after the included ones, each followed by the members of its group.
     pub fn active(self, requested: &[String]) -> Result<Vec<String>> {
         let (mut groups, mut included) = (BTreeMap::new(), Vec::new());

@@ -13,7 +13,8 @@ use std::mem;
 /// The empty string as JSON.
 const EMPTY: &str = "\"\"";
 
-/// Where a source comes from. For a value, each field says whether that is true of any source that sets it.
+/// Where a source comes from. A value is own if any source that sets it is. It is specific if the last one is, or if
+/// a specific source of the application's own overrides a shared one.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SourceKind {
     /// From the application's own files, not from the shared ones.
@@ -46,6 +47,8 @@ struct TreeValue {
     spelling: String,
     /// Whether a lower source has a value for this name that is not empty.
     overrides: bool,
+    /// Whether a shared source has a value for this name.
+    is_shared: bool,
     kind: SourceKind,
 }
 
@@ -100,7 +103,9 @@ impl PropertyTree {
             let earlier = self.value.as_ref().map(|earlier| earlier.kind).unwrap_or_default();
             value.overrides = self.value.as_ref().is_some_and(|it| it.overrides || it.json != EMPTY);
             value.kind.is_own = kind.is_own || earlier.is_own;
-            value.kind.is_specific = kind.is_specific || earlier.is_specific;
+            value.is_shared = !kind.is_own || self.value.as_ref().is_some_and(|it| it.is_shared);
+            value.kind.is_specific =
+                kind.is_specific || (earlier.is_specific && earlier.is_own && value.is_shared);
             (self.value, self.label) = (Some(value), upper.label);
         }
         for child in upper.children {
