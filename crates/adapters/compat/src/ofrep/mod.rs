@@ -1,4 +1,4 @@
-//! The OpenFeature Remote Evaluation Protocol (OFREP) 0.3.0: one flag, all flags, and a stream of change events.
+//! OFREP 0.3.0, the protocol for the remote evaluation of flags: one flag, all flags, and a stream of change events.
 //!
 //! Providers read 404 as "this flag does not exist" and an empty list as "no flag exists", so no other failure looks
 //! like either.
@@ -26,7 +26,7 @@ use serde_json::json;
 /// The name of the dialect in the fleet.
 const NAME: &str = "ofrep";
 
-/// The dialect of OpenFeature's OFREP providers.
+/// The dialect of the OFREP providers.
 #[derive(Debug, Default)]
 pub(crate) struct Ofrep {
     flags: FlagCache,
