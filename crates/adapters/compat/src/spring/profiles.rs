@@ -45,11 +45,11 @@ pub(super) fn environments(
     let bases: BTreeSet<_> = names.iter().flat_map(|name| reading.chain(name).into_iter().skip(1)).collect();
     found.retain(|(name, _)| !bases.contains(name));
     found.sort_by_key(|(_, positions)| Reverse(positions.last().copied()));
-    let named = found.into_iter().map(|(name, positions)| {
+    let environments = found.into_iter().map(|(name, positions)| {
         let profiles: Vec<&str> = positions.iter().map(|at| profiles[*at].as_str()).collect();
         NamedEnvironment { name, profiles: profiles.join(",") }
     });
-    named.collect()
+    environments.collect()
 }
 
 fn as_name(profile: &str) -> String {
