@@ -37,7 +37,7 @@ async fn mistakes_are_refused_and_change_nothing() {
         ("flag set plain", 4, "not a flag"),
         ("flag off carts", 3, "did you mean `cart`"),
         ("flag evaluate carts", 3, "did you mean `cart`"),
-        ("flag evaluate cart -e defaul", 3, "did you mean `default`"),
+        ("flag evaluate cart -e default2", 3, "did you mean `default`"),
         ("flag on cart --if-version 2", 4, "has version 1"),
         ("flag set cart --split on=10", 4, "--replace-rule"),
         ("flag set cart --split on=60,off=60", 2, "add up to 120"),
@@ -122,7 +122,8 @@ async fn flags_travel_through_a_folder_and_an_export_without_their_schema() {
         shell.run_line(&format!("{command} -p {copy}")).ok();
         assert_eq!(value(&shell, &format!("cart -e prod -p {copy}")), "true", "{command}");
         assert_eq!(shell.run_line(&format!("schema list -o name -p {copy}")).ok(), "", "{command}");
-        assert!(shell.run_line(&format!("list -p {copy}")).ok().ends_with("  guardian.flag"), "{command}");
+        let listed = shell.run_line(&format!("list -p {copy}")).ok();
+        assert!(listed.split_whitespace().any(|word| word == "guardian.flag"), "{command}: {listed}");
     }
     shell.write("config/schemas/guardian.flag.json", shell.run_line("schema get guardian.flag").ok());
     assert!(

@@ -8,7 +8,7 @@ use crate::change::ReviewArgs;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use backon::{BackoffBuilder as _, ExponentialBuilder};
-use exact_json::{JsonNode, compose, merge_patch, parse};
+use exact_json::{JsonNode, compose, merge, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
 use std::time::Duration;
@@ -89,9 +89,18 @@ impl<'a> ConfigUpdate<'a> {
         // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
-        let trial = self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition);
-        let trial: ConfigBody = review.attach(trial).query("dry_run", true).json().await?;
-        let removals = merge_patch(&tree(trial.content.as_str())?, wanted);
+        let trial = async |layer: &JsonNode<'_>| -> Result<Document> {
+            let call = self.put(layer, Some(LayerModeBody::Merge))?.precondition(precondition);
+            Ok(review.attach(call).query("dry_run", true).json::<ConfigBody>().await?.content)
+        };
+        let shown = match trial(&layer).await {
+            // These members may be what breaks the schema. An empty layer shows the document of the base.
+            Err(invalid) if invalid.status == exit::INVALID => {
+                trial(&JsonNode::Object(Vec::new())).await.map_err(|_| invalid)?
+            }
+            shown => shown?,
+        };
+        let removals = merge_patch(&merge(tree(shown.as_str())?, layer.clone()), wanted);
         let Some(layer) = removals.and_then(|removals| compose(layer, removals)) else { return Ok(None) };
         Ok(Some(self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition)))
     }
