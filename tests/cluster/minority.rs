@@ -115,3 +115,15 @@ async fn a_leader_without_running_peers_acknowledges_nothing() {
     cluster.restart_together((0..cluster.size()).filter(|at| *at != lone)).await;
     recovers(&project).await;
 }
+
+#[tokio::test]
+async fn the_only_member_of_a_cluster_is_never_stale() {
+    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let project = Project::create(cluster.client(0)).await;
+    project.create_config("a", &json!(1)).await;
+    // The age of a node that waits for a majority's response would only grow from here.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    let read = project.client.get(&format!("{}?consistency=stale", project.config("a"))).send().await.is(200);
+    let age_ms: u64 = read.header("guardian-stale-for-ms").expect("an age").parse().expect("a number");
+    assert!(age_ms <= 500, "{age_ms} ms");
+}

@@ -110,7 +110,6 @@ impl<'a> KvRead<'a> {
         let mut reading = self.open(consistency).await?;
         if consistency == Consistency::Stale {
             let age = reading.stale_for_ms().map(Duration::from_millis);
-            // The only member of a cluster hears from nobody, and is its leader all the same.
             let is_silent = age.is_none_or(|age| age > LEADER_SILENCE_MAX);
             if self.query.stale_max.is_some_and(|limit| age.is_none_or(|age| age > limit)) {
                 consistency = Consistency::Linearizable;

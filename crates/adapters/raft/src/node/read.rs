@@ -32,7 +32,7 @@ impl StateReader for RaftNode {
         let published = self.shared.store.published();
         let stale_for_ms = match freshness.consistency {
             _ if confirmed => None,
-            Consistency::Stale => self.shared.stale_for_ms(),
+            Consistency::Stale => self.shared.age_of_state_ms(),
             _ => Some(self.shared.stale_for_ms().unwrap_or_else(|| self.shared.elapsed_ms())),
         };
         Ok(View { state: published.state.clone(), archive: Arc::new(LiveArchive(published)), stale_for_ms })

@@ -22,6 +22,8 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 /// The disk counts as failed if no checkpoint completes for this long, in milliseconds. A node attempts a checkpoint
 /// every 5 seconds.
 const DISK_SILENCE_MS_MAX: u64 = 60_000;
+/// A contact with a leader within this time is recent.
+const RECENT_CONTACT_MS: u64 = 500;
 /// A node counts as ready only if it has at most this many committed but unapplied log entries.
 pub const READY_LAG_ENTRIES_MAX: u64 = 1000;
 
@@ -279,6 +281,18 @@ impl NodeState {
             0 => None,
             heard => Some(self.elapsed_ms().saturating_sub(heard)),
         }
+    }
+
+    /// As [`Self::stale_for_ms`], for a reader. A leader that is the only voter hears from nobody, and is never stale.
+    pub(super) fn age_of_state_ms(&self) -> Option<u64> {
+        let leads_alone = || {
+            let metrics = self.raft.server_metrics();
+            let now = metrics.borrow_watched();
+            now.current_leader == Some(self.node_id)
+                && is_alone(self.node_id, now.membership_config.membership().voter_ids())
+        };
+        // After a recent contact, a read need not look at the membership.
+        self.stale_for_ms().map(|ago| if ago > RECENT_CONTACT_MS && leads_alone() { 0 } else { ago })
     }
 
     fn disk_works(&self) -> bool {
