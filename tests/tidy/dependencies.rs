@@ -281,7 +281,8 @@ fn only_one_crate_names_each_technology() {
         ("raft-log", &["adapter-raft"]),
         ("tonic", &["adapter-raft", "bench", "unify"]),
         ("utoipa", &["adapter-http", "guardian-api"]),
-        ("axum", &["adapter-http", "sim", "unify"]),
+        // The drop-in endpoints build responses of the HTTP server (ADR 0034).
+        ("axum", &["adapter-compat", "adapter-http", "drop-in", "sim", "unify"]),
         // guardian: checks settings against their declaration.
         ("jsonschema", &["adapter-schema", "guardian", "testkit"]),
         ("prometheus", &["adapter-telemetry", "guardian-agent"]),

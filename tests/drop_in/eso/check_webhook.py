@@ -99,6 +99,16 @@ def only_what_does_not_exist_is_not_found(bed):
         assert get(project, key, "app/absent").status == 503
 
 
+@check("eso", quick=True)
+def curl_and_jq(bed):
+    """The request and the path of the documented store. The operator's own provider takes minutes to build."""
+    project = bed.project()
+    url = f"{bed.url}/compat/eso/{project.name}/default/app%2Ffollowed?property=%2Ftext"
+    poll = """while sleep 0.2; do curl -sf -H "Authorization: Bearer $KEY" "$0" | jq -r '"value " + .value'; done"""
+    bed.scenario(["bash", "-c", poll, url], lambda text: project.put("default", "app/followed", {"text": text}),
+                 {"KEY": project.api_key()})
+
+
 def provider():
     """Without optimisation, the libraries of Kubernetes compile in half the time."""
     flags = " ".join(f"-gcflags='{host}/...=-N -l -dwarf=false'" for host in ["k8s.io", "sigs.k8s.io", "github.com"])

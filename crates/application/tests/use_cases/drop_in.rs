@@ -90,10 +90,10 @@ async fn a_key_that_only_evaluates_sees_only_flags() {
 async fn a_schema_of_the_project_hides_the_built_in_one() {
     let world = World::new().await;
     world.put_flag("flag").await.expect("accepted");
-    let refused = world.create_schema(FLAG_SCHEMA, "true").await;
+    let refused = world.create_schema(FLAG_SCHEMA, "{}").await;
     assert!(matches!(refused, Err(Error::Rejected(Rejection::SchemaExists(_)))), "{refused:?}");
     world.delete("flag").await;
-    world.create_schema(FLAG_SCHEMA, "true").await.expect("nothing is bound");
+    world.create_schema(FLAG_SCHEMA, "{}").await.expect("nothing is bound");
     world.put_flag("own").await.expect("accepted");
     let public = world.key(&[Permission::FlagEvaluate]).await;
     assert!(keys(&world.selected(&public, "default", None).await.expect("permitted")).is_empty());
