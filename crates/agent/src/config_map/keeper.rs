@@ -102,7 +102,7 @@ impl ConfigMapKeeper {
                 match self.prepare(configs).await {
                     Ok(content) => update.content = Some(content),
                     Err(reason) => {
-                        rejection = Some(ConfigMapProblem { state: TargetState::Rejected, reason })
+                        rejection = Some(ConfigMapProblem { state: TargetState::Rejected, reason });
                     }
                 }
             }

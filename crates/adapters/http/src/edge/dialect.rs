@@ -47,7 +47,7 @@ pub(super) fn refused(
     route: &DropInRoute,
     problem: &Problem,
     request_id: &str,
-    native: Response,
+    native: &Response,
 ) -> Response {
     let (code, status, detail) = (problem.code(), problem.status(), problem.detail());
     let mut response =

@@ -196,7 +196,7 @@ fn finish(
         let headers = std::mem::take(response.headers_mut());
         response = problem.render(id.as_str(), headers);
         if let Some(route) = &info.drop_in {
-            response = dialect::refused(route, problem, id.as_str(), response);
+            response = dialect::refused(route, problem, id.as_str(), &response);
         }
     }
     let headers = response.headers_mut();
