@@ -347,7 +347,9 @@ impl Error {
 
     /// The error for a schema that does not exist.
     pub(crate) fn no_schema(id: &SchemaId) -> Self {
-        Self::not_found(ResourceKind::Schema, format!("{} of project {}", id.name, id.project))
+        let other =
+            if id.name.as_str() == domain::FLAG_SCHEMA { ", other than the built-in one," } else { "" };
+        Self::not_found(ResourceKind::Schema, format!("{} of project {}{other}", id.name, id.project))
     }
 
     /// The error for a schema version that does not exist.

@@ -144,7 +144,7 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::EnvironmentNotFound => "see the environments: guardian env list",
         Code::SchemaNotFound | Code::UnknownSchema => "see the schemas: guardian schema list",
         Code::ChangeBreaksDocuments => {
-            "change the layers of these environments first, or all layers in one transaction"
+            "correct the change; or change the layers of these environments first, or all layers in one transaction"
         }
         Code::LayerModeRequired => "add --merge to change some fields, or --replace to stop inheriting",
         Code::Inherited => "to hide a config of the base: guardian delete KEY --hide",

@@ -82,12 +82,31 @@ fn check_operands(syntax: &OperatorSyntax, given: &RuleValue, pointer: &str, fau
     if function == RuleFunction::Fractional {
         return check_fractional(operands, pointer, faults);
     }
+    if let Some(slip) = slip(function, operands) {
+        return faults.add(pointer, format_args!("\"{name}\" {slip}"));
+    }
     for (index, operand) in operands.iter().enumerate() {
         if let Some(wanted) = unmet_need(function, index, operand) {
             let place =
                 if given.as_list().is_some() { format!("{pointer}/{index}") } else { pointer.to_owned() };
             faults.add(&place, format_args!("\"{name}\" needs {wanted} here"));
         }
+    }
+}
+
+/// A common mistake that makes a test give the same result for every user.
+fn slip(function: RuleFunction, operands: &[RuleValue]) -> Option<&'static str> {
+    use RuleTest::{Equal, Identical, In, NotEqual, NotIdentical};
+    match (function, operands) {
+        (RuleFunction::Test(Equal | NotEqual | Identical | NotIdentical), [left, right])
+            if left.as_text().is_some() && right.as_text().is_some() =>
+        {
+            Some("compares two fixed strings; read a value of the context with {\"var\": \"NAME\"}")
+        }
+        (RuleFunction::Test(In), [value, _]) if value.as_list().is_some() => {
+            Some("takes the value first and the array second")
+        }
+        _ => None,
     }
 }
 

@@ -32,6 +32,10 @@ impl FlagContext {
             return Err("the context must be a JSON object".to_owned());
         };
         let members = rule_members(&members);
+        // A split would put no such user into a bucket, and all would get the default variant.
+        if members.get("targetingKey").is_some_and(|key| key.as_text().is_none() && !key.is_null()) {
+            return Err("targetingKey must be a string".to_owned());
+        }
         Ok(Self { bytes: RuleValue::object_bytes(&members), members })
     }
 }

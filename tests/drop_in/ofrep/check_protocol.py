@@ -97,6 +97,9 @@ def a_key_sees_only_its_flags(bed):
         refused(single(project, public, name), 403, "GENERAL", "forbidden")
     refused(bulk(project, public, environment="prod"), 403, "GENERAL", "forbidden")
     refused(bulk(bed.project(), public), 403, "GENERAL", "forbidden")
+    scope = f"(the API key is limited to project {project.name}; environments default; key prefixes web/)"
+    for mistyped in bulk(project, public, environment="prdo"), bulk(bed.project(), public):
+        assert mistyped.json()["errorDetails"].endswith(f"does not cover this resource {scope}"), mistyped
 
     # Only a key that can do nothing else is ever put into a URL.
     assert public in bulk(project, public).json()["eventStreams"][0]["endpoint"]["requestUri"]
@@ -114,6 +117,8 @@ def only_a_missing_flag_is_not_found(bed):
     absent = single(project, key, "no%2Fflag")
     refused(absent, 404, "FLAG_NOT_FOUND", "config_not_found")
     assert absent.json()["key"] == "no/flag"
+    for body in {"targetingKey": "ann"}, {"context": {"targetingKey": 7}}:
+        assert bed.call("POST", f"{flags}/name", body, key=key).json()["errorCode"] == "INVALID_CONTEXT", body
     for suffix in "", "/name":
         for path, code in [(flags.replace("/default/", "/nowhere/"), "environment_not_found"),
                            (flags.replace(project.name, "nothing"), "project_not_found"),

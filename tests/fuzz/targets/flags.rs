@@ -89,7 +89,8 @@ fn flags() {
         }
         let mut source = Source::new(bytes);
         let mut member = || document(&mut source, 2);
-        let context = json!({"a": member(), "b": member(), "é": member(), "targetingKey": member()});
+        let context =
+            json!({"a": member(), "b": member(), "é": member(), "targetingKey": member().to_string()});
         let definition = json!({
             "state": "ENABLED",
             "variants": {"a": 1, "true": 2.5, "false": 0},

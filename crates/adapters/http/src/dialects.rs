@@ -1,7 +1,7 @@
 //! The handler of all drop-in endpoints. It admits a request as a native read, and leaves the rest to the dialect.
 
 use crate::extract::{Caller, any_body};
-use crate::problem::Problem;
+use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::shares::{ReservedBytes, ResponseBudget, SlotPool};
 use crate::state::Api;
@@ -46,7 +46,15 @@ async fn serve(State(api): State<Api>, request: Request) -> Result<Response, Pro
     let head = DropInHead { method: &parts.method, uri: &parts.uri, headers: &parts.headers };
     let (reads, prefix) = (&*api.app.drop_in, api.ports.edge.site.prefix.as_str());
     let call = DropInCall { head, body, ctx: &ctx, reads, prefix, host: &host };
-    let mut response = route.dialect.respond(call).await.map_err(problem)?;
+    let mut response = match route.dialect.respond(call).await.map_err(problem) {
+        Ok(response) => response,
+        Err(refusal) if refusal.code() == Code::Forbidden => {
+            let Some(scope) = reads.scope_of(&ctx).await else { return Err(refusal) };
+            let detail = format!("{} (the API key is limited to {scope})", refusal.detail());
+            return Err(Problem::new(Code::Forbidden, detail));
+        }
+        Err(refusal) => return Err(refusal),
+    };
     let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
     // Without a sufficient reservation, the middleware makes one.
     if let (Some((reserved, room)), Some(bytes)) = (host.take_reserved(), bytes)

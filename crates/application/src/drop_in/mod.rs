@@ -12,7 +12,7 @@ use crate::fleet::WatcherMark;
 use crate::layers::{past, present, read_error};
 use crate::ports::{ChangeSignal, Consistency, Freshness, View};
 use crate::{Core, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
-use domain::access::authorize_somewhere;
+use domain::access::{Denial, authorize_somewhere};
 use domain::{
     Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource, Revision,
     SchemaRef, Timestamp,
@@ -59,10 +59,33 @@ impl DropInReads {
         let view = self.core.state.view(Freshness { consistency, min_revision: None }).await?;
         let now = self.core.env.clock.now();
         ctx.check_credential(&view, now)?;
+        if matches!(&ctx.actor, Actor::ApiKey(key) if key.project.as_ref().is_some_and(|own| own != project))
+        {
+            return Err(Denial::OutOfScope.into());
+        }
         let either = [Permission::DocumentRead, Permission::FlagEvaluate];
         authorize_somewhere(&view.state, ctx.principal(), &either, project, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(ProjectReading { core: &self.core, ctx, dialect, project, view, now })
+    }
+
+    /// The scope of the caller's API key in words, for a refusal. Such clients have no other way to look it up.
+    pub async fn scope_of(&self, ctx: &RequestContext) -> Option<String> {
+        let Actor::ApiKey(id) = &ctx.actor else { return None };
+        let view = self.core.state.view(Freshness::STALE).await.ok()?;
+        let key = view.state.api_key(id)?;
+        let environments = key.environments.iter().map(|names| {
+            format!(
+                "environments {}",
+                names.iter().map(EnvironmentName::as_str).collect::<Vec<_>>().join(", ")
+            )
+        });
+        let prefixes = key.key_prefixes.iter().map(|prefixes| {
+            format!("key prefixes {}", prefixes.iter().map(String::as_str).collect::<Vec<_>>().join(", "))
+        });
+        let project = id.project.iter().map(|project| format!("project {project}"));
+        let limits: Vec<String> = project.chain(environments).chain(prefixes).collect();
+        (!limits.is_empty()).then(|| limits.join("; "))
     }
 
     /// Follows an environment that the caller was allowed to read. A reading that is opened after this call has all

@@ -79,7 +79,7 @@ fn raising_a_percentage_only_adds_users() {
 #[test]
 fn without_a_targeting_key_the_default_variant_is_served() {
     let flag = flag(&definition(&json!({"fractional": [["b", 1]]})));
-    for user in [json!({}), json!({"targetingKey": ""}), json!({"targetingKey": 7})] {
+    for user in [json!({}), json!({"targetingKey": ""}), json!({"targetingKey": null})] {
         let result = flag.evaluate(KEY, &context(&user), NOW).expect("a result");
         assert_eq!((result.variant, result.reason), ("a", FlagReason::Default));
     }

@@ -38,6 +38,8 @@ fn operators_and_operands_are_checked() {
     rule_refused(&json!({"if": [1, "a"], "or": ["a"]}), "", "both \"if\" and \"or\"");
     rule_refused(&json!({"if": [{}, "a"]}), "/if/0", "empty");
     rule_refused(&json!({"==": [1]}), "/==", "takes 2 operands, not 1");
+    rule_refused(&json!({"==": ["plan", "pro"]}), "/==", "two fixed strings");
+    rule_refused(&json!({"in": [["a", "b"], {"var": "plan"}]}), "/in", "the value first");
     rule_refused(&json!({"<": [1, 2, 3, 4]}), "/<", "takes 2 or 3 operands, not 4");
     rule_refused(&json!({"and": true}), "/and", "takes an array");
     rule_refused(&json!({"var": true}), "/var", "a path");

@@ -31,6 +31,9 @@ struct OfrepBody<'a> {
     context: Option<&'a RawValue>,
 }
 
+/// The members of a body, to tell an empty body from a context that lacks its wrapper.
+type OfrepMembers = std::collections::BTreeMap<String, serde::de::IgnoredAny>;
+
 impl<'a> OfrepPath<'a> {
     pub(super) fn split(path: &'a str) -> Option<Self> {
         let (project, rest) = path.strip_prefix("/compat/ofrep/")?.split_once('/')?;
@@ -87,7 +90,7 @@ pub(super) fn consistency(uri: &Uri) -> Result<Consistency, DropInError> {
     }
 }
 
-/// The evaluation context in a body. Without a body or a `context`, it is empty.
+/// The evaluation context in a body. Without a body, or with an empty one, it is empty.
 pub(super) fn context(body: &[u8]) -> Result<FlagContext, DropInError> {
     let malformed = |cause: &dyn std::fmt::Display| {
         let detail = format!(r#"the body must have the form {{"context": {{…}}}}: {cause}"#);
@@ -96,7 +99,14 @@ pub(super) fn context(body: &[u8]) -> Result<FlagContext, DropInError> {
     let context = match body.trim_ascii_start().first() {
         None => None,
         Some(b'{') => {
-            serde_json::from_slice::<OfrepBody<'_>>(body).map_err(|error| malformed(&error))?.context
+            let context =
+                serde_json::from_slice::<OfrepBody<'_>>(body).map_err(|error| malformed(&error))?.context;
+            let is_unwrapped =
+                |members: OfrepMembers| !members.is_empty() && !members.contains_key("context");
+            if context.is_none() && serde_json::from_slice(body).is_ok_and(is_unwrapped) {
+                return Err(malformed(&"its members are outside of \"context\""));
+            }
+            context
         }
         Some(_) => return Err(malformed(&"it is not a JSON object")),
     };

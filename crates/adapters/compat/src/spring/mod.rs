@@ -59,10 +59,15 @@ impl DropInDialect for SpringDialect {
     }
 
     fn refusal(&self, refusal: &DropInRefusal<'_>) -> Response {
+        let advice = if refusal.code == Code::Unauthenticated {
+            "; Spring sends the API key as its password"
+        } else {
+            ""
+        };
         let body = serde_json::json!({
             "status": refusal.status.as_u16(),
             "error": refusal.status.canonical_reason(),
-            "message": refusal.detail,
+            "message": format!("{}{advice}", refusal.detail),
             "code": refusal.code.as_str(),
             "requestId": refusal.request_id,
         });
