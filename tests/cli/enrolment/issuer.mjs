@@ -1,5 +1,6 @@
 // An issuer of workload tokens. The npm package jose makes its keys and all signatures.
 // Usage: node issuer.mjs <folder with node_modules>; prints its address, and ends with its standard input.
+/* global console, process */
 import { createRequire } from 'node:module';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
