@@ -106,6 +106,21 @@ impl FleetClient {
         }
     }
 
+    /// Waits until every member follows the leader. The simulated network never repeats a lost segment, so a connection
+    /// between members can be dead after the faults, until its keep-alive ends it.
+    pub(super) async fn await_members(&self) {
+        for member in self.board.members.get().into_iter().flatten() {
+            let read = Request::new("GET", path(&format!("environments/{PROD}")));
+            loop {
+                let answer = timeout(PATIENCE, self.callers[*member].call(read.clone())).await;
+                if answer.is_ok_and(|answer| answer.is_ok_and(|answer| answer.status == 200)) {
+                    break;
+                }
+                sleep(RETRY_PAUSE).await;
+            }
+        }
+    }
+
     /// Creates the project with its environments, schemas, first documents and API keys.
     pub(super) async fn prepare(&self) -> FleetSecrets {
         self.send(Request::new("POST", "/api/v1/projects").json(json!({ "name": PROJECT }))).await;

@@ -83,6 +83,7 @@ impl FleetClient {
             log.instances.iter().all(|one| one.prefix != WEB || is_there(&one.name))
         })
         .await;
+        self.await_members().await;
         self.pause(EXCHANGE_MS..EXCHANGE_MS + 1).await;
         let [good, bad] = self.pick(&[[ROLLED[0], ROLLED[1]], [ROLLED[1], ROLLED[0]]]);
         join(self.roll(good, None, true), self.fork().roll(bad, Some(Flaw::Rejected), true)).await;
