@@ -96,7 +96,7 @@ struct Inner {
     dirty: HashSet<RowKey>,
     pending_bytes: usize,
     /// A checkpoint failed with a disk error; the node must stop.
-    failed: bool,
+    failure: Option<String>,
 }
 
 impl Inner {
@@ -255,7 +255,7 @@ impl Store {
         self.inner().checkpoint_bytes() as u64
     }
 
-    /// Waits until the backlog is large enough for an early checkpoint.
+    /// Waits until the backlog is large enough for an early checkpoint, or a checkpoint has failed.
     pub async fn checkpoint_due(&self) {
         self.checkpoint_due.notified().await;
     }
@@ -266,8 +266,8 @@ impl Store {
         let (sealed, dirty) = {
             let mut inner = self.inner();
             let now = self.published();
-            if inner.failed {
-                return Err(io::Error::other("an earlier checkpoint failed"));
+            if let Some(cause) = &inner.failure {
+                return Err(io::Error::other(format!("an earlier checkpoint failed: {cause}")));
             }
             if now.marker.applied == now.persisted {
                 return Ok(());
@@ -282,7 +282,9 @@ impl Store {
         let mut inner = self.inner();
         if let Err(error) = written {
             // The rows that were not written stay readable in memory, but no later checkpoint will write them.
-            inner.failed = true;
+            inner.failure = Some(error.to_string());
+            // The caller may be a backup, which only reports the error. The next checkpoint stops the node.
+            self.checkpoint_due.notify_one();
             return Err(error);
         }
         self.publish(self.published().persisted_up_to(sealed.marker.applied));

@@ -274,6 +274,19 @@ fn documents_are_readable_before_during_and_after_a_checkpoint() {
     assert_eq!(archive.config_history(&config_id(1), None, 100).expect("reads").len(), 9);
 }
 
+/// Only the task that writes the periodic checkpoints stops the node.
+#[test]
+fn a_checkpoint_that_fails_for_a_backup_makes_the_next_one_due() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let store = open(dir.path());
+    store.apply(items(&first_commands(), 1)).expect("applies");
+    std::fs::remove_dir_all(dir.path().join("history")).expect("the folder exists");
+    let cause = store.backup_view(Timestamp(0)).err().expect("the history cannot be written").to_string();
+    assert!(store.checkpoint_due().now_or_never().is_some());
+    let next = store.checkpoint().expect_err("no later checkpoint succeeds").to_string();
+    assert_eq!(next, format!("an earlier checkpoint failed: {cause}"));
+}
+
 #[test]
 fn a_checkpoint_is_due_when_much_waits_for_it() {
     let dir = tempfile::tempdir().expect("a folder");
