@@ -32,7 +32,7 @@ struct OfrepBody<'a> {
 }
 
 /// The members of a body, to tell an empty body from a context that lacks its wrapper.
-type OfrepMembers = std::collections::BTreeMap<String, serde::de::IgnoredAny>;
+type OfrepMembers<'a> = std::collections::BTreeMap<String, &'a RawValue>;
 
 impl<'a> OfrepPath<'a> {
     pub(super) fn split(path: &'a str) -> Option<Self> {
@@ -102,7 +102,7 @@ pub(super) fn context(body: &[u8]) -> Result<FlagContext, DropInError> {
             let context =
                 serde_json::from_slice::<OfrepBody<'_>>(body).map_err(|error| malformed(&error))?.context;
             let is_unwrapped =
-                |members: OfrepMembers| !members.is_empty() && !members.contains_key("context");
+                |members: OfrepMembers<'_>| !members.is_empty() && !members.contains_key("context");
             if context.is_none() && serde_json::from_slice(body).is_ok_and(is_unwrapped) {
                 return Err(malformed(&"its members are outside of \"context\""));
             }
