@@ -106,8 +106,7 @@ impl FleetClient {
         }
     }
 
-    /// Waits until every member follows the leader. The simulated network never repeats a lost segment, so a connection
-    /// between members can be dead after the faults, until its keep-alive ends it.
+    /// Waits until every member has caught up with the leader.
     pub(super) async fn await_members(&self) {
         for member in self.board.members.get().into_iter().flatten() {
             let read = Request::new("GET", path(&format!("environments/{PROD}")));

@@ -29,6 +29,9 @@ const OFFSET_MS: Range<u64> = 0..5;
 const WRITE_DELAY_MS: Range<u64> = 0..10;
 /// The time in which a report reaches every member of a healthy cluster.
 const EXCHANGE_MS: u64 = 2000;
+/// The simulated network never repeats a lost segment, so any connection between members can be dead after the faults.
+/// Its keep-alive ends it within 10 s, of which 2 s have passed when the cluster counts as settled.
+const RECONNECTION: std::time::Duration = std::time::Duration::from_secs(9);
 /// A bake or a deadline that no run reaches.
 const NEVER_SECONDS: u64 = 600;
 const EMERGENCY: &str = "?emergency=outage";
@@ -43,7 +46,12 @@ pub async fn play_rollouts(board: Rc<RolloutBoard>, callers: Vec<SimCaller>, ran
     let silent = operator.pick(&[Flaw::Hanging, Flaw::Mute]);
     let [a, b, c, racer] = [(); 4].map(|()| operator.fork());
     let web = async {
-        join(a.direct(ROLLED[0], &[Flaw::Rejected, Flaw::Erring]), b.direct(ROLLED[1], &[silent])).await;
+        let reconnected = async {
+            until(|| board.is_settled()).await;
+            tokio::time::sleep(RECONNECTION).await;
+        };
+        let first = a.direct(ROLLED[0], &[Flaw::Rejected, Flaw::Erring]);
+        join3(first, b.direct(ROLLED[1], &[silent]), reconnected).await;
         operator.roll_calmly().await;
     };
     let job = c.direct(ROLLED[2], &[Flaw::RejectedLater, Flaw::Crashing]);
