@@ -749,6 +749,53 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
+  /api/v1/cluster/secret-key:
+    get:
+      tags: [cluster]
+      summary: Read the state of the keys for secret values
+      description: |-
+        The seeds on the answering node, and the root keys of every member that responds within a second. Works without a
+        leader.
+      operationId: get_secret_key
+      responses:
+        '200':
+          description: The state
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/SecretKey'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/cluster/secret-key/discard:
+    post:
+      tags: [cluster]
+      summary: Discard a lost seed
+      description: |-
+        Gives a project a new seed after its root key was lost. Its secret values can never be read again, and must be
+        written anew. Refused while a member can open the seed.
+      operationId: discard_seed
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/DiscardSeed'}}}, required: true}
+      responses:
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Discarded}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_idempotency_key`; 404 `project_not_found`; 409 `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
+  /api/v1/cluster/secret-key/rotate:
+    post:
+      tags: [cluster]
+      summary: Rotate the root key
+      description: |-
+        Wraps the seeds of all projects with the current root key, which must be the same on every member. Documents do not
+        change. Repeat the request while `more` is true. Earlier backups still need the earlier key.
+      operationId: rotate_secret_key
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/RotateSecretKey'}}}
+        required: true
+      responses:
+        '200':
+          description: The result
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/KeyRotation'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/snapshot:
     post:
       tags: [cluster]
@@ -1436,7 +1483,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1513,7 +1560,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/approvals:
     post:
       tags: [changes]
@@ -1870,7 +1917,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -1903,6 +1950,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
@@ -1915,7 +1963,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 410 `history_pruned`; 503 `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}:
     get:
       tags: [configs]
@@ -1939,6 +1987,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
@@ -1951,7 +2000,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 410 `history_pruned`; 503 `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
     put:
       tags: [configs]
       summary: Write a config
@@ -1992,7 +2041,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -2019,7 +2068,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -2032,6 +2081,14 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
       - $ref: '#/components/parameters/KeyPath'
+      - name: secret
+        in: query
+        description: The JSON Pointer of a value to seal; may be repeated.
+        schema: {type: array, items: {type: string}, maxItems: 256}
+      - name: unseal
+        in: query
+        description: A JSON Pointer that stops being secret; may be repeated. Needs `config:secret:read`.
+        schema: {type: array, items: {type: string}, maxItems: 256}
       - $ref: '#/components/parameters/RequiredIfMatchHeader'
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -2055,7 +2112,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -2100,6 +2157,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/IfNoneMatchHeader'
       responses:
@@ -2112,7 +2170,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 410 `history_pruned`; 503 `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}:
     get:
       tags: [fleet]
@@ -2155,7 +2213,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ContractResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 409 `contended`; 413 `schema_too_large`; 422 `contract_violated`, `invalid_schema`, `schema_check_too_expensive`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 409 `secrets_not_configured`, `secret_lost`, `contended`; 413 `schema_too_large`; 422 `contract_violated`, `invalid_schema`, `schema_check_too_expensive`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [fleet]
       summary: Delete a contract
@@ -2259,12 +2317,15 @@ paths:
         example: 3
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       responses:
         '200':
           description: The version with its document
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/HistoryVersion'}}}
-        default: {$ref: '#/components/responses/Refusal', description: '404 `version_not_found`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`; 404 `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/rollback:
     post:
       tags: [configs]
@@ -2300,7 +2361,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/contracts:
     get:
       tags: [fleet]
@@ -2339,9 +2400,12 @@ paths:
       - $ref: '#/components/parameters/LayerQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       responses:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
-        default: {$ref: '#/components/responses/Refusal'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/instances:
     get:
       tags: [fleet]
@@ -2551,7 +2615,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -2569,6 +2633,8 @@ paths:
         after it, on any node, without gaps or duplicates. The stream ends when the credential expires or is revoked, when
         the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
         be resumed at another node.
+
+        Without `reveal`, the stream also ends before a document with secrets, and the next request gets 409.
 
         For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
       operationId: watch_configs
@@ -2589,6 +2655,7 @@ paths:
           `reset`, in one line of any length.
         schema: {type: string, pattern: '^(many|one)$'}
         example: many
+      - $ref: '#/components/parameters/RevealQuery'
       - $ref: '#/components/parameters/GuardianInstanceHeader'
       - $ref: '#/components/parameters/LastEventIDHeader'
       responses:
@@ -2598,7 +2665,9 @@ paths:
             Guardian-Environment-Revision: {$ref: '#/components/headers/Guardian-Environment-Revision'}
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
           content: {text/event-stream: {schema: {$ref: '#/components/schemas/WatchEvent'}}}
-        default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`; 503 `too_many_watchers`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/events:
     get:
       tags: [configs]
@@ -2633,9 +2702,12 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
+      - $ref: '#/components/parameters/RevealQuery'
       responses:
         '200': {$ref: '#/components/responses/ExportLineResponse'}
-        default: {$ref: '#/components/responses/Refusal'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/import:
     post:
       tags: [transfer]
@@ -2690,7 +2762,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `upgrade_incomplete`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `upgrade_incomplete`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
   /api/v1/projects/{project}/join-tokens:
     get:
       tags: [api-keys]
@@ -2872,7 +2944,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/PlanCheckResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/policies:
     get:
       tags: [changes]
@@ -2898,7 +2970,7 @@ paths:
         `to` are kept. A promotion is one transaction of at most 2,000 configs (128 before format version 3) and 8 MiB;
         see `batch` for more. It is refused if both environments changed a
         value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
-        see the effects first, and `expected_revision` to promote exactly those changes.
+        see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.
       operationId: promote
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2920,7 +2992,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -3040,7 +3112,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}:
     get:
       tags: [schemas]
@@ -3094,7 +3166,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [schemas]
       summary: Delete a schema
@@ -3145,7 +3217,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/BoundConfigList'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `schema_not_found`; 429 `schema_checks_busy`
+          description: 404 `schema_not_found`; 409 `secrets_not_configured`, `secret_lost`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}/failures:
     get:
       tags: [schemas]
@@ -3183,7 +3255,7 @@ paths:
                 version: 2
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `schema_not_found`; 429 `schema_checks_busy`
+          description: 404 `schema_not_found`; 409 `secrets_not_configured`, `secret_lost`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}/versions:
     get:
       tags: [schemas]
@@ -3201,7 +3273,7 @@ paths:
         '200': {$ref: '#/components/responses/SchemaItemListResponse', description: A page of versions}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `schema_not_found`; 429 `schema_checks_busy`
+          description: 404 `schema_not_found`; 409 `secrets_not_configured`, `secret_lost`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}/versions/{version}:
     get:
       tags: [schemas]
@@ -3279,7 +3351,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/trust-rules:
     get:
       tags: [api-keys]
@@ -3860,6 +3932,7 @@ components:
             - config:contract:write
             - project:enrolment:write
             - config:flag:evaluate
+            - config:secret:read
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -4747,6 +4820,11 @@ components:
           - $ref: '#/components/schemas/BindingLine'
             description: The binding, or `null`. An import may leave it out.
           - type: 'null'
+        secrets:
+          type: array
+          description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
+          items: {type: string}
+          maxItems: 256
       additionalProperties: false
     ConfigMeta:
       type: object
@@ -4789,6 +4867,10 @@ components:
           type: integer
           format: int64
           description: 'For a candidate, which only an instance reads: its change request.'
+        secrets:
+          type: array
+          description: 'With `content`: the JSON Pointers of its secret values, if it has any.'
+          items: {type: string}
     ConfigName:
       type: object
       description: The name of a config in its project.
@@ -4823,6 +4905,16 @@ components:
           - $ref: '#/components/schemas/Binding'
             description: The schema to bind to. If omitted, the binding is unchanged; `null` removes it.
           - type: 'null'
+        secrets:
+          type: array
+          description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
+          items: {type: string}
+          maxItems: 256
+        unseal:
+          type: array
+          description: The JSON Pointers that stop being secret. Needs `config:secret:read`.
+          items: {type: string}
+          maxItems: 256
       additionalProperties: false
       example: {content: {max_items: 20}, message: raise, schema: {name: limits}}
     ConfigResult: {allOf: [{$ref: '#/components/schemas/Config'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -4998,6 +5090,15 @@ components:
           description: The configs on this page, sorted by key.
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     DifferenceState: {type: string, description: Which environment has a config., enum: [only_from, only_to, different]}
+    DiscardSeed:
+      type: object
+      description: A request to give up the secrets of a project whose root key is lost.
+      required: [project]
+      properties:
+        project: {type: string, description: The name of the project.}
+        skip_unreported: {type: boolean, description: Go on although some members do not report their keys.}
+      additionalProperties: false
+      example: {project: shop}
     DocumentFailure:
       type: object
       description: A document that does not satisfy a schema version.
@@ -5190,6 +5291,9 @@ components:
         name: {type: string, description: The name in paths.}
         project: {type: string, description: The owning project.}
         revision: {type: integer, format: int64, description: The revision that created the environment., minimum: 0}
+        secrets_withheld:
+          type: boolean
+          description: '`true`: the base was set without `config:secret:read`, and passes on no plaintext of secrets.'
       example: {created_at: '2026-11-20T08:00:00.000Z', name: staging, project: demo, revision: 12}
     EnvironmentChange:
       type: object
@@ -5457,6 +5561,10 @@ components:
           type: string
           description: The name of the actor, in lists of changes, if the actor and the caller are users.
         review: {$ref: '#/components/schemas/Review'}
+        secrets:
+          type: array
+          description: 'With `content`: the JSON Pointers of its secret values, if it has any.'
+          items: {type: string}
       example:
         content_sha256: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         created_at: 2026-11-21T09:30:00.125Z
@@ -5908,6 +6016,23 @@ components:
         credential: {type: object, description: 'The result of `navigator.credentials.get`.'}
       additionalProperties: false
       example: {challenge: gdn_mfa_4hT8, credential: {id: 4hT8}}
+    KeyRotation:
+      type: object
+      description: The result of a rotation.
+      required: [root_key, rewrapped, more, unavailable]
+      properties:
+        more: {type: boolean, description: Whether the request must be repeated for further seeds.}
+        rewrapped:
+          type: integer
+          format: int64
+          description: The number of seeds that this request wrapped with it.
+          minimum: 0
+        root_key: {type: string, description: The current root key.}
+        unavailable:
+          type: array
+          items: {type: string}
+          description: The projects whose seeds the node cannot unwrap. They keep their root key.
+      example: {more: false, rewrapped: 12, root_key: 'file:6f1c0a52d3b49e87', unavailable: []}
     Layer:
       type: object
       description: A layer of a document.
@@ -6055,6 +6180,20 @@ components:
       additionalProperties: false
       example: {peer_addr: '10.0.1.4:9080'}
       minProperties: 1
+    MemberKeys:
+      type: object
+      description: The root keys of one member.
+      required: [name, state, current_root_key, root_keys, cause]
+      properties:
+        cause: {type: [string, 'null'], description: 'Why it is `at_risk` or `unavailable`; otherwise `null`.'}
+        current_root_key: {type: [string, 'null'], description: 'Its newest root key; `null` without one.'}
+        name: {type: string, description: The name of the member.}
+        root_keys: {type: array, items: {type: string}, description: The root keys that it can use.}
+        state:
+          type: string
+          description: |-
+            `ready`; `not_configured` without root keys and seeds; `pending` while it unwraps seeds; `at_risk` if it serves
+            all secrets, but a root key is missing or unusable; or `unavailable` if it cannot serve some secrets.
     MemberList:
       type: object
       description: A page of a list.
@@ -6210,6 +6349,7 @@ components:
             - config:contract:write
             - project:enrolment:write
             - config:flag:evaluate
+            - config:secret:read
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -6550,6 +6690,7 @@ components:
             - config:contract:write
             - project:enrolment:write
             - config:flag:evaluate
+            - config:secret:read
           description: The permissions. The caller must have all of them.
           minItems: 1
       additionalProperties: false
@@ -7658,6 +7799,12 @@ components:
           minimum: 1
       additionalProperties: false
       example: {stages: [{bake_seconds: 300, percent: 5}, {bake_seconds: 300, percent: 100}]}
+    RotateSecretKey:
+      type: object
+      description: A request to wrap all seeds with the current root key.
+      properties: {skip_unreported: {type: boolean, description: Go on although some members do not report their keys.}}
+      additionalProperties: false
+      example: {skip_unreported: false}
     RunningVersion:
       type: object
       description: What an instance runs of one config.
@@ -7918,6 +8065,47 @@ components:
           name: laptop
         security_keys_available: true
         totp: false
+    SecretKey:
+      type: object
+      description: The root keys and seeds, as the answering node sees them.
+      required: [member, state, current_root_key, seeds, members, unreported]
+      properties:
+        current_root_key:
+          type: [string, 'null']
+          description: The root key with which a rotation wraps the seeds; `null` without one.
+        member: {type: string, description: The name of the answering node.}
+        members:
+          type: array
+          items: {$ref: '#/components/schemas/MemberKeys'}
+          description: What each member has reported, sorted by name.
+        seeds:
+          type: array
+          items: {$ref: '#/components/schemas/Seed'}
+          description: The seeds of the projects that have one, sorted by project.
+        state: {type: string, description: 'Its state, as in `members`.'}
+        unreported:
+          type: array
+          items: {type: string}
+          description: The names of the members that did not respond, or whose release has no secret values.
+      example:
+        current_root_key: file:6f1c0a52d3b49e87
+        member: node1
+        members:
+        - cause: null
+          current_root_key: file:6f1c0a52d3b49e87
+          name: node1
+          root_keys: ['file:6f1c0a52d3b49e87']
+          state: ready
+        seeds: [{cause: null, project: shop, root_key: 'file:6f1c0a52d3b49e87', state: open}]
+        state: ready
+        unreported: []
+    SecretPlace:
+      type: object
+      description: The place of a secret value.
+      required: [key, pointer]
+      properties:
+        key: {type: string, description: The config key.}
+        pointer: {type: string, description: The JSON Pointer in its document.}
     SecurityKey:
       type: object
       description: A security key or passkey of the caller.
@@ -7927,6 +8115,19 @@ components:
         id: {type: string}
         last_used_at: {type: [string, 'null'], format: date-time, description: When it last completed a sign-in.}
         name: {type: string, description: The name that the user gave it.}
+    Seed:
+      type: object
+      description: The seed of a project on the answering node.
+      required: [project, root_key, state, cause]
+      properties:
+        cause: {type: [string, 'null'], description: 'Why the node cannot unwrap the seed; otherwise `null`.'}
+        project: {type: string, description: The name of the project.}
+        root_key: {type: string, description: The root key that wraps the seed.}
+        state:
+          type: string
+          description: |-
+            `open`; `pending` until the node has tried to unwrap it; `memory_only` if the node uses it, but could not unwrap
+            it after a restart; or `unavailable`.
     Session:
       type: object
       description: A session of a user.
@@ -8140,6 +8341,10 @@ components:
           format: int64
           description: The revision of the changes; the current revision if nothing changed.
           minimum: 0
+        secrets_left_out:
+          type: array
+          description: 'In a promotion: the values that were not copied, because they are secret in either environment.'
+          items: {$ref: '#/components/schemas/SecretPlace'}
       example:
         results:
         - {environment: default, key: checkout.flags, op: check, version: 3}
@@ -8178,6 +8383,16 @@ components:
           - $ref: '#/components/schemas/Binding'
             description: 'For `put` only: the schema to bind to. If omitted, the binding is unchanged; `null` removes it.'
           - type: 'null'
+        secrets:
+          type: array
+          description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
+          items: {type: string}
+          maxItems: 256
+        unseal:
+          type: array
+          description: The JSON Pointers that stop being secret. Needs `config:secret:read`.
+          items: {type: string}
+          maxItems: 256
       additionalProperties: false
     TransactionOperationKind: {type: string, description: The kind of an operation., enum: [check, put, delete]}
     TransactionOperationResult:
@@ -8470,6 +8685,10 @@ components:
           type: integer
           format: int64
           description: 'For a candidate, which only an instance reads: its change request.'
+        secrets:
+          type: array
+          description: 'With `content`: the JSON Pointers of its secret values, if it has any.'
+          items: {type: string}
     WatchPut:
       allOf:
       - $ref: '#/components/schemas/WatchMeta'
@@ -9016,6 +9235,14 @@ components:
       in: query
       description: The resource; a `*` at the end matches any suffix.
       schema: {type: string, maxLength: 512, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
+    RevealQuery:
+      name: reveal
+      in: query
+      description: |-
+        `true`: the plaintext of secret values; needs `config:secret:read`. `false`: their ciphertext. Without it,
+        `/content` and watches refuse a document with secrets, and other reads return ciphertext.
+      schema: {type: boolean}
+      example: false
     RevisionQuery:
       name: revision
       in: query

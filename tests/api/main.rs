@@ -53,6 +53,7 @@ mod schema_modes;
 mod schema_references;
 mod schemas;
 mod scopes;
+mod secrets;
 mod transactions;
 mod users;
 mod waits;

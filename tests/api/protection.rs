@@ -33,6 +33,10 @@ const HARMLESS: &[(&str, &str)] = &[
     ),
     ("nothing inherits from, or is bound to, what is new", "create_environment create_project create_schema"),
     ("a schema to which a config is bound cannot be deleted", "delete_schema"),
+    (
+        "they change no document, and only a seed that nobody can open is discarded",
+        "discard_seed rotate_secret_key",
+    ),
     ("it commits nothing", "check_plan"),
     (
         "they change a request or an alert, and apply nothing",

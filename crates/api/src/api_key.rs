@@ -48,6 +48,7 @@ pub const PERMISSIONS: &[&str] = &[
     "config:contract:write",
     "project:enrolment:write",
     "config:flag:evaluate",
+    "config:secret:read",
 ];
 /// The pattern of a prefix of config keys in the scope of a role or an API key.
 pub const KEY_PREFIX_PATTERN: &str = "^[A-Za-z0-9._:@+~/-]{1,255}$";

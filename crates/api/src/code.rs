@@ -192,6 +192,20 @@ codes! {
         "The plan is less careful than the `min_plan` in the policy of `environment`. Leave it out to get that plan.",
     ContractViolated = 422 "contract_violated" "A consumer cannot read the document"
         "The document of `key` in `environment` would break the contract of `consumer`. Nothing was changed. Correct the document, update the consumer first, or propose the change with `waive`.",
+    RevealRequired = 409 "reveal_required" "The document has secrets"
+        "The config `key` has secret values. Ask for their plaintext with `reveal=true`, or for their ciphertext with `reveal=false`.",
+    SecretNotInherited = 403 "secret_not_inherited" "The base passes on no secrets"
+        "The base of `environment` was set without `config:secret:read`. Set the same base again with that permission.",
+    InvalidSecret = 422 "invalid_secret" "Invalid secret"
+        "The value at `pointer` cannot be sealed or unsealed, or its ciphertext was changed or moved. Nothing was changed.",
+    SecretsNotConfigured = 409 "secrets_not_configured" "No root key for secrets"
+        "An operator must give every node a root key before a value can be sealed.",
+    SecretKeyUnavailable = 503 "secret_key_unavailable" "The root key is not available"
+        "This node lacks the root key of the project's secrets, or cannot reach it. Nothing was changed. Try another node.",
+    SecretLost = 409 "secret_lost" "The secret is lost"
+        "The key that sealed a value of the config was given up. Write all secrets of the config again, in one change.",
+    SeedChangeRefused = 409 "seed_change_refused" "The seeds cannot be changed safely"
+        "The members do not all report the same current root key, or the seed to discard is not lost. Nothing was changed. Members notice a new key within seconds.",
     ContractNotFound = 404 "contract_not_found" "Contract not found"
         "The config has no contract of this consumer.",
     InstanceNotFound = 404 "instance_not_found" "Instance not found"

@@ -1,15 +1,15 @@
 //! Bodies of configs. Documents are passed unchanged, byte for byte.
 
-use crate::members::present;
 use crate::{Document, LayerBody, LayerModeBody};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 #[cfg(feature = "openapi")]
 use utoipa::ToSchema;
 
 /// The new content of a config.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"content": {"max_items": 20}, "schema": {"name": "limits"}, "message": "raise"})))]
 #[serde(deny_unknown_fields)]
+#[serde(try_from = "crate::secret_members::ConfigPutWire")]
 pub struct ConfigPut {
     /// The document: any JSON value, at most 1 MiB of compact text and 64 levels of nesting, without
     /// duplicate members. Must be `null` if `mode` is `hide`.
@@ -17,7 +17,7 @@ pub struct ConfigPut {
     pub content: Document,
     /// How the content combines with the base's document. Required if the config is inherited or merged. Default:
     /// `replace`.
-    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
     /// The schema to bind to. If omitted, the binding is unchanged; `null` removes it.
@@ -188,13 +188,14 @@ pub struct ConfigMeta {
 }
 
 /// A config with its document.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "project": "demo", "environment": "default", "key": "checkout.limits", "version": 4, "revision": 1042,
     "schema": {"name": "limits", "version": 2}, "content": {"max_items": 20}, "message": "raise",
     "created_at": "2026-11-20T08:00:00.000Z", "updated_at": "2026-11-21T09:30:00.125Z",
     "updated_by": "api-key:0198c0de"
 })))]
+#[serde(try_from = "crate::secret_members::ConfigBodyWire")]
 pub struct ConfigBody {
     #[serde(flatten)]
     pub meta: ConfigMeta,
@@ -208,17 +209,18 @@ pub struct ConfigBody {
 }
 
 /// A config in a list.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "project": "demo", "environment": "default", "key": "checkout.limits", "version": 4, "revision": 1042,
     "schema": {"name": "limits", "version": 2}, "message": "raise", "created_at": "2026-11-20T08:00:00.000Z",
     "updated_at": "2026-11-21T09:30:00.125Z", "updated_by": "api-key:0198c0de"
 })))]
+#[serde(try_from = "crate::secret_members::ConfigItemWire")]
 pub struct ConfigItem {
     #[serde(flatten)]
     pub meta: ConfigMeta,
     /// The document, with `include=content`.
-    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub content: Option<Document>,
     /// `true` in a list of deleted configs.

@@ -4,18 +4,19 @@
 
 use crate::{
     AccessRolePut, AuditRetentionChange, BindingBody, BindingField, BindingsBody, BootstrapBody,
-    CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut, Document, EnrolBody,
-    EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion,
-    FreezeBody, GroupPut, InstanceAssertionBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody,
-    KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody,
-    NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody,
-    NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject, NewSchema,
-    NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody,
-    PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut, ProjectChange, PromotionBody,
-    PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
-    RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, SchemaChange, SecondFactorBody,
-    SecondFactorCodeBody, Secret, StageBody, TokenExchangeBody, TransactionBody, TransactionOperationBody,
-    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody,
+    CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut, DiscardSeedBody,
+    Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
+    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, InstanceAssertionBody,
+    InstanceReportBody, InvitationRole, KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody,
+    MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody,
+    NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody,
+    NewProject, NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody,
+    OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut,
+    ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody,
+    RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody,
+    RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, StageBody,
+    TokenExchangeBody, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
+    UserChangeBody, WebhookChangeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -49,6 +50,7 @@ constructors! {
     CodeLoginBody(code: Secret; device)
     ConfigPut(content: Document; mode, schema, inherit_schema, message)
     ContractPut(schema: Document; permanent)
+    DiscardSeedBody(project: String; skip_unreported)
     EnrolBody(token: Secret, instance: String, public_key: String;)
     EnrolmentRequestBody(; password)
     EnvironmentChange(; base, is_abstract, description)
@@ -98,6 +100,7 @@ constructors! {
     RejectedKeyBody(key: String, reason: String;)
     RetentionChange(; versions, age_days)
     RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only)
+    RotateSecretKeyBody(; skip_unreported)
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
     SecondFactorCodeBody(code: Secret;)

@@ -135,3 +135,14 @@ pub struct LayerBody {
     /// How the layer combines with the layers below.
     pub mode: LayerModeBody,
 }
+
+/// An environment as it is read.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct EnvironmentDetail {
+    /// The environment.
+    #[serde(flatten)]
+    pub environment: EnvironmentBody,
+    /// Whether its base was set without `config:secret:read`, and so passes on no plaintext of secrets.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub secrets_withheld: bool,
+}

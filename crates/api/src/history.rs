@@ -55,8 +55,9 @@ pub struct HistoryItem {
 }
 
 /// One version of a config.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[serde(try_from = "crate::secret_members::HistoryVersionWire")]
 pub struct HistoryVersion {
     #[serde(flatten)]
     pub item: HistoryItem,

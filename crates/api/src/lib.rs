@@ -46,6 +46,8 @@ mod rollout;
 mod schema;
 mod schema_warning;
 mod secret;
+mod secret_key;
+mod secret_members;
 mod security_key;
 mod transaction;
 mod transfer;
@@ -80,10 +82,11 @@ pub use config::{
     RollbackBody, SchemaRefBody,
 };
 pub use contract::{ContractBody, ContractPut, ContractVerdictBody};
-pub use document::Document;
+pub use document::{CIPHERTEXT_PREFIX, Document};
 pub use dry_run::{ConfigNameBody, DryRunAnswer, DryRunBody, EffectBody, NoBody, UnboundAnswer};
 pub use environment::{
-    BaseField, EnvironmentBody, EnvironmentChange, LayerBody, LayerModeBody, NewEnvironment,
+    BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, LayerBody, LayerModeBody,
+    NewEnvironment,
 };
 pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, OrganisationPut, OwnedProjectBody};
 pub use health::{Health, HealthCheck};
@@ -114,8 +117,8 @@ pub use project::{
     UsageBody,
 };
 pub use promotion::{
-    ComparedConfigBody, ConfigDifferenceBody, DifferenceList, DifferenceState, PromotionBody,
-    PromotionConflictBody, PromotionStrategyBody,
+    ComparedConfigBody, ConfigDifferenceBody, DifferenceList, DifferenceState, PromotionAnswer,
+    PromotionBody, PromotionConflictBody, PromotionStrategyBody, SecretPlaceBody,
 };
 pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
 pub use role::{AccessRoleBody, AccessRolePut};
@@ -129,6 +132,9 @@ pub use schema::{
 };
 pub use schema_warning::{SchemaAnswer, SchemaWarningBody, SchemaWarningsBody};
 pub use secret::Secret;
+pub use secret_key::{
+    DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
+};
 pub use security_key::{
     AddedSecurityKeyBody, CodeLoginBody, KeyChallengeBody, KeyChallengeRequestBody, KeyOptionsBody,
     KeyResponseBody, NewSecurityKeyBody, SecondFactorsBody, SecurityKeyBody, SignInCodeBody,

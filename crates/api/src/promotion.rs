@@ -147,3 +147,24 @@ pub struct PromotionConflictBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub to: Option<Value>,
 }
+
+/// The result of a promotion.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct PromotionAnswer {
+    /// The changes.
+    #[serde(flatten)]
+    pub transaction: crate::TransactionAnswer,
+    /// The values that were not copied, because they are secret in either environment.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub secrets_left_out: Vec<SecretPlaceBody>,
+}
+
+/// The place of a secret value.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SecretPlaceBody {
+    /// The config key.
+    pub key: String,
+    /// The JSON Pointer in its document.
+    pub pointer: String,
+}

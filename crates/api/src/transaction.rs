@@ -1,6 +1,5 @@
 //! Bodies of transactions.
 
-use crate::members::present;
 use crate::{BindingField, Document, LayerModeBody};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -46,9 +45,10 @@ pub enum TransactionOperationKind {
 }
 
 /// One operation of a transaction.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(deny_unknown_fields)]
+#[serde(try_from = "crate::secret_members::TransactionOperationBodyWire")]
 pub struct TransactionOperationBody {
     /// The kind of the operation.
     pub op: TransactionOperationKind,
@@ -64,12 +64,12 @@ pub struct TransactionOperationBody {
     pub expected_version: ExpectedVersion,
     /// The `ETag` that the config must have. In an environment with a base, the `ETag` changes when any layer changes.
     /// `expected_version` must be `"any"` or the version in the `ETag`.
-    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, required = false, example = "\"7.1042\"",
         pattern = "^\"(0|[1-9][0-9]{0,18})([.](0|[1-9][0-9]{0,18}))?\"$"))]
     pub expected_etag: Option<String>,
     /// The document, for `put` only.
-    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub content: Option<Document>,
     /// For `put` only: the schema to bind to. If omitted, the binding is unchanged; `null` removes it.
@@ -77,7 +77,7 @@ pub struct TransactionOperationBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Option<crate::BindingBody>))]
     pub schema: BindingField,
     /// For `put` only: how the content combines with the base's document. `hide` has no content.
-    #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = LayerModeBody, required = false))]
     pub mode: Option<LayerModeBody>,
     /// For `put` only: whether to inherit the base's binding.

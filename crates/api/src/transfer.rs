@@ -71,9 +71,10 @@ pub struct SchemaLine {
 }
 
 /// A config in an export.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(deny_unknown_fields)]
+#[serde(try_from = "crate::secret_members::ConfigLineWire")]
 pub struct ConfigLine {
     /// The environment of the config.
     #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]

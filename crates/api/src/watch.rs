@@ -40,8 +40,9 @@ pub struct WatchMeta {
 }
 
 /// The data of `put`: a written config, or a config from a snapshot.
-#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[serde(try_from = "crate::secret_members::WatchPutWire")]
 pub struct WatchPut {
     #[serde(flatten)]
     pub meta: WatchMeta,

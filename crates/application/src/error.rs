@@ -97,6 +97,8 @@ pub enum Error {
     /// The text is not a valid document, regardless of any schema.
     #[error(transparent)]
     Document(#[from] DocumentFault),
+    #[error(transparent)]
+    Secret(#[from] crate::SecretError),
     /// The replicated state rejected the command.
     #[error("{0}")]
     Rejected(Rejection),

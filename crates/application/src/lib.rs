@@ -25,6 +25,7 @@ mod request;
 mod review;
 mod rollouts;
 mod schemas;
+mod secrets;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod transactions;
@@ -75,6 +76,9 @@ pub use rollouts::judge::RolloutPhase;
 pub use rollouts::progress::RolloutProgress;
 pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
+pub use secrets::error::SecretError;
+pub use secrets::keys::{KeyRotation, KeyStatus, MemberKeys, SecretKeys};
+pub use secrets::{SecretCounts, Secrets};
 pub use transactions::plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
 pub use transactions::{
     BindConfigs, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind, StepResult,
@@ -109,6 +113,9 @@ pub struct Application {
     pub plans: Plans,
     pub changes: Box<ChangeRequests>,
     pub policies: Policies,
+    pub secrets: Box<Secrets>,
+    /// The root keys of secret values.
+    pub secret_keys: Box<SecretKeys>,
     pub alerts: Alerts,
     pub contracts: Box<Contracts>,
     /// The instances that report.
@@ -172,6 +179,7 @@ impl Core {
             write_queues: Arc::default(),
             fleet: Arc::new(fleet::FleetTable::new(ports.env.clone())),
             checks: Arc::new(commit::checks::ReaderChecks::new(ports.schemas.clone())),
+            secrets: Arc::default(),
             is_trial: false,
         }
     }
@@ -193,6 +201,12 @@ impl Application {
             policies: Policies { core: core.clone(), users: None },
             alerts: Alerts { core: core.clone() },
             webhooks: None,
+            secrets: Box::new(Secrets { core: core.clone() }),
+            secret_keys: Box::new(SecretKeys {
+                core: core.clone(),
+                members: ports.cluster.clone(),
+                roots: None,
+            }),
             contracts: Box::new(Contracts { core: core.clone() }),
             fleet: Box::new(fleet::Fleet::new(core.clone())),
             enrolments: None,
@@ -219,6 +233,7 @@ impl Application {
     /// Adds the identity services. The audit chain is then pruned only as far as their audit log has it.
     #[must_use]
     pub fn with_identity(self, identity: Box<Identity>) -> Self {
+        self.core().secrets.reveals.audit.get_or_init(|| identity.audit.clone());
         let housekeeping = self.housekeeping.with_audit_copy(Arc::new(identity.projector.clone()));
         let policies = Policies { users: Some(Arc::new(identity.emails.clone())), ..self.policies };
         Self { housekeeping, policies, identity: Some(identity), ..self }
@@ -231,8 +246,22 @@ impl Application {
         self
     }
 
+    /// Adds the keys of secret values. Only the first call counts.
+    #[must_use]
+    pub fn with_keyring(self, keyring: Arc<dyn ports::Keyring>) -> Self {
+        self.core().secrets.keyring.get_or_init(|| keyring);
+        self
+    }
+
     pub(crate) fn core(&self) -> &Core {
         &self.alerts.core
+    }
+
+    /// Adds the status and the rotation of the keyring's root keys.
+    #[must_use]
+    pub fn with_root_keys(mut self, roots: Arc<dyn ports::RootKeys>) -> Self {
+        self.secret_keys.roots = Some(roots);
+        self
     }
 
     /// Adds the webhooks.

@@ -112,7 +112,8 @@ impl Schemas {
             let view = self.core.authorized_view(ctx, freshness, Permission::SchemaWrite, resource).await?;
             let CompiledSchema { dialect, uses, validator } =
                 self.engine.compile(&id, &schema, &view).await?;
-            let body = Body { schema: schema.clone(), uses: uses.clone(), warnings: validator.warnings() };
+            let warnings = self.core.admit_schema(ctx, &view, &id, &validator).await?;
+            let body = Body { schema: schema.clone(), uses: uses.clone(), warnings };
             let (id, schema) = (id.clone(), schema.clone());
             let command = Command::CreateSchema(SchemaCreation { id, schema, dialect, mode, uses });
             let changed = self.core.commit(ctx, command).await;
@@ -165,6 +166,7 @@ impl Schemas {
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::SchemaWrite, resource)
             .await?;
         let mut offered = self.engine.compile(&id, &schema, &view).await?;
+        let mut warnings = self.core.admit_schema(ctx, &view, &id, &offered.validator).await?;
         let mut checked = None;
         let mut attempts = Attempts::linearizable(&self.core, ctx);
         loop {
@@ -172,6 +174,7 @@ impl Schemas {
             let Some(current) = view.state.schema(&id) else {
                 return Err(Error::no_schema(&id));
             };
+            self.core.require_secrets(ctx, &view, view.state.secrets_checked_by(&id))?;
             let strict = mode.unwrap_or(current.mode) == SchemaMode::Strict;
             let mut breaks = None;
             if strict || ctx.dry_run {
@@ -182,8 +185,9 @@ impl Schemas {
                 checked = Some(view.state.revision());
                 breaks = ctx.dry_run.then_some(found);
             }
-            let warnings = offered.validator.warnings();
-            let body = Body { schema: schema.clone(), uses: offered.uses.clone(), warnings };
+
+            let body =
+                Body { schema: schema.clone(), uses: offered.uses.clone(), warnings: warnings.clone() };
             let command = Command::UpdateSchema(SchemaUpdate {
                 id: id.clone(),
                 schema: schema.clone(),
@@ -209,6 +213,7 @@ impl Schemas {
             if outdated {
                 // The references resolve differently now, so the results of the check are no longer valid.
                 offered = self.engine.compile(&id, &schema, &view).await?;
+                warnings = self.core.admit_schema(ctx, &view, &id, &offered.validator).await?;
                 checked = None;
             }
         }
@@ -280,8 +285,8 @@ impl Schemas {
     ) -> Result<BrokenDocuments, Error> {
         let may_read = self.may_read(ctx, view);
         let bounds = if ctx.dry_run { PlanBounds::PLAN } else { PlanBounds::REFUSAL };
-        let merged = &self.core.merged;
-        Survey { view, schema: id, validator, may_read: &may_read, merged }.failing(since, bounds).await
+        let core = &self.core;
+        Survey { view, schema: id, validator, may_read: &may_read, core }.failing(since, bounds).await
     }
 
     /// Whether the caller may read a document.
@@ -313,8 +318,8 @@ impl Schemas {
         let version = version.ok_or_else(|| Error::no_schema(id))?;
         let validator = self.engine.committed(id, version, &*view.archive).await?;
         let may_read = self.may_read(ctx, &view);
-        let merged = &self.core.merged;
-        let survey = Survey { view: &view, schema: id, validator: &*validator, may_read: &may_read, merged };
+        let core = &self.core;
+        let survey = Survey { view: &view, schema: id, validator: &*validator, may_read: &may_read, core };
         let after = page.after.as_ref().filter(|after| after.project == id.project);
         let stretch = survey.stretch(after, page.size, FAILURES_SCANNED_MAX).await?;
         let (revision, stale_for_ms) = (view.state.revision(), view.stale_for_ms);

@@ -16,16 +16,17 @@ use crate::commit::attempts::Attempts;
 use crate::commit::core::require_environment;
 use crate::configs::history;
 use crate::configs::layer_mode;
-use crate::configs::schema_check::{check_document, keeps_same, resulting_binding};
+use crate::configs::schema_check::{check_document, keeps_same};
 use crate::debug::debug_by_name;
 use crate::layers::{CheckedChange, LayerChecks, is_based};
 use crate::ports::{Freshness, SchemaEngine, View};
+use crate::secrets::seal::WriteSealer;
 use crate::{ChangeResult, CommitMode, Configs, Core, Error, RequestContext, StepFailure};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
     BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, ConfigWrite, Content, EnvironmentId,
     LARGE_TRANSACTIONS_VERSION, LayerMode, Message, Operation, Permission, Precondition, Receipt, Rejection,
-    Resource, Revision, SchemaRef, Version, WriteReceipt,
+    Resource, Revision, SealTerms, Version, WriteReceipt,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -82,6 +83,8 @@ pub struct Transact {
 pub struct TransactionResult {
     /// One result for each operation, in order.
     pub results: Vec<StepResult>,
+    /// In a promotion: the keys and pointers of the source that it does not copy, because they are secret.
+    pub secrets_left_out: Vec<(domain::ConfigKey, String)>,
 }
 
 /// The result of an operation.
@@ -160,7 +163,7 @@ impl Transactions {
             unchanged: false,
         };
         let results = made.into_iter().map(result).collect();
-        earlier.map(|_| Ok(TransactionResult { results }))
+        earlier.map(|_| Ok(TransactionResult { results, secrets_left_out: Vec::new() }))
     }
 
     /// Checks the documents in a view, and builds the command.
@@ -172,6 +175,7 @@ impl Transactions {
     ) -> Result<CheckedChange, Error> {
         let view = self.core.state.view(freshness).await?;
         let now = self.core.env.clock.now();
+        let sealer = WriteSealer { core: &self.core, engine: &*self.engine, ctx, view: &view };
         let (mut operations, mut failures) = (Vec::with_capacity(request.steps.len()), Vec::new());
         for (number, step) in request.steps.iter().enumerate() {
             if (number + 1).is_multiple_of(SMALL_TRANSACTION_OPERATIONS_MAX) {
@@ -194,8 +198,20 @@ impl Transactions {
                 }
                 Step::Delete { id, expected } => Operation::Delete { id, expected },
                 Step::Put { id, content, mode, binding, expected, kind } => {
-                    let mode = layer_mode(&view, &id, mode).map_err(failed)?;
-                    let checked = match self.checked(ctx, &view, &id, &binding, &content, &kind).await {
+                    let mut write = ConfigWrite {
+                        mode: layer_mode(&view, &id, mode).map_err(failed)?,
+                        keep_same: keeps_same(ctx, &view, &id, &kind, now),
+                        expected: own_version(&view, &id, expected),
+                        id,
+                        content,
+                        binding,
+                        checked: None,
+                        kind,
+                        digest: None,
+                        sealing: SealTerms::default(),
+                    };
+                    match seal_and_check(sealer, &mut write, &request.steps).await {
+                        Ok(()) => Operation::Put(write),
                         Err(Error::ValidationFailed { mut violations, .. }) => {
                             // This bounds the size of the refusal.
                             if failures.len() >= SMALL_TRANSACTION_OPERATIONS_MAX {
@@ -204,21 +220,9 @@ impl Transactions {
                             failures.push(StepFailure { step: number, violations });
                             continue;
                         }
-                        checked => checked.map_err(failed)?,
-                    };
-                    let keep_same = keeps_same(ctx, &view, &id, &kind, now);
-                    let expected = own_version(&view, &id, expected);
-                    Operation::Put(ConfigWrite {
-                        id,
-                        content,
-                        binding,
-                        checked,
-                        expected,
-                        kind,
-                        keep_same,
-                        mode,
-                        digest: None,
-                    })
+                        Err(outdated @ Error::Rejected(Rejection::CheckOutdated(_))) => return Err(outdated),
+                        Err(error) => return Err(failed(error)),
+                    }
                 }
             });
         }
@@ -228,26 +232,33 @@ impl Transactions {
         let command = Command::Transact { operations, message: request.message.clone() };
         self.layers.check(ctx, &view, command, None).await
     }
+}
 
-    /// Checks one document against its schema. Skips layered environments, because `LayerChecks` later checks their
-    /// documents for the whole transaction at once.
-    async fn checked(
-        &self,
-        ctx: &RequestContext,
-        view: &View,
-        id: &ConfigId,
-        binding: &BindingChange,
-        content: &Content,
-        kind: &ChangeKind,
-    ) -> Result<Option<SchemaRef>, Error> {
-        if view.state.is_layered(&id.environment_id()) {
-            return Ok(None);
-        }
-        let bound = resulting_binding(view, id, binding);
-        check_document(&*self.engine, view, id, bound.as_ref(), content, kind)
-            .await
-            .map_err(|error| self.core.without_schema(ctx, view, &id.project, error))
+/// Seals one document, and checks it against its schema. In layered environments, `LayerChecks` later checks the
+/// documents of the whole transaction at once.
+async fn seal_and_check(
+    sealer: WriteSealer<'_>,
+    write: &mut ConfigWrite,
+    steps: &[Step],
+) -> Result<(), Error> {
+    let (state, environment) = (&sealer.view.state, write.id.environment_id());
+    if !state.is_layered(&environment) {
+        sealer.seal(write, &[]).await?;
+        write.checked = check_document(sealer, write).await?;
+        return Ok(());
     }
+    let near = state.seed(&environment.project).map(|_| state.near(&environment));
+    let is_near =
+        |id: &ConfigId| id.key == write.id.key && near.iter().flatten().any(|one| one.name == id.environment);
+    let others = near.iter().flat_map(|_| steps).filter_map(|step| match step {
+        Step::Put { id, binding, .. } if is_near(id) && *binding != BindingChange::Keep => {
+            state.binding_with(id, binding).cloned()
+        }
+        Step::Delete { id, .. } if is_near(id) => state.binding_with(id, &BindingChange::Inherit).cloned(),
+        _ => None,
+    });
+    let others: Vec<_> = others.collect();
+    sealer.seal(write, &others).await
 }
 
 /// Whether the environment's own layer hides the config of its base.
@@ -275,7 +286,7 @@ pub(crate) fn is_conflict(rejection: &Rejection) -> bool {
 /// The result of a request that has nothing to change at this revision.
 fn unchanged(ctx: &RequestContext, revision: Revision) -> ChangeResult<TransactionResult> {
     let mode = if ctx.dry_run { CommitMode::DryRun(Vec::new()) } else { CommitMode::Committed };
-    ChangeResult::new(TransactionResult { results: Vec::new() }, revision, mode)
+    ChangeResult::new(TransactionResult { results: Vec::new(), secrets_left_out: Vec::new() }, revision, mode)
 }
 
 /// Validates the operations without reading any state.
@@ -320,6 +331,6 @@ fn results(steps: &[Step], changed: ChangeResult<Receipt>) -> Result<ChangeResul
             Ok(StepResult { step: step.kind(), id: step.id().clone(), version, unchanged })
         };
         let results = steps.iter().map(result).collect::<Result<_, Error>>()?;
-        Ok(TransactionResult { results })
+        Ok(TransactionResult { results, secrets_left_out: Vec::new() })
     })
 }

@@ -18,6 +18,7 @@ use domain::{
     ConfigId, ConfigKey, ConfigRevision, EnvironmentId, Permission, ProjectName, Resource, Revision,
 };
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 /// Maximum number of configs in one part of a reset. A reset sends the complete current state to the watcher.
 const RESET_ITEMS_MAX: usize = 64;
@@ -120,7 +121,7 @@ impl Watches {
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
-        Ok(ActiveWatch {
+        let mut watch = ActiveWatch {
             core: self.core.clone(),
             ctx: ctx.clone(),
             signal: self.core.state.follow(&environment),
@@ -133,7 +134,11 @@ impl Watches {
             pending: VecDeque::new(),
             opened_at: (view.state.revision(), view.stale_for_ms),
             created_at,
-        })
+        };
+        if view.state.seed(&watch.environment.project).is_some() {
+            watch.servable_in(&view).await?;
+        }
+        Ok(watch)
     }
 
     /// Returns a signal that fires when the environment changes. Use [`Self::tag`] or [`crate::Configs::fingerprint`]
@@ -206,6 +211,14 @@ impl ActiveWatch {
         Box::pin(self.core.staged(&self.ctx, view, &self.environment, |key| filter.covers(key))).await
     }
 
+    /// As [`Self::staged_in`], but fails if a snapshot would meet a secret that the watcher cannot get.
+    async fn servable_in(&mut self, view: &View) -> Result<StagedConfigs, Error> {
+        let staged = self.staged_in(view).await?;
+        Box::pin(self.core.require_servable(&self.ctx, view, &self.environment, &self.filter, &staged))
+            .await?;
+        Ok(staged)
+    }
+
     /// Whether a rollout has taken a step after the position, so that the watcher may have other candidates now.
     async fn has_other_candidates(&mut self, view: &View, after: ChangePosition) -> Result<bool, Error> {
         if self.silent.is_some() || view.state.rollout_mark(&self.environment) <= after.revision {
@@ -265,7 +278,7 @@ impl ActiveWatch {
                 Stage::ResetDue => {
                     // This revision is never lower than the revision that was reported when the watch was opened.
                     let at = view.state.revision();
-                    self.staged = Some(self.staged_in(&view).await?);
+                    self.staged = Some(self.servable_in(&view).await?);
                     self.stage = Stage::Resetting(at, None);
                     return Ok(Some(WatchPart::ResetBegins(at)));
                 }
@@ -299,6 +312,9 @@ impl ActiveWatch {
                             &mut page,
                         ))
                         .await?;
+                    }
+                    for item in &mut page.items {
+                        self.core.serve(&self.ctx, &view, &mut item.config).await?;
                     }
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
@@ -347,7 +363,18 @@ impl ActiveWatch {
             view.archive.config_changes(&wanted)?
         };
         match found {
-            Changes::Retained { changes, up_to } => {
+            Changes::Retained { mut changes, up_to } => {
+                for change in &mut changes {
+                    if change.config.content.as_ref().is_some_and(domain::Content::has_secrets)
+                        && Box::pin(self.core.serve(&self.ctx, view, Arc::make_mut(&mut change.config)))
+                            .await
+                            .is_err()
+                    {
+                        // The reset ends the watch, unless the secret is only in the past.
+                        self.stage = Stage::ResetDue;
+                        return Ok(());
+                    }
+                }
                 self.pending = changes.into();
                 self.stage = Stage::Following(up_to);
             }

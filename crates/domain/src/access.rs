@@ -142,6 +142,8 @@ permissions! {
     EnrolmentWrite = "project:enrolment:write" since 3,
     /// Evaluate feature flags, without reading their rules or any other config.
     FlagEvaluate = "config:flag:evaluate" since 3,
+    /// Read the plaintext of secret values, and change what checks or inherits them.
+    SecretRead = "config:secret:read" since 3,
     /// Stands for any new permission of editors.
     #[cfg(test)]
     Newer = "test:newer:write" since 3,
@@ -244,6 +246,7 @@ impl Permission {
             | Self::WebhookWrite
             | Self::ContractWrite
             | Self::EnrolmentWrite
+            | Self::SecretRead
             | Self::ProjectWrite => BuiltInRole::Admin,
             Self::ClusterRead
             | Self::ClusterWrite

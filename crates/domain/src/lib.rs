@@ -38,6 +38,7 @@ mod proposal;
 mod quota;
 mod rejection;
 pub mod role;
+mod secret_place;
 pub mod state;
 mod text;
 
@@ -58,6 +59,7 @@ pub use entities::change::{
     ChangeWindow, Ending, Passage, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
+pub use entities::config::secrets::{SealTerms, SecretMarks};
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
 };
@@ -88,6 +90,7 @@ pub use entities::schema::{
     BUILT_IN_VERSION, Dialect, FLAG_SCHEMA, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef,
     SchemaUpdate, SchemaUse,
 };
+pub use entities::seed::{ProjectSeed, SeedChange, SeedCommand, SeedEvent, WrappedSeed};
 pub use entities::webhook::{
     Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPause, WebhookProgress, WebhookSecret,
     WebhookSettings, WebhookState,
@@ -113,6 +116,7 @@ pub use proposal::{Proposal, Provenance};
 pub use quota::{HistorySize, Quotas, Retention, Usage};
 pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
+pub use secret_place::{CIPHERTEXT_PREFIX, SecretForm, SecretPlace, is_within};
 pub use state::gate::ReviewCounts;
 pub use state::impact::{ContractResult, Impact, PolicyDemand, Readers};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};

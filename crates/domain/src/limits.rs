@@ -201,3 +201,12 @@ pub const CONTRACTS_PER_CONFIG_MAX: usize = 50;
 pub const CONTRACTS_PER_PROJECT_MAX: usize = 1000;
 /// Maximum size of the schema of a contract, in bytes.
 pub const CONTRACT_BYTES_MAX: usize = 64 * 1024;
+
+/// The format version that has secret values.
+pub const SECRETS_FORMAT_VERSION: u32 = 3;
+
+/// Maximum number of secret values in one layer.
+pub const SECRETS_PER_CONFIG_MAX: usize = 256;
+
+/// Maximum length of the pointer to a secret value, in bytes.
+pub const SECRET_POINTER_BYTES_MAX: usize = 255;

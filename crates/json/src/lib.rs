@@ -9,6 +9,7 @@ mod node;
 mod number;
 mod parse;
 mod patch;
+mod places;
 mod pointer;
 #[cfg(test)]
 mod tests;
@@ -22,6 +23,7 @@ pub use merge::{compose, merge, merge_patch};
 pub use node::{JsonMember, JsonNode};
 pub use parse::{NESTING_MAX, parse};
 pub use patch::{JsonOperation, JsonOperations, PatchError, PatchLimits, PatchedDocument};
+pub use places::PlaceFault;
 pub use three_way::{MergeConflict, MergeSide, ThreeVersions, ThreeWayMerge};
 pub use unified::{DiffSide, unified};
 pub use visit::{JsonPlace, visit};

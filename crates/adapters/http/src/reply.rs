@@ -149,6 +149,14 @@ impl Reply {
         self.header::<()>(CACHE_CONTROL, Ok(HeaderValue::from_static("private, no-cache")))
     }
 
+    /// As [`Self::revalidated`], unless the read asked for the plaintext of secrets: nothing may store that.
+    pub(crate) fn stored_for(self, ctx: &application::RequestContext) -> Self {
+        if ctx.reveal != Some(true) {
+            return self.revalidated();
+        }
+        self.header::<()>(CACHE_CONTROL, Ok(HeaderValue::from_static("private, no-store")))
+    }
+
     /// As [`Self::revalidated`], but shared caches may store the response too.
     pub(crate) fn public(self) -> Self {
         self.header::<()>(CACHE_CONTROL, Ok(HeaderValue::from_static("no-cache")))

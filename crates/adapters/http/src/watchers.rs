@@ -117,12 +117,14 @@ impl Watchers {
     /// The encoded event of a change. Only the last event of a revision has an id, because a watch can resume only
     /// between revisions.
     pub(crate) fn text(&self, change: &ConfigChange) -> Result<Bytes, Problem> {
+        // A text with plaintext is for one watcher only.
+        let is_shared = !change.config.content.as_ref().is_some_and(domain::Content::is_revealed);
         let is_change = |cached: &&CachedEvent| {
             cached.position == change.position
                 && cached.last_of_revision == change.last_of_revision
                 && cached.id == change.config.id
         };
-        {
+        if is_shared {
             let texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some(found) = texts.newest.iter().rev().find(is_change) {
                 return Ok(found.text.clone());
@@ -131,8 +133,9 @@ impl Watchers {
         let (event, data) = changed(&change.config)?;
         let id = change.last_of_revision.then_some(change.position.revision.0);
         let text = event_text(event, id, &data);
-        let mut texts = self.texts.lock().unwrap_or_else(PoisonError::into_inner);
-        texts.keep(change, &text);
+        if is_shared {
+            self.texts.lock().unwrap_or_else(PoisonError::into_inner).keep(change, &text);
+        }
         Ok(text)
     }
 }

@@ -210,6 +210,20 @@ impl Validator for CachedValidator {
         self.check(document.clone(), Some(stored.clone())).await
     }
 
+    fn marks_secrets(&self) -> bool {
+        !self.compiled.program.secrets.is_empty()
+    }
+
+    async fn secret_pointers(&self, document: &Content) -> Result<Vec<String>, CheckFault> {
+        let (compiled, document) = (self.compiled.clone(), document.clone());
+        let search = move |_: &AtomicBool| {
+            let value = exact_json::parse(document.as_str()).ok_or(CheckFault::Failed)?;
+            crate::secrets::pointers(&compiled.program, &value)
+                .ok_or(CheckFault::TooExpensive { steps_max: CHECK_STEPS_MAX })
+        };
+        self.pool.run(&self.project, search).await?
+    }
+
     fn warnings(&self) -> SchemaWarnings {
         self.compiled.warnings.clone()
     }

@@ -34,6 +34,7 @@ mod pattern;
 mod pool;
 mod program;
 mod reference;
+mod secrets;
 mod uri;
 mod value;
 mod violation;

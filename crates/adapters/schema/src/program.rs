@@ -200,6 +200,8 @@ pub(crate) struct Program {
     pub origins: Vec<SourceDocument>,
     pub nodes: Vec<SubSchema>,
     pub resources: Vec<SchemaResource>,
+    /// The sub-schemas with `"x-secret": true`.
+    pub secrets: BTreeSet<usize>,
     /// The memory of the regular expressions, in bytes.
     pub pattern_bytes: usize,
 }

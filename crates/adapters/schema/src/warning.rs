@@ -60,6 +60,8 @@ enum NoEffect {
     NextToReference,
     /// The format is not checked, but is similar to this one.
     Format(&'static str),
+    /// It resembles `"x-secret": true`.
+    NoSecret,
 }
 
 /// The warnings about a document, sorted by the pointers of their sub-schemas.
@@ -85,6 +87,11 @@ pub(crate) fn find(schemas: &SubSchemas<'_>) -> SchemaWarnings {
 }
 
 fn cause(name: &str, value: &Json, dialect: Dialect, is_hidden: bool) -> Option<NoEffect> {
+    let is_like_mark =
+        ["x-secret", "x-secrets", "x_secret"].iter().any(|like| name.eq_ignore_ascii_case(like));
+    if is_like_mark && (name != "x-secret" || !matches!(value, Json::Bool(_))) {
+        return Some(NoEffect::NoSecret);
+    }
     if name.starts_with("x-") || ANNOTATIONS.contains(&name) || TOOL_ANNOTATIONS.contains(&name) {
         return None;
     }
@@ -117,6 +124,7 @@ fn warning(pointer: String, name: &str, cause: NoEffect, dialect: Dialect) -> Sc
             let suggestion = nearest(name, known()).or_else(|| completed(name, known()));
             (format!("`{keyword}` is not a keyword and checks nothing"), suggestion)
         }
+        NoEffect::NoSecret => (r#"only `"x-secret": true` seals a value"#.to_owned(), None),
         NoEffect::OtherDialect => (
             format!("`{keyword}` is not a keyword of draft {draft} and checks nothing"),
             own().find(|own| letters(own) == letters(name)),

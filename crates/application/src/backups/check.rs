@@ -2,11 +2,12 @@
 
 use crate::debug::debug_by_name;
 use crate::layers::EffectiveArchive;
-use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, SchemaEngine, View, Violation};
-use crate::{DocumentFailure, Error, LayerRef};
+use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, Keyring, SchemaEngine, View, Violation};
+use crate::secrets::opener::Opener;
+use crate::{DocumentFailure, Error, LayerRef, SecretError};
 use domain::{
     AuditEntry, Config, ConfigId, ConfigRevision, Revision, SchemaId, SchemaMode, SchemaRef, SchemaRevision,
-    SchemaVersion, State, Version,
+    SchemaVersion, SecretForm, State, Version,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,6 +34,9 @@ pub struct BackupCheck {
     /// environment. All layers of a config are needed to build its effective documents.
     waiting: LayersByRoot,
     failures: Vec<DocumentFailure>,
+    keyring: Option<Arc<dyn Keyring>>,
+    allows_missing_keys: bool,
+    unchecked: u64,
 }
 
 debug_by_name!(BackupCheck);
@@ -40,7 +44,31 @@ debug_by_name!(BackupCheck);
 impl BackupCheck {
     /// Begins a check.
     pub fn new(engine: Arc<dyn SchemaEngine>) -> Self {
-        Self { engine, waiting: LayersByRoot::new(), failures: Vec::new() }
+        Self {
+            engine,
+            waiting: LayersByRoot::new(),
+            failures: Vec::new(),
+            keyring: None,
+            allows_missing_keys: false,
+            unchecked: 0,
+        }
+    }
+
+    /// Adds the keys with which secrets are checked. A document that needs a missing key fails the whole check.
+    #[must_use]
+    pub fn with_keyring(self, keyring: Arc<dyn Keyring>) -> Self {
+        Self { keyring: Some(keyring), ..self }
+    }
+
+    /// Leaves the documents that need a missing key unchecked, instead of failing.
+    #[must_use]
+    pub fn allowing_missing_keys(self) -> Self {
+        Self { allows_missing_keys: true, ..self }
+    }
+
+    /// The number of bound documents with secrets that could not be opened. They never count as invalid.
+    pub fn unchecked(&self) -> u64 {
+        self.unchecked
     }
 
     /// The number of documents that are kept in memory until the other layers of their configs are read.
@@ -75,14 +103,14 @@ impl BackupCheck {
 
     /// Checks the remaining documents. Returns the documents that break their schemas.
     pub async fn finish(
-        mut self,
+        &mut self,
         state: &State,
         schemas: &Arc<BackupSchemas>,
     ) -> Result<Vec<DocumentFailure>, Error> {
         let rest = std::mem::take(&mut self.waiting);
         self.check_layers(state, schemas, rest).await?;
         self.failures.sort_by(|one, other| one.id.cmp(&other.id));
-        Ok(self.failures)
+        Ok(std::mem::take(&mut self.failures))
     }
 
     /// Adds a layer. If it is the last layer of its config, returns all layers of that config. Drops configs without a
@@ -124,10 +152,30 @@ impl BackupCheck {
         if bound.is_empty() {
             return Ok(());
         }
-        let archive = archive(schemas, layers.into_values().flatten().collect());
-        let view = View { state: Arc::new(state.clone()), archive, stale_for_ms: None };
-        let effective: Arc<dyn Archive> = Arc::new(EffectiveArchive { view, cache: Arc::default() });
-        self.check(state, &effective, bound).await
+        self.check(state, &archive(schemas, layers.into_values().flatten().collect()), bound).await
+    }
+
+    /// Leaves out the documents with a secret that stays sealed: its key is missing, its seed was discarded, or a base
+    /// withholds it.
+    fn without_sealed(
+        &mut self,
+        effective: &dyn Archive,
+        documents: Vec<(ConfigId, Version)>,
+    ) -> Result<Vec<(ConfigId, Version)>, Error> {
+        let mut open = Vec::new();
+        for (id, version) in documents {
+            let is_sealed = match effective.config_revision(&id, version).map_err(Error::from) {
+                Ok(found) => found.and_then(|found| found.content).is_some_and(|content| {
+                    content.secrets().iter().any(|place| place.form != SecretForm::Open)
+                }),
+                Err(Error::Secret(SecretError::Lost(_))) => true,
+                Err(Error::Secret(SecretError::KeyUnavailable(_))) if self.allows_missing_keys => true,
+                Err(error) => return Err(error),
+            };
+            self.unchecked += u64::from(is_sealed);
+            open.extend((!is_sealed).then_some((id, version)));
+        }
+        Ok(open)
     }
 
     async fn check(
@@ -136,12 +184,19 @@ impl BackupCheck {
         archive: &Arc<dyn Archive>,
         bound: BoundDocuments,
     ) -> Result<(), Error> {
-        for ((schema, version), documents) in bound {
+        let view = View { state: Arc::new(state.clone()), archive: archive.clone(), stale_for_ms: None };
+        for ((schema, version), mut documents) in bound {
+            let opener = Opener::new(self.keyring.as_ref(), view.state.clone(), &schema.project).await;
+            let effective = EffectiveArchive::new(view.clone(), Arc::default(), opener);
+            let archive: &Arc<dyn Archive> = &(effective.clone() as _);
+            if state.seed(&schema.project).is_some() {
+                documents = self.without_sealed(&**archive, documents)?;
+            }
             let validator = self.engine.committed(&schema, version, &**archive).await?;
             for batch in documents.chunks(BATCH_DOCUMENTS) {
                 let found = crate::configs::stored_numbers::survey(&*validator, archive, batch).await?;
                 for ((id, version), violations) in batch.iter().zip(found) {
-                    let violations = violations.unwrap_or_default();
+                    let violations = effective.redacted(id, violations.unwrap_or_default());
                     if !violations.is_empty() {
                         self.failures.push(failure(state, id, *version, violations));
                     }

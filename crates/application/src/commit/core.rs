@@ -26,6 +26,7 @@ pub(crate) struct Core {
     pub(crate) write_queues: Arc<WriteQueues>,
     pub(crate) fleet: Arc<crate::fleet::FleetTable>,
     pub(crate) checks: Arc<super::checks::ReaderChecks>,
+    pub(crate) secrets: Arc<crate::secrets::NodeSecrets>,
     /// Whether the state is a [trial](super::trial::Trial), on which commands take no route.
     pub(crate) is_trial: bool,
 }
@@ -113,6 +114,9 @@ impl Core {
         filter: &KeyFilter,
     ) -> Result<(), Error> {
         ctx.require_keys(filter, view, Permission::DocumentRead, environment, self.env.clock.now())?;
+        if ctx.reveal == Some(true) {
+            ctx.require_keys(filter, view, Permission::SecretRead, environment, self.env.clock.now())?;
+        }
         require_environment(view, environment)
     }
 
@@ -201,11 +205,20 @@ impl Core {
     ) -> Result<Proposal<Command>, Error> {
         let needed = command.properties().format_version;
         self.require_version(needed).await?;
-        if ctx.user_rights.is_none() {
-            return Ok(self.env.proposal(ctx, command));
+        let mut proposal = if ctx.user_rights.is_none() {
+            self.env.proposal(ctx, command)
+        } else {
+            let active = self.state.view(Freshness::STALE).await?.state.header().active_version;
+            self.env.proposal_in(active.max(needed), ctx, command)
+        };
+        if let Some(own) = &mut proposal.idempotency
+            && let Some(sealed) =
+                proposal.command.writes_mut().into_iter().find(|write| write.content.has_secrets())
+        {
+            let view = self.state.view(Freshness::STALE).await?;
+            own.request = Box::pin(self.keyed(&view, &sealed.id.project, &own.request)).await?;
         }
-        let active = self.state.view(Freshness::STALE).await?.state.header().active_version;
-        Ok(self.env.proposal_in(active.max(needed), ctx, command))
+        Ok(proposal)
     }
 
     /// Fails unless the format version is active. If a stale view shows the version as active, no linearizable read is
@@ -318,17 +331,17 @@ impl Core {
         let view = self.state.view(Freshness::LINEARIZABLE).await?;
         let now = self.env.clock.now();
         ctx.check_credential(&view, now)?;
-        match view.state.answer(&own.key, now) {
-            None => Ok(None),
-            Some(answer) if answer.request != own.request => {
-                Err(Error::Rejected(Rejection::IdempotencyKeyReused))
-            }
-            Some(answer) => {
-                let earlier =
-                    ChangeResult::new(answer.receipt.clone(), answer.revision, CommitMode::Replayed);
-                Box::pin(self.unless_proposed(ctx, earlier)).await.map(Some)
-            }
+        let Some(answer) = view.state.answer(&own.key, now) else { return Ok(None) };
+        let is_same = answer.request == own.request
+            || match answer.project.as_ref().filter(|project| view.state.seed(project).is_some()) {
+                Some(project) => answer.request == Box::pin(self.keyed(&view, project, &own.request)).await?,
+                None => false,
+            };
+        if !is_same {
+            return Err(Error::Rejected(Rejection::IdempotencyKeyReused));
         }
+        let earlier = ChangeResult::new(answer.receipt.clone(), answer.revision, CommitMode::Replayed);
+        Box::pin(self.unless_proposed(ctx, earlier)).await.map(Some)
     }
 }
 

@@ -57,6 +57,7 @@ impl Trial {
             write_queues: Arc::default(),
             fleet: core.fleet.clone(),
             checks: core.checks.clone(),
+            secrets: core.secrets.clone(),
             is_trial: true,
         }
     }

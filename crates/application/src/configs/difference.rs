@@ -59,8 +59,34 @@ pub fn difference_between(
         (None, Some(to)) => vec![replacement(to)],
         (Some(_), None) => vec![replacement(&JsonNode::null())],
     };
+    let (from, to) = masked([(from, first.content), (to, second.content)]);
     let (text, truncated) = unified(&side(first.title, from.as_ref()), &side(second.title, to.as_ref()));
     Ok(Difference { patch, text, truncated })
+}
+
+/// The two documents with words in place of their ciphertext.
+fn masked<'a>(
+    [(mut from, first), (mut to, second)]: [(Option<JsonNode<'a>>, Option<&Content>); 2],
+) -> (Option<JsonNode<'a>>, Option<JsonNode<'a>>) {
+    const SECRET: &str = r#""(secret)""#;
+    let (before, after) = (first.map_or(&[][..], Content::secrets), second.map_or(&[][..], Content::secrets));
+    if let Some(to) = &mut to {
+        for place in after {
+            let text = |document: &JsonNode<'_>| document.place(&place.pointer).ok().map(JsonNode::text);
+            let is_changed = before.iter().any(|old| old.pointer == place.pointer)
+                && from.as_ref().and_then(text) != text(to);
+            to.set_place(
+                &place.pointer,
+                JsonNode::Scalar(if is_changed { r#""(secret changed)""# } else { SECRET }),
+            );
+        }
+    }
+    if let Some(from) = &mut from {
+        for place in before {
+            from.set_place(&place.pointer, JsonNode::Scalar(SECRET));
+        }
+    }
+    (from, to)
 }
 
 fn read(content: Option<&Content>) -> Result<Option<JsonNode<'_>>, Error> {

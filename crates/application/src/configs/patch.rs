@@ -55,6 +55,15 @@ impl Patch {
         Ok(Self::Operations(content))
     }
 
+    /// The same patch, which also seals or unseals these places of its result.
+    #[must_use]
+    pub fn with_secrets(self, places: Vec<domain::SecretPlace>) -> Self {
+        match self {
+            Self::Merge(text) => Self::Merge(text.with_secrets(places)),
+            Self::Operations(text) => Self::Operations(text.with_secrets(places)),
+        }
+    }
+
     /// Applies the patch to a document, in as many turns as it takes.
     pub async fn apply(&self, ctx: &RequestContext, document: &Content) -> Result<Content, Error> {
         let (Self::Merge(text) | Self::Operations(text)) = self;
@@ -155,7 +164,7 @@ impl Configs {
         // The response contains the document, and a `test` operation reveals its values.
         ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
         require_environment(&view, &id.environment_id())?;
-        let put = if is_based(&view, &id.environment_id()) {
+        let mut put = if is_based(&view, &id.environment_id()) {
             patched_layer(ctx, &view, request).await?
         } else {
             let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
@@ -164,6 +173,8 @@ impl Configs {
             let content = request.patch.apply(ctx, &current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
         };
+        let (Patch::Merge(patch) | Patch::Operations(patch)) = &request.patch;
+        put.content = put.content.with_secrets(patch.secrets().to_vec());
         // Use the same view for the check as for the patch, so that the commit detects any later change.
         let prepared = self.prepare_in(ctx, &view, &put, &ChangeKind::Patch).await?;
         Ok((put, prepared))

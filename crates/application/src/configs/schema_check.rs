@@ -1,10 +1,12 @@
 //! Checking a document before it is proposed: resolves the schema version and validates the document.
 
 use crate::configs::stored_numbers;
-use crate::ports::{SchemaEngine, View};
+use crate::ports::View;
+use crate::secrets::opener::redacted;
+use crate::secrets::seal::WriteSealer;
 use crate::{Error, RequestContext};
 use domain::{
-    Binding, BindingChange, ChangeKind, ConfigId, Content, Permission, Resource, SchemaRef, Timestamp,
+    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Permission, Resource, SchemaRef, Timestamp,
 };
 
 /// The binding of the config after `change`, in this view.
@@ -16,20 +18,19 @@ pub(crate) fn resulting_binding(view: &View, id: &ConfigId, change: &BindingChan
     }
 }
 
-/// Checks `content` against the schema version that `binding` resolves to in this view. Returns that version.
-/// The numbers of the current document are not limited, nor are any numbers if this `kind` of change copies a document.
+/// Checks a sealed write against the schema version that its binding resolves to in the view. Returns that version.
+/// The numbers of the current document are not limited, nor are any numbers if the change copies a document.
 pub(crate) async fn check_document(
-    engine: &dyn SchemaEngine,
-    view: &View,
-    id: &ConfigId,
-    binding: Option<&Binding>,
-    content: &Content,
-    kind: &ChangeKind,
+    sealer: WriteSealer<'_>,
+    write: &ConfigWrite,
 ) -> Result<Option<SchemaRef>, Error> {
-    let Some(schema) = view.state.effective_schema(id, binding).map_err(Error::Rejected)? else {
+    let (WriteSealer { core, engine, ctx, view }, ConfigWrite { id, kind, .. }) = (sealer, write);
+    let binding = resulting_binding(view, id, &write.binding);
+    let Some(schema) = view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)? else {
         return Ok(None);
     };
     let validator = engine.committed(&id.schema_id(&schema.name), schema.version, &*view.archive).await?;
+    let content = &core.opened(ctx, view, id, &write.content).await?;
     let mut violations = validator.violations(content).await?;
     if stored_numbers::hit_limit(&violations) {
         let stored = match view.state.config(id) {
@@ -38,6 +39,7 @@ pub(crate) async fn check_document(
             None => None,
         };
         if let Some(stored) = stored {
+            let stored = core.opened(ctx, view, id, &stored).await?;
             violations = validator.violations_allowing(content, &stored).await?;
         }
     }
@@ -45,7 +47,8 @@ pub(crate) async fn check_document(
         Ok(Some(schema))
     } else {
         let schema = format!("schema {} version {}", schema.name, schema.version);
-        Err(Error::ValidationFailed { schema, violations })
+        let error = Error::ValidationFailed { schema, violations: redacted(content, violations) };
+        Err(core.without_schema(ctx, view, &id.project, error))
     }
 }
 

@@ -8,16 +8,19 @@ use crate::commit::effects::LayerEffects;
 use crate::configs::schema_check::{check_document, keeps_same, resulting_binding};
 use crate::layers::{CheckedChange, Merger, is_based, present};
 use crate::ports::{Freshness, View};
+use crate::secrets::seal::WriteSealer;
 use crate::{AtRevision, ChangeResult, CommitMode, Error, RequestContext, ResolvedConfig};
 use domain::{
-    ChangeKind, Command, Config, ConfigId, ConfigRevision, ConfigWrite, Environment, LayerMode, Permission,
-    Precondition, Receipt, Rejection, Resource, SchemaRef,
+    ChangeKind, Command, Config, ConfigId, ConfigRevision, ConfigWrite, Content, Environment, LayerMode,
+    Permission, Precondition, Receipt, Rejection, Resource, SchemaRef, SealTerms,
 };
 use std::sync::Arc;
 
 /// A put whose document was checked.
 pub(super) struct PreparedPut {
     pub(super) command: Command,
+    /// The document as it is stored.
+    content: Content,
     /// The schema version that the document was checked against.
     schema: Option<SchemaRef>,
     kind: ChangeKind,
@@ -30,6 +33,7 @@ pub(super) struct PreparedPut {
 
 /// The data that a response needs in addition to the request and the commit receipt.
 struct WriteDetails {
+    content: Content,
     schema: Option<SchemaRef>,
     kind: ChangeKind,
     created: bool,
@@ -72,39 +76,43 @@ impl Configs {
         kind: &ChangeKind,
     ) -> Result<PreparedPut, Error> {
         let id = &request.id;
-        let binding = resulting_binding(view, id, &request.binding);
-        let mode = layer_mode(view, id, request.mode)?;
+        let mut write = ConfigWrite {
+            id: id.clone(),
+            content: request.content.clone(),
+            binding: request.binding.clone(),
+            checked: None,
+            expected: request.expected,
+            kind: kind.clone(),
+            keep_same: keeps_same(ctx, view, id, kind, self.core.env.clock.now()),
+            mode: layer_mode(view, id, request.mode)?,
+            digest: None,
+            sealing: SealTerms::default(),
+        };
+        let sealer = WriteSealer { core: &self.core, engine: &*self.engine, ctx, view };
+        sealer.seal(&mut write, &[]).await?;
         // In a layered environment, a later step checks the effective documents instead.
         let is_layered = view.state.is_layered(&id.environment_id());
         let schema = if is_layered {
+            let binding = resulting_binding(view, id, &request.binding);
             view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)?
         } else {
-            check_document(&*self.engine, view, id, binding.as_ref(), &request.content, kind)
-                .await
-                .map_err(|error| self.core.without_schema(ctx, view, &id.project, error))?
+            write.checked = check_document(sealer, &write).await?;
+            write.checked.clone()
         };
-        let command = Command::PutConfig {
-            write: ConfigWrite {
-                id: id.clone(),
-                content: request.content.clone(),
-                binding: request.binding.clone(),
-                checked: schema.clone().filter(|_| !is_layered),
-                expected: request.expected,
-                kind: kind.clone(),
-                keep_same: keeps_same(ctx, view, id, kind, self.core.env.clock.now()),
-                mode,
-                digest: None,
-            },
-            message: request.message.clone(),
-        };
+        let content = write.content.clone();
+        let command = Command::PutConfig { write, message: request.message.clone() };
         let is_new =
             if is_layered { !view.state.stack(id).exists() } else { view.state.config(id).is_none() };
-        let CheckedChange { command, after, effects } = self.layers.check(ctx, view, command, None).await?;
+        let CheckedChange { command, after, effects } = if is_layered {
+            Box::pin(self.layers.check(ctx, view, command, None)).await?
+        } else {
+            CheckedChange::without_effects(command)
+        };
         let effective = match after {
-            Some(after) => self.effective(ctx, view, &after, id).await?,
+            Some(after) => Box::pin(self.effective(ctx, view, &after, id)).await?,
             None => None,
         };
-        Ok(PreparedPut { command, schema, kind: kind.clone(), is_new, effective, effects })
+        Ok(PreparedPut { command, content, schema, kind: kind.clone(), is_new, effective, effects })
     }
 
     /// The effective document after a change. A caller that may not read it gets only the environment's own layer.
@@ -153,7 +161,7 @@ impl Configs {
             Precondition::Any if ctx.dry_run => put.is_new,
             Precondition::Any => self.is_first(config).await?,
         };
-        let made = WriteDetails { schema: put.schema, kind: put.kind, created };
+        let made = WriteDetails { content: put.content, schema: put.schema, kind: put.kind, created };
         let own = written(request, config.clone(), &made);
         let item = match put.effective {
             // The layers below have not changed since the check, so the checked document is still valid. Only the
@@ -199,7 +207,7 @@ pub(crate) fn layer_mode(view: &View, id: &ConfigId, given: Option<LayerMode>) -
 }
 
 fn written(request: &PutConfig, config: Config, made: &WriteDetails) -> ConfigRevision {
-    let WriteDetails { schema, kind, created } = made;
+    let WriteDetails { content, schema, kind, created } = made;
     let is_created = *created && !matches!(kind, ChangeKind::Undelete { .. });
     ConfigRevision {
         id: config.id,
@@ -207,7 +215,7 @@ fn written(request: &PutConfig, config: Config, made: &WriteDetails) -> ConfigRe
         revision: config.revision,
         kind: if is_created { ChangeKind::Create } else { kind.clone() },
         schema: schema.clone(),
-        content: (config.mode != LayerMode::Hide).then(|| request.content.clone()),
+        content: (config.mode != LayerMode::Hide).then(|| content.clone()),
         digest: config.digest,
         message: request.message.clone(),
         at: config.updated_at,

@@ -75,7 +75,8 @@ impl Core {
                 .and_then(|found| found.config.content);
             let violations = match document {
                 Some(document) => {
-                    self.validator_of(view, contract).await?.violations_allowing(&document, &document).await?
+                    let validator = self.validator_of(view, contract).await?;
+                    self.stored_violations(ctx, &after, config, &document, &*validator).await?
                 }
                 None if contract.is_suspended || view.state.stack(config).exists() => vec![absent()],
                 None => Vec::new(),

@@ -90,7 +90,10 @@ impl Contracts {
         }
         for (found, candidate) in served {
             let violations = match found.and_then(|found| found.config.content) {
-                Some(document) => validator.violations_allowing(&document, &document).await?,
+                Some(document) => {
+                    self.core.require_secrets(ctx, view, document.has_secrets().then_some(config))?;
+                    self.core.stored_violations(ctx, view, config, &document, validator).await?
+                }
                 None => candidate.map(|_| absent()).into_iter().collect(),
             };
             if !violations.is_empty() {

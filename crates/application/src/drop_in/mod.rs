@@ -2,9 +2,11 @@
 //! response, so all reads of a request share one view. They return stable documents, never candidates.
 
 mod parts;
+mod secrets;
 mod selection;
 
 pub use parts::LayerPart;
+pub use secrets::{FlagConfig, RefusedFlag};
 pub use selection::{KeySelection, SELECTED_BYTES_MAX, SELECTED_KEYS_MAX, SelectedKey};
 
 use crate::commit::core::require_environment;
@@ -143,7 +145,7 @@ impl ProjectReading<'_> {
     }
 
     /// A config with its effective document, now or at a revision; `None` if it does not exist. An unknown environment
-    /// is an error.
+    /// is an error, and so is a secret value that the caller may not read.
     pub async fn config(
         &self,
         environment: &EnvironmentName,
@@ -151,9 +153,16 @@ impl ProjectReading<'_> {
         at: Option<Revision>,
     ) -> Result<Option<ResolvedConfig>, Error> {
         let id = self.readable(environment, key)?;
-        let Some(revision) = at else { return self.present(&id).await };
-        let instant = Moment::Revision(revision).seen(&self.view, self.now)?;
-        past(&self.view, &id, instant, Some(self.core.merger(self.ctx)), &mut 0).await
+        let mut found = if let Some(revision) = at {
+            let instant = Moment::Revision(revision).seen(&self.view, self.now)?;
+            past(&self.view, &id, instant, Some(self.core.merger(self.ctx)), &mut 0).await?
+        } else {
+            self.present(&id).await?
+        };
+        if let Some(found) = &mut found {
+            self.reveal(found).await?;
+        }
+        Ok(found)
     }
 
     /// A config to evaluate as a flag. For a caller who may only evaluate flags, other configs do not exist.
@@ -161,7 +170,7 @@ impl ProjectReading<'_> {
         &self,
         environment: &EnvironmentName,
         key: &ConfigKey,
-    ) -> Result<Option<ResolvedConfig>, Error> {
+    ) -> Result<Option<FlagConfig>, Error> {
         let environment = self.environment(environment);
         let id = environment.config(key);
         let reads_all = match self.require(Permission::DocumentRead, &id) {
@@ -173,7 +182,11 @@ impl ProjectReading<'_> {
             return Ok(None);
         }
         let found = self.present(&id).await?;
-        Ok(found.filter(|config| reads_all || config.schema.as_ref().is_some_and(SchemaRef::is_flag)))
+        let found =
+            found.filter(|config| reads_all || config.schema.as_ref().is_some_and(SchemaRef::is_flag));
+        let Some(mut found) = found else { return Ok(None) };
+        let is_secret = self.reveal(&mut found).await?;
+        Ok(Some(FlagConfig { found, is_secret }))
     }
 
     /// Whether the config exists and is bound to the built-in schema.

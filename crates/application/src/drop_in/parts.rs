@@ -62,8 +62,10 @@ fn split(effective: &Content, layers: &[Content]) -> Option<Vec<Option<String>>>
 
 /// What each layer supplies of a value. `layers` has the value that each layer has in this place.
 fn by_origin<'a>(value: &JsonNode<'a>, layers: &[Option<&JsonNode<'_>>]) -> Vec<Option<JsonNode<'a>>> {
+    // A sealed object is one string in its layer, and replaces the lower layers as a whole.
+    let is_sealed = matches!(layers.iter().flatten().next(), Some(JsonNode::Scalar(_)));
     let members = match value {
-        JsonNode::Object(members) if !members.is_empty() => members,
+        JsonNode::Object(members) if !members.is_empty() && !is_sealed => members,
         _ => {
             let highest = layers.iter().position(Option::is_some).unwrap_or_default();
             return (0..layers.len()).map(|at| (at == highest).then(|| value.clone())).collect();

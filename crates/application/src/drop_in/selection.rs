@@ -97,8 +97,11 @@ impl ProjectReading<'_> {
         self.selection(environment, keys, false).await
     }
 
-    /// The configs of a selection of this reading, with their effective documents.
-    pub async fn documents(&self, selection: &KeySelection) -> Result<Vec<ResolvedConfig>, Error> {
+    /// The configs of a selection of this reading, with their effective documents as they are stored.
+    pub(super) async fn sealed_documents(
+        &self,
+        selection: &KeySelection,
+    ) -> Result<Vec<ResolvedConfig>, Error> {
         if selection.bytes > SELECTED_BYTES_MAX {
             return Err(too_many(&format!("{SELECTED_BYTES_MAX} bytes")));
         }

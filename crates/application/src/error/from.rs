@@ -29,7 +29,10 @@ impl From<MembershipError> for Error {
 
 impl From<ArchiveError> for Error {
     fn from(error: ArchiveError) -> Self {
-        Self::Internal(Box::new(error))
+        match error.0.downcast() {
+            Ok(secret) => Self::Secret(*secret),
+            Err(other) => Self::Internal(Box::new(ArchiveError(other))),
+        }
     }
 }
 

@@ -61,6 +61,7 @@ audit_actions! {
     RoleDelete = "role.delete",
     RolePut = "role.put",
     RoleUnbind = "role.unbind",
+    SecretReveal = "secret.reveal",
     SecuritySuspicious = "security.suspicious",
     SessionEnd = "session.end",
     SessionEndAll = "session.end_all",

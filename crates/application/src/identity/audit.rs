@@ -202,6 +202,14 @@ impl Audit {
         self.trail.audit_action(ctx, act).await;
     }
 
+    /// Queues the record that the caller got the plaintext of secrets.
+    pub(crate) fn record_reveal(&self, ctx: &RequestContext, project: &ProjectName, resource: String) {
+        let caller =
+            super::AnonymousCaller { request_id: ctx.request_id.clone(), origin: ctx.origin.clone() };
+        let act = AuditedAction::done(AuditAction::SecretReveal, resource).within(Some(project));
+        self.trail.enqueue(self.trail.record(&caller, Some(&ctx.actor), act));
+    }
+
     /// Records that the caller transferred leadership to this member. The replicated state does not record such
     /// transfers.
     pub async fn record_leader_transfer(&self, ctx: &RequestContext, leader: MemberId) {

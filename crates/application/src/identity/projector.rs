@@ -229,7 +229,10 @@ fn project(action: ChangeAction, resource: &str) -> Option<String> {
         | A::ProjectCreate
         | A::ProjectDelete
         | A::ProjectPurgePolicy
-        | A::ProjectUpdate => Some(resource.to_owned()),
+        | A::ProjectUpdate
+        | A::SeedCreate
+        | A::SeedReplace
+        | A::SeedRewrap => Some(resource.to_owned()),
         // A hold is on a project or on a config.
         A::LayersHold | A::LayersRelease => resource.split('/').next().map(str::to_owned),
         // The resource of a platform API key contains no slash.

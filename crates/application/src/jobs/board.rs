@@ -23,6 +23,9 @@ pub struct JobStatus {
     /// The runs since the node started, including the failed ones.
     pub runs: u64,
     pub failures: u64,
+    /// What the job tells the other members, in a form of its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]

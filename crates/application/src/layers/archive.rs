@@ -2,22 +2,49 @@
 
 use super::MergeCache;
 use super::present::present_blocking;
-use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, View};
+use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, View, Violation};
+use crate::secrets::opener::{Opener, redacted};
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
+    AuditEntry, ConfigId, ConfigRevision, Content, Revision, SchemaId, SchemaRevision, SchemaVersion, Version,
 };
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 
 /// An archive that returns the current effective document of a config, whichever version is requested. Validators read
-/// this archive on their own threads, so the documents are merged on those threads.
+/// this archive on their own threads, so the documents are merged and opened on those threads.
 pub(crate) struct EffectiveArchive {
-    pub(crate) view: View,
-    pub(crate) cache: Arc<MergeCache>,
+    view: View,
+    cache: Arc<MergeCache>,
+    opener: Opener,
+    /// The secret places of the documents that were read, without their text.
+    opened: Mutex<BTreeMap<ConfigId, Content>>,
+}
+
+impl EffectiveArchive {
+    pub(crate) fn new(view: View, cache: Arc<MergeCache>, opener: Opener) -> Arc<Self> {
+        Arc::new(Self { view, cache, opener, opened: Mutex::default() })
+    }
+
+    /// Removes what the violations of a document of this archive say about its secrets.
+    pub(crate) fn redacted(&self, id: &ConfigId, violations: Vec<Violation>) -> Vec<Violation> {
+        match self.opened.lock().unwrap_or_else(PoisonError::into_inner).get(id) {
+            Some(places) => redacted(places, violations),
+            None => violations,
+        }
+    }
 }
 
 impl Archive for EffectiveArchive {
     fn config_revision(&self, id: &ConfigId, _: Version) -> Result<Option<ConfigRevision>, ArchiveError> {
-        Ok(present_blocking(&self.view, id, &self.cache)?.map(|found| found.config))
+        let mut found = present_blocking(&self.view, id, &self.cache)?.map(|found| found.config);
+        if let Some(content) =
+            found.as_mut().and_then(|found| found.content.as_mut()).filter(|one| one.has_secrets())
+        {
+            *content = self.opener.open(id, content).map_err(|error| ArchiveError(Box::new(error)))?;
+            let places = Content::empty().with_secrets(content.secrets().to_vec());
+            self.opened.lock().unwrap_or_else(PoisonError::into_inner).insert(id.clone(), places);
+        }
+        Ok(found)
     }
 
     fn config_history(

@@ -38,7 +38,7 @@ pub(crate) struct CheckedChange {
 
 impl CheckedChange {
     /// A change that affects no document of a layered environment.
-    fn without_effects(command: Command) -> Self {
+    pub(crate) fn without_effects(command: Command) -> Self {
         Self { command, after: None, effects: LayerEffects::default() }
     }
 }

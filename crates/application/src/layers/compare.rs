@@ -9,7 +9,7 @@ mod tolerated;
 
 use super::archive::EffectiveArchive;
 use super::{EffectiveFault, LayerRef, MergeCache, MergeFault, Merger, present};
-use crate::ports::{Archive, ArchiveError, CheckFault, SchemaEngine, View, Violation};
+use crate::ports::{ArchiveError, CheckFault, SchemaEngine, View, Violation};
 use crate::schemas::followers::FAILURES_LISTED_MAX;
 use crate::{BrokenDocuments, Core, DocumentFailure, Error, RequestContext, yield_now};
 use domain::{
@@ -32,6 +32,8 @@ type SchemaKey = (SchemaName, SchemaVersion);
 struct DocumentSource {
     layers: Vec<(EnvironmentName, Version)>,
     is_merged: bool,
+    /// The number of marked layers whose secrets are withheld from the environment.
+    withheld: usize,
     /// The schema version that the document must satisfy; `None` in an abstract environment.
     schema: Option<SchemaKey>,
 }
@@ -60,8 +62,7 @@ pub(super) struct Comparison<'a> {
     /// The new versions in `after` are not committed, so a concurrent change may commit other documents under the same
     /// numbers.
     cache: Arc<MergeCache>,
-    /// Lets validators read the effective documents of `after`.
-    effective: Arc<dyn Archive>,
+
     /// The configs to check against each schema version. The configs in one inner list have equal documents.
     pending: BTreeMap<SchemaKey, Vec<Vec<ConfigId>>>,
     count: usize,
@@ -95,7 +96,7 @@ impl<'a> Comparison<'a> {
             since,
             written: BTreeSet::new(),
             authored: BTreeSet::new(),
-            effective: Arc::new(EffectiveArchive { view: after.clone(), cache: cache.clone() }),
+
             after,
             cache,
             pending: BTreeMap::new(),
@@ -169,7 +170,9 @@ impl<'a> Comparison<'a> {
     /// not count, because it changes no document.
     fn is_relinked(&self, id: &EnvironmentId) -> bool {
         let link = |view: &View| {
-            view.state.environment(id).map(|found| (found.base().cloned(), found.is_abstract()))
+            view.state
+                .environment(id)
+                .map(|found| (found.base().cloned(), found.is_abstract(), found.inherits_secrets()))
         };
         link(self.before) != link(&self.after)
     }
@@ -219,7 +222,11 @@ impl<'a> Comparison<'a> {
             let schema = schema.filter(|_| is_checked).map(|schema| (schema.name, schema.version));
             let layers = stack.layers.iter().map(|layer| (layer.id.environment.clone(), layer.version));
             let is_merged = stack.layers.iter().any(|layer| !layer.mode.is_replace());
-            Ok::<_, Error>(DocumentSource { layers: layers.collect(), is_merged, schema })
+            let marked = stack.layers.iter().filter(|layer| state.marks(&layer.id).is_some());
+            let withheld = marked
+                .filter_map(|layer| state.withholder(&id.environment_id(), &layer.id.environment))
+                .count();
+            Ok::<_, Error>(DocumentSource { layers: layers.collect(), is_merged, withheld, schema })
         };
         let (now, earlier) = (source(&self.after.state)?, source(&self.before.state)?);
         if now == earlier {
@@ -263,9 +270,11 @@ impl<'a> Comparison<'a> {
             let schema = SchemaRef { name, version };
             let id = first.schema_id(&schema.name);
             let validator = self.engine.committed(&id, schema.version, &*self.after.archive).await?;
+            let opener = self.core.opener(&self.after.state, &id.project).await;
+            let effective = EffectiveArchive::new(self.after.clone(), self.cache.clone(), opener);
             let firsts = documents.iter().filter_map(|ids| ids.first());
             let firsts: Vec<_> = firsts.map(|id| (id.clone(), Version::default())).collect();
-            let found = match validator.survey(&self.effective, firsts).await {
+            let found = match validator.survey(&(effective.clone() as _), firsts).await {
                 Err(CheckFault::Archive(error)) => {
                     // One of the documents cannot be merged. Find that document, so that the error can name it.
                     for ids in &documents {
@@ -276,7 +285,7 @@ impl<'a> Comparison<'a> {
                 found => found?,
             };
             for (ids, violations) in documents.into_iter().zip(found) {
-                let violations = violations.ok_or(Error::Contended)?;
+                let violations = effective.redacted(&ids[0], violations.ok_or(Error::Contended)?);
                 self.has_violations |= !violations.is_empty();
                 for id in ids.into_iter().filter(|_| !violations.is_empty()) {
                     let violations = self.allowing_stored_numbers(&*validator, &id, &violations).await?;

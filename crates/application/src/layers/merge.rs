@@ -2,7 +2,7 @@
 
 use crate::ports::ArchiveError;
 use domain::limits::DOCUMENT_BYTES_MAX;
-use domain::{ConfigRevision, Content, LayerMode};
+use domain::{ConfigRevision, Content, LayerMode, SecretPlace};
 use exact_json::{JsonNode, merge, parse};
 
 /// The reason why layers cannot be merged.
@@ -38,9 +38,12 @@ pub(crate) fn merged(layers: &[ConfigRevision]) -> Result<Content, MergeFault> {
         return text(only);
     }
     let texts = layers.iter().map(text).collect::<Result<Vec<_>, _>>()?;
+    let mut secrets: Vec<SecretPlace> = Vec::new();
     let mut node = JsonNode::Object(Vec::new());
     for (layer, text) in layers.iter().zip(&texts).rev() {
         let next = parse(text.as_str()).ok_or(MergeFault::Unreadable)?;
+        secrets.retain(|below| !next.overrides(&below.pointer));
+        secrets.extend_from_slice(text.secrets());
         node = match (layer.mode, &node, &next) {
             (LayerMode::Replace, ..) => next,
             (_, JsonNode::Object(_), JsonNode::Object(_)) => merge(node, next),
@@ -48,5 +51,8 @@ pub(crate) fn merged(layers: &[ConfigRevision]) -> Result<Content, MergeFault> {
         };
     }
     let text = node.text();
-    Content::from_compact(&text).map_err(|error| MergeFault::TooLarge { bytes: error.bytes })
+    secrets.sort_by(|one, other| one.pointer.cmp(&other.pointer));
+    let content =
+        Content::from_compact(&text).map_err(|error| MergeFault::TooLarge { bytes: error.bytes })?;
+    Ok(content.with_secrets(secrets))
 }

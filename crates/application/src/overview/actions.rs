@@ -36,7 +36,7 @@ enum Extent {
 fn nature(permission: Permission) -> (Extent, bool) {
     use Permission as P;
     match permission {
-        P::DocumentRead | P::FlagEvaluate => (Extent::Document, false),
+        P::DocumentRead | P::FlagEvaluate | P::SecretRead => (Extent::Document, false),
         P::DocumentWrite
         | P::DocumentDelete
         | P::ChangePropose

@@ -9,8 +9,10 @@ mod egress;
 pub mod identity;
 mod ids;
 mod key_mint;
+mod keyring;
 mod metrics;
 mod overload;
+mod root_keys;
 mod schema_engine;
 mod state_reader;
 mod threads;
@@ -35,8 +37,10 @@ pub use egress::{
 };
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
+pub use keyring::{KeyFault, Keyring, ValueCipher};
 pub use metrics::MetricSource;
 pub use overload::Overload;
+pub use root_keys::{KeyReport, KeyService, RootKeyFault, RootKeyNames, RootKeys, SeedState};
 pub use schema_engine::{
     CheckFault, CompiledSchema, SchemaEngine, SchemaFault, SchemaWarning, SchemaWarnings, Validator,
     Violation,

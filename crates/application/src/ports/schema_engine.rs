@@ -109,6 +109,17 @@ pub trait Validator: Send + Sync {
         SchemaWarnings::default()
     }
 
+    /// Whether any part of the schema has `"x-secret": true`.
+    fn marks_secrets(&self) -> bool {
+        false
+    }
+
+    /// The pointers to the values, other than `null`, that the schema marks in any of its branches. A mark inside an array
+    /// counts for the array. Ends after one more than a config may have.
+    async fn secret_pointers(&self, _document: &Content) -> Result<Vec<String>, CheckFault> {
+        Ok(Vec::new())
+    }
+
     /// Checks many documents, and returns the violations of each in the same order.
     ///
     /// - Reads and checks one document at a time, so it delays other checks by at most one document.

@@ -62,6 +62,8 @@ impl UpdateEnvironment {
                 BaseChange::Set(base) => base.clone(),
             },
             is_abstract: is_abstract.unwrap_or(current.is_abstract()),
+            inherits_secrets: current.inherits_secrets()
+                && !matches!(base, BaseChange::Set(base) if base.as_ref() != current.base()),
             description: description.as_ref().unwrap_or(&current.description).clone(),
         }
     }
@@ -79,8 +81,15 @@ impl Projects {
             return self.core.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }
         let expected = Version(0);
-        let new = EnvironmentDefinition { id: id.clone(), expected, base, is_abstract, description };
-        self.define(ctx, &id, |_| false, |_| Ok(new.clone())).await
+        let new = EnvironmentDefinition {
+            id: id.clone(),
+            expected,
+            base,
+            is_abstract,
+            inherits_secrets: false,
+            description,
+        };
+        self.define(ctx, &id, |_| false, |view| Ok(self.with_secrets(ctx, view, new.clone()))).await
     }
 
     /// Changes the base or the description of an environment. Checks every effective document of this environment and
@@ -102,7 +111,8 @@ impl Projects {
                     let (id, current) = (id.clone(), found.version);
                     Err(Error::Rejected(Rejection::EnvironmentVersionConflict { id, expected, current }))
                 }
-                None => Ok(request.of(found)),
+                None if matches!(request.base, BaseChange::Keep) => Ok(request.of(found)),
+                None => Ok(self.with_secrets(ctx, view, request.of(found))),
             }
         };
         // Without a precondition, a concurrent change causes a retry instead of a conflict error.
@@ -111,6 +121,21 @@ impl Projects {
             Some(_) => |_| false,
         };
         self.define(ctx, id, is_outdated, current).await
+    }
+
+    /// A base passes on its secrets if the caller who names it may read them.
+    fn with_secrets(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        mut new: EnvironmentDefinition,
+    ) -> EnvironmentDefinition {
+        if let Some(base) = new.base.as_ref().map(|base| new.id.sibling(base)) {
+            let now = self.core.env.clock.now();
+            new.inherits_secrets |=
+                ctx.require(view, Permission::SecretRead, Resource::Configs(&base, ""), now).is_ok();
+        }
+        new
     }
 
     async fn define(

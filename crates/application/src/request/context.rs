@@ -59,6 +59,8 @@ pub struct RequestContext {
     pub instance: Option<Arc<InstanceIdentity>>,
     /// What a short-lived credential proves about its holder.
     pub enrolled: Option<Arc<EnrolledCaller>>,
+    /// The form of secrets that a read asks for: plaintext, or ciphertext.
+    pub reveal: Option<bool>,
 }
 
 impl RequestContext {
@@ -78,6 +80,7 @@ impl RequestContext {
             threads: None,
             instance: None,
             enrolled: None,
+            reveal: None,
         }
     }
 

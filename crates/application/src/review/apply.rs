@@ -2,9 +2,10 @@
 
 use super::{ChangeRequests, ChangeSummary};
 use crate::commit::attempts::Attempts;
-use crate::configs::schema_check::{check_document, resulting_binding};
+use crate::configs::schema_check::check_document;
 use crate::layers::CheckedChange;
 use crate::ports::{Freshness, View};
+use crate::secrets::seal::WriteSealer;
 use crate::{ChangeResult, ChangeRoute, Error, RequestContext, ResourceKind};
 use domain::{
     ChangeEnd, Command, ConfigWrite, Ending, Message, NumberedId, Operation, Receipt, Rejection,
@@ -80,11 +81,11 @@ impl ChangeRequests {
         }
         let mut command = stored_command(&view, id)?;
         match &mut command {
-            Command::PutConfig { write, .. } => self.validate(ctx, &view, write).await?,
+            Command::PutConfig { write, .. } => self.validate(ctx, &view, id, write).await?,
             Command::Transact { operations, .. } => {
                 for (step, operation) in operations.iter_mut().enumerate() {
                     if let Operation::Put(write) = operation {
-                        let valid = self.validate(ctx, &view, write).await;
+                        let valid = self.validate(ctx, &view, id, write).await;
                         valid.map_err(|error| Error::Step { step, error: Box::new(error) })?;
                     }
                     crate::yield_now().await;
@@ -137,15 +138,18 @@ impl ChangeRequests {
         &self,
         ctx: &RequestContext,
         view: &View,
+        id: &NumberedId,
         write: &mut ConfigWrite,
     ) -> Result<(), Error> {
+        let sealer = WriteSealer { core: &self.core, engine: &*self.engine, ctx, view };
+        // The schemas of a rollout are locked, and new contracts have met its candidates.
+        if !Box::pin(sealer.restamp(write)).await?
+            && !view.state.change(id).is_some_and(domain::ChangeRequest::is_rolling)
+        {
+            return Err(stale(id));
+        }
         if !view.state.is_layered(&write.id.environment_id()) {
-            let binding = resulting_binding(view, &write.id, &write.binding);
-            let checked =
-                check_document(&*self.engine, view, &write.id, binding.as_ref(), &write.content, &write.kind)
-                    .await;
-            write.checked =
-                checked.map_err(|error| self.core.without_schema(ctx, view, &write.id.project, error))?;
+            write.checked = check_document(sealer, write).await?;
         }
         Ok(())
     }
@@ -168,6 +172,7 @@ pub(crate) fn is_about_change(error: &Error) -> bool {
         Error::Rejected(rejection) | Error::Withheld(rejection) => *rejection != Rejection::ReadOnly,
         Error::ValidationFailed { .. }
         | Error::StepsInvalid(_)
+        | Error::Secret(crate::SecretError::Lost(_))
         | Error::ContractViolated(_)
         | Error::CheckTooExpensive { .. }
         | Error::SchemaInvalid(_)

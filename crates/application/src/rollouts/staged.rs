@@ -114,6 +114,10 @@ impl StagedConfigs {
         self.0.iter().map(|candidate| candidate.number).collect()
     }
 
+    pub(crate) fn all(&self) -> &[Arc<Candidate>] {
+        &self.0
+    }
+
     /// For a filter of one key: its candidate.
     pub(crate) fn first(&self) -> Option<&Candidate> {
         self.0.first().map(Arc::as_ref)

@@ -3,7 +3,7 @@
 //!
 //! In environments with a base, the effective documents are checked, including those that inherit their binding.
 
-use crate::layers::{EffectiveArchive, MergeCache};
+use crate::layers::EffectiveArchive;
 use crate::ports::{Archive, Validator, View};
 use crate::{BrokenDocuments, DocumentFailure, Error, LayerRef, yield_now};
 use domain::{Config, ConfigId, ConfigKey, Revision, SchemaId, State, Version};
@@ -44,8 +44,7 @@ pub(crate) struct Survey<'a> {
     /// Whether the caller may read a document. Failures of unreadable documents are counted but not listed, because
     /// violations quote the document.
     pub(crate) may_read: &'a (dyn Fn(&ConfigId) -> bool + Sync),
-    /// The merged documents of layered environments.
-    pub(crate) merged: &'a Arc<MergeCache>,
+    pub(crate) core: &'a crate::Core,
 }
 
 /// A document that follows the schema, and the version of its environment's own layer (0 if there is none).
@@ -183,15 +182,14 @@ impl Survey<'_> {
     /// The failing documents of the batch, in batch order.
     async fn check(&self, batch: &[FollowingDocument]) -> Result<Vec<DocumentFailure>, Error> {
         let (view, state) = (self.view, &self.view.state);
-        let archive: Arc<dyn Archive> = if self.is_layered() {
-            Arc::new(EffectiveArchive { view: view.clone(), cache: self.merged.clone() })
-        } else {
-            view.archive.clone()
-        };
+        let opener = self.core.opener(state, &self.schema.project).await;
+        let effective = EffectiveArchive::new(view.clone(), self.core.merged.clone(), opener);
+        let is_as_stored = !self.is_layered() && state.seed(&self.schema.project).is_none();
+        let archive: Arc<dyn Archive> = if is_as_stored { view.archive.clone() } else { effective.clone() };
         let found = crate::configs::stored_numbers::survey(self.validator, &archive, batch).await?;
         let mut failures = Vec::new();
         for ((id, version), violations) in batch.iter().zip(found) {
-            let violations = violations.ok_or(Error::Contended)?;
+            let violations = effective.redacted(id, violations.ok_or(Error::Contended)?);
             if !violations.is_empty() {
                 let layers = if state.is_layered(&id.environment_id()) {
                     state.stack(id).layers.into_iter().map(LayerRef::from).collect()

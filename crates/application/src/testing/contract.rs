@@ -84,6 +84,7 @@ fn put(id: &ConfigId, content: &str, expected: Precondition) -> Command {
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     }

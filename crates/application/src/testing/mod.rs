@@ -9,6 +9,7 @@ pub mod identity;
 #[cfg(feature = "testing")]
 pub mod identity_contract;
 mod ids;
+mod keyring;
 mod keys;
 mod node;
 mod passes;
@@ -19,6 +20,7 @@ pub use archive::MemoryArchive;
 pub use clock::FixedClock;
 pub use endpoints::FakeEndpoints;
 pub use ids::SeededIds;
+pub use keyring::FakeKeyring;
 pub use keys::PlainKeys;
 pub use node::{InjectedFault, SingleNode};
 pub use passes::PlainPasses;
@@ -74,7 +76,7 @@ pub fn application_with(schemas: Arc<dyn crate::ports::SchemaEngine>) -> TestApp
         backups: node.clone(),
         env: Env { clock: clock.clone(), ids: Arc::new(SeededIds::new(1)) },
     };
-    let application = Application::new(&ports);
+    let application = Application::new(&ports).with_keyring(Arc::new(FakeKeyring::default()));
     let admin = RequestContext::new(Actor::ApiKey(key), request_id("req-admin"));
     TestApplication { application, ports, node, clock, admin_secret, admin }
 }

@@ -5,6 +5,7 @@
 
 mod conflicts;
 mod layer;
+mod secrets;
 
 use super::{
     Capacity, Portion, Transact, TransactionResult, Transactions, is_conflict, unchanged, unchanged_since,
@@ -76,12 +77,16 @@ impl Transactions {
         let promote = || async {
             let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
             self.may_promote(ctx, &view, &request)?;
-            let steps = promoted_steps(ctx, &view, &request).await?;
-            if steps.is_empty() {
-                return Ok(unchanged(ctx, view.state.revision()));
-            }
-            let transaction = Transact { steps: steps.clone(), message: request.message.clone() };
-            self.transact(ctx, transaction).await.map_err(|error| named(error, &steps))
+            let mut left_out = Vec::new();
+            let steps = promoted_steps(ctx, &view, &request, &mut left_out).await?;
+            let mut done = if steps.is_empty() {
+                unchanged(ctx, view.state.revision())
+            } else {
+                let transaction = Transact { steps: steps.clone(), message: request.message.clone() };
+                self.transact(ctx, transaction).await.map_err(|error| named(error, &steps))?
+            };
+            done.item.secrets_left_out = left_out;
+            Ok(done)
         };
         Attempts::repeat(&self.core, ctx, promote, is_conflict).await
     }
@@ -99,7 +104,12 @@ impl Transactions {
 }
 
 /// The operations that apply the changes. Fails if there are conflicts, or if a config changed after the plan.
-async fn promoted_steps(ctx: &RequestContext, view: &View, request: &Promote) -> Result<Vec<Step>, Error> {
+async fn promoted_steps(
+    ctx: &RequestContext,
+    view: &View,
+    request: &Promote,
+    left_out: &mut Vec<(ConfigKey, String)>,
+) -> Result<Vec<Step>, Error> {
     let prefer = match request.strategy {
         Some(PromotionStrategy::From | PromotionStrategy::Copy) => Some(MergeSide::Theirs),
         Some(PromotionStrategy::To) => Some(MergeSide::Ours),
@@ -117,7 +127,7 @@ async fn promoted_steps(ctx: &RequestContext, view: &View, request: &Promote) ->
             from: request.from.config(&key),
             to: request.to.config(&key),
         };
-        let step = layer.step(prefer, &mut conflicts).await?;
+        let step = layer.step(prefer, &mut conflicts, left_out).await?;
         if let Some(expected) = request.expected {
             unchanged_since(view, &layer.from, step.as_ref().map(Step::id), expected)?;
         }

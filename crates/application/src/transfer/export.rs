@@ -3,6 +3,7 @@
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::layers::{is_based, present};
 use crate::ports::{Freshness, View};
+use crate::rollouts::staged::StagedConfigs;
 use crate::yield_now;
 use crate::{Core, Error, RequestContext, ResourceKind};
 use domain::{
@@ -108,6 +109,9 @@ impl Export {
         let (project, now) = (&self.project, core.env.clock.now());
         let environment = self.only.clone().map(|name| EnvironmentId { project: project.clone(), name });
         let resource = environment.as_ref().map_or(Resource::Project(project), Resource::Environment);
+        if ctx.reveal == Some(true) {
+            ctx.require(&view, Permission::SecretRead, resource, now)?;
+        }
         ctx.require(&view, Permission::DocumentRead, resource, now)
     }
 
@@ -131,7 +135,7 @@ impl Export {
             Some(environment) => Some(ExportRecord::Environment(environment)),
             None => match self.schema().await? {
                 Some(record) => Some(ExportRecord::Schema(record)),
-                None => self.config().await?.map(ExportRecord::Config),
+                None => self.served_config().await?.map(ExportRecord::Config),
             },
         };
         if let Some(record) = record {
@@ -177,6 +181,39 @@ impl Export {
         let id = SchemaId { project: self.project.clone(), name: name.clone() };
         let body = self.view.archive.schema_revision(&id, version)?;
         body.ok_or_else(|| Error::not_found(ResourceKind::SchemaVersion, version))
+    }
+
+    /// Fails if the export is to reveal secrets and could not, while the caller can still be told why.
+    pub(super) async fn admitted(self) -> Result<Self, Error> {
+        let ExportReader { core, ctx } = &self.reader;
+        if ctx.reveal != Some(true) {
+            return Ok(self);
+        }
+        self.still_allowed().await?;
+        for environment in self.trees.iter().flatten() {
+            let (all, stable) = (crate::KeyFilter::default(), StagedConfigs::default());
+            match core.require_servable(ctx, &self.view, environment, &all, &stable).await {
+                // A layer has no secrets of a base.
+                Err(Error::Secret(crate::SecretError::NotInherited { .. })) if !self.is_effective => {}
+                other => other?,
+            }
+        }
+        Ok(self)
+    }
+
+    async fn served_config(&mut self) -> Result<Option<ConfigRecord>, Error> {
+        let Some(mut record) = self.config().await? else { return Ok(None) };
+        let ExportReader { core, ctx } = &self.reader;
+        if ctx.reveal == Some(true) && record.content.has_secrets() {
+            let ctx = RequestContext { expires_at: None, ..ctx.clone() };
+            let id = ConfigId {
+                project: self.project.clone(),
+                environment: record.environment.clone(),
+                key: record.key.clone(),
+            };
+            record.content = core.revealed(&ctx, &self.view, &id, &record.content).await?;
+        }
+        Ok(Some(record))
     }
 
     async fn config(&mut self) -> Result<Option<ConfigRecord>, Error> {

@@ -176,7 +176,7 @@ impl Transfer {
         self.require_frame(ctx, &view, project)?;
         let (project, revision) = (project.clone(), view.state.revision());
         let header = ExportHeader { project, environment: None, revision, own: true };
-        Ok(Export::new(self.reader(ctx), view, header))
+        Export::new(self.reader(ctx), view, header).admitted().await
     }
 
     /// Exports an environment, with the schemas that its configs are bound to. With `own`, exports the environment's
@@ -194,7 +194,7 @@ impl Transfer {
         view.state.environment(environment).ok_or_else(|| Error::no_environment(environment))?;
         let (project, name) = (environment.project.clone(), environment.name.clone());
         let header = ExportHeader { project, environment: Some(name), revision: view.state.revision(), own };
-        Ok(Export::new(self.reader(ctx), view, header))
+        Export::new(self.reader(ctx), view, header).admitted().await
     }
 
     fn reader(&self, ctx: &RequestContext) -> ExportReader {

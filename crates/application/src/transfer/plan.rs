@@ -10,13 +10,14 @@ use super::{
 use crate::commit::trial::Trial;
 use crate::configs::schema_check::check_document;
 use crate::ports::{CompiledSchema, SchemaFault, View};
+use crate::secrets::seal::WriteSealer;
 use crate::{
     BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
 };
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
-    Binding, ChangeKind, ConfigId, Environment, EnvironmentId, EnvironmentName, Permission, Precondition,
-    Rejection, Resource, SchemaId, SchemaUse,
+    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Environment, EnvironmentId, EnvironmentName,
+    Permission, Precondition, Rejection, Resource, SchemaId, SchemaUse, SealTerms,
 };
 
 /// The change that a record requires.
@@ -249,14 +250,15 @@ impl Import {
             return Err(Error::no_environment(&environment));
         }
         let resolve_binding = record.binding.as_ref().map(|binding| self.known.resolve_binding(binding));
-        let binding = self.check(view, &id, record, resolve_binding).await?;
+        let write = self.sealed(view, record, resolve_binding.as_ref()).await?;
+        let binding = self.check(view, &write, record, resolve_binding).await?;
         let Some(current) = view.state.config(&id) else {
             return Ok(Some(ImportAction::Config { record: record.clone(), expected: Precondition::Absent }));
         };
         let same_binding =
             matches!(binding, PlannedBinding::Registered(binding) if binding == current.binding);
         let same_layer = (current.mode, current.inherits_binding) == (record.mode, record.inherits_binding);
-        if same_binding && same_layer && current.digest == record.content.digest() {
+        if same_binding && same_layer && current.digest == write.content.digest() {
             return Ok(None);
         }
         if self.mode == ImportMode::Create {
@@ -272,14 +274,50 @@ impl Import {
         Ok(Some(ImportAction::Config { record: record.clone(), expected }))
     }
 
+    /// The write of a record as a dry run seals it.
+    async fn sealed(
+        &self,
+        view: &View,
+        record: &ConfigRecord,
+        resolved: Option<&ResolvedBinding>,
+    ) -> Result<ConfigWrite, Error> {
+        let (core, id) = (&self.tools.core, self.config_id(record));
+        let binding = match resolved {
+            Some(ResolvedBinding::Registered(binding)) => BindingChange::Set(Some(binding.clone())),
+            Some(ResolvedBinding::Planned(_) | ResolvedBinding::Unknown) => {
+                // A schema of the file could test guesses of a stored secret.
+                core.require_secrets(&self.ctx, view, view.state.is_marked(&id).then_some(&id))?;
+                BindingChange::Set(record.binding.clone())
+            }
+            None if record.inherits_binding => BindingChange::Inherit,
+            None => BindingChange::Set(None),
+        };
+        let mut write = ConfigWrite {
+            id,
+            content: record.content.clone(),
+            binding,
+            checked: None,
+            expected: Precondition::Any,
+            kind: ChangeKind::Import,
+            keep_same: false,
+            mode: record.mode,
+            digest: None,
+            sealing: SealTerms::default(),
+        };
+        let ctx = &RequestContext { dry_run: true, ..self.ctx.clone() };
+        WriteSealer { core, engine: &*self.tools.engine, ctx, view }.seal(&mut write, &[]).await?;
+        Ok(write)
+    }
+
     /// Checks the document. Returns the binding of the config.
     async fn check(
         &self,
         view: &View,
-        id: &ConfigId,
+        write: &ConfigWrite,
         record: &ConfigRecord,
         resolve_binding: Option<ResolvedBinding>,
     ) -> Result<PlannedBinding, Error> {
+        let (core, ctx, id) = (&self.tools.core, &self.ctx, &write.id);
         let Some(binding) = &record.binding else { return Ok(PlannedBinding::Registered(None)) };
         // In a layered environment, the effective documents are checked when they are written.
         let is_layered =
@@ -294,20 +332,11 @@ impl Import {
             }
             Some(ResolvedBinding::Planned(_)) if is_layered => Ok(PlannedBinding::NotRegistered),
             Some(ResolvedBinding::Registered(binding)) => {
-                check_document(
-                    &*self.tools.engine,
-                    view,
-                    id,
-                    Some(&binding),
-                    &record.content,
-                    &ChangeKind::Import,
-                )
-                .await
-                .map_err(|error| self.tools.core.without_schema(&self.ctx, view, &id.project, error))?;
+                check_document(WriteSealer { core, engine: &*self.tools.engine, ctx, view }, write).await?;
                 Ok(PlannedBinding::Registered(Some(binding)))
             }
             Some(ResolvedBinding::Planned(validator)) => {
-                let violations = validator.violations_allowing(&record.content, &record.content).await?;
+                let violations = core.stored_violations(ctx, view, id, &write.content, &*validator).await?;
                 if violations.is_empty() {
                     return Ok(PlannedBinding::NotRegistered);
                 }

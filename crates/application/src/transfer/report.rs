@@ -90,6 +90,7 @@ fn is_outside(error: &Error) -> bool {
         | Error::Behind { .. }
         | Error::OutcomeUnknown
         | Error::Contended
+        | Error::Secret(crate::SecretError::KeyUnavailable(_))
         | Error::VersionNotActive { .. }
         | Error::Rejected(Rejection::ReadOnly | Rejection::Review(_))
         | Error::Withheld(Rejection::Review(_))

@@ -112,6 +112,7 @@ async fn a_schema_change_checks_an_environment_that_became_concrete() {
         base: None,
         is_abstract: false,
         description: Description::default(),
+        inherits_secrets: false,
     });
     world.test.node.inject_before_next_proposal(world.rival_checked(concrete));
     let refused = world.update_schema("s", r#"{"required":["x"]}"#).await;
@@ -179,6 +180,7 @@ async fn concurrent_changes_of_an_environment_are_combined() {
             base,
             is_abstract: false,
             description: description.clone(),
+            inherits_secrets: false,
         };
         let rival = world.test.ports.env.proposal(&world.test.admin, Command::DefineEnvironment(rival));
         world.test.node.inject_before_next_proposal(rival);
@@ -336,7 +338,14 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     assert_eq!(world.patch_overtaken("prod", None).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
     // The patch must also notice the concurrent write if the environment's base is removed before the patch commits.
     let (id, expected, description) = (environment("eu"), Version(1), Description::default());
-    let alone = EnvironmentDefinition { id, expected, base: None, is_abstract: false, description };
+    let alone = EnvironmentDefinition {
+        id,
+        expected,
+        base: None,
+        is_abstract: false,
+        description,
+        inherits_secrets: false,
+    };
     let command = Box::new(Command::DefineEnvironment(alone));
     let alone = Command::Layered { checked: Revision(u64::MAX), command, overwrites: None };
     let removal = world.test.ports.env.proposal(&world.test.admin, alone);

@@ -112,6 +112,7 @@ impl World {
             keep_same: false,
             mode: LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         };
         self.rival_checked(Command::PutConfig { write, message: Message::default() })
     }

@@ -37,6 +37,7 @@ impl World {
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
                 digest: None,
+                sealing: domain::SealTerms::default(),
             },
             message: Message::default(),
         };

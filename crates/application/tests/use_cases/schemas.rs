@@ -71,6 +71,7 @@ async fn documents_bound_during_the_check_are_checked_too() {
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
                 digest: None,
+                sealing: domain::SealTerms::default(),
             },
             message: Message::default(),
         };

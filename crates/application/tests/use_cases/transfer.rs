@@ -55,6 +55,7 @@ fn rival(world: &World) {
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     };

@@ -40,6 +40,8 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) from_version: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) grant: Option<GrantContent<'a>>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) inherits_secrets: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) kind: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -57,11 +59,17 @@ pub(crate) struct AuditChange<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) references: Option<Vec<String>>,
     pub(crate) resource: String,
+    /// The name of the root key that wraps a seed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) root_key: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schema: Option<String>,
     /// The stage of a rollout, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stage: Option<usize>,
+    /// The pointers that stop being secret.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) unsealed: Option<&'a [String]>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) version: Option<u64>,
 }
@@ -85,6 +93,7 @@ impl AuditChange<'_> {
             from_environment: None,
             from_version: None,
             grant: None,
+            inherits_secrets: false,
             kind: None,
             message: None,
             mode: LayerMode::Replace,
@@ -93,8 +102,10 @@ impl AuditChange<'_> {
             reason: None,
             references: None,
             resource: resource.to_string(),
+            root_key: None,
             schema: None,
             stage: None,
+            unsealed: None,
             version: None,
         }
     }

@@ -25,6 +25,7 @@ pub mod receipt;
 pub mod rollout;
 pub mod rules;
 pub mod schema;
+pub mod seed;
 mod user;
 pub mod webhook;
 
@@ -51,6 +52,7 @@ entity_enum! {
         Enrolment(enrolment::EnrolmentCommand),
         Policy(policy::PolicyCommand),
         Rollout(rollout::commands::RolloutCommand),
+        Seed(seed::SeedCommand),
         Webhook(webhook::WebhookCommand),
     }
     ApiKeyCommands {
@@ -171,6 +173,7 @@ entity_enum! {
         Enrolment(enrolment::EnrolmentEvent),
         Policy(policy::PolicyEvent),
         Rollout(Box<rollout::events::RolloutEvent>),
+        Seed(seed::SeedEvent),
         Webhook(webhook::WebhookEvent),
     }
     ApiKeyEvents {
@@ -333,6 +336,9 @@ change_actions! {
     SchemaHold = "schema.hold",
     SchemaRegister = "schema.register",
     SchemaRelease = "schema.release",
+    SeedCreate = "seed.create",
+    SeedReplace = "seed.replace",
+    SeedRewrap = "seed.rewrap",
     TrustRuleCreate = "trust_rule.create",
     TrustRuleDelete = "trust_rule.delete",
     UserEpoch = "user.epoch",

@@ -108,7 +108,8 @@ impl State {
             Event::ConfigDeleted(gone) => Some(ChangeSubject::Config(gone.id.clone())),
             Event::EnvironmentDefined(new) => {
                 let old = self.environment(&new.id)?;
-                let is_same = (old.base(), old.is_abstract()) == (new.base.as_ref(), new.is_abstract);
+                let is_same = (old.base(), old.is_abstract()) == (new.base.as_ref(), new.is_abstract)
+                    && old.inherits_secrets() == new.inherits_secrets;
                 (!is_same).then(|| ChangeSubject::Environment(new.id.clone()))
             }
             Event::EnvironmentDeleted { id } => Some(ChangeSubject::Environment(id.clone())),
@@ -158,6 +159,7 @@ impl State {
             // No config is bound to a schema that is deleted.
             | Event::SchemaDeleted { .. }
             | Event::SchemaHeld { .. }
+            | Event::Seed(_)
             | Event::VersionActivated { .. }
             | Event::Webhook(_) => None,
         }

@@ -50,6 +50,7 @@ state_tables! {
         contracts: 17 Contract(crate::ContractId => crate::Contract) in crate::Contract, by id;
         entry_rules: 19 EntryRule(KeyRef => crate::EntryRule) in crate::EntryRule, by key;
         enrolled: 20 Enrolled(crate::EnrolledId => crate::EnrolledInstance) in crate::EnrolledInstance, by id;
+        seeds: 21 Seed(ProjectName => crate::ProjectSeed) in crate::ProjectSeed, by project;
     }
     pairs {
         /// Deleted configs.
@@ -68,6 +69,8 @@ state_tables! {
         numbers: 16 LastNumbers(ProjectName => LastNumbers);
         /// The last revision at which a rollout in each environment started, grew or ended.
         rollout_marks: 18 RolloutMark(EnvironmentId => Revision);
+        /// The secret pointers of live and deleted layers.
+        secret_marks: 22 SecretMarks(ConfigId => crate::SecretMarks);
         /// The version of the newest change to the rights of each user.
         rights_versions: 40 RightsVersion(UserId => RightsVersion);
     }

@@ -126,6 +126,7 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
             keep_same: false,
             mode: crate::LayerMode::Replace,
             digest: None,
+            sealing: crate::SealTerms::default(),
         },
         message: Message::default(),
     }

@@ -136,6 +136,8 @@ faults! {
     AbortWithoutReset = "abort-without-reset",
     /// An instance that has not answered counts as having applied the candidate.
     SilencePasses = "silence-passes",
+    /// A write is applied even if a pointer was sealed after the document was prepared.
+    SealForgotten = "seal-forgotten",
 }
 
 /// Whether the fault is active in this process.

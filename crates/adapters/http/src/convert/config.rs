@@ -4,10 +4,10 @@ use super::{document, invalid};
 use crate::problem::Problem;
 use crate::times::rfc3339;
 use application::{KeyFilter, LayerRef, ResolvedConfig, WrittenConfig, compact};
-use domain::limits::DOCUMENT_BYTES_MAX;
+use domain::limits::{DOCUMENT_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigKey, Content, LayerMode, SchemaName, SchemaRef,
-    SchemaVersion,
+    SchemaVersion, SecretForm, SecretPlace,
 };
 use guardian_api::{
     BindingField, BindingsBody, BoundConfigBody, ConfigBody, ConfigItem, ConfigMeta, Document, LayerBody,
@@ -41,7 +41,12 @@ pub(crate) fn layer_content(
     mode: Option<LayerMode>,
     text: Option<&Document>,
 ) -> Result<Content, Problem> {
+    let places =
+        text.map(|text| secret_places(text.secrets(), text.unseal())).transpose()?.unwrap_or_default();
     if mode == Some(LayerMode::Hide) {
+        if !places.is_empty() {
+            return Err(invalid("secrets", "and unseal cannot be combined with the mode hide"));
+        }
         let is_none = text.is_none_or(|text| text.as_str().trim() == "null");
         return if is_none {
             Ok(Content::empty())
@@ -50,7 +55,24 @@ pub(crate) fn layer_content(
         };
     }
     let text = text.ok_or_else(|| invalid(field, "is missing"))?;
-    Ok(compact("content", text.as_str(), DOCUMENT_BYTES_MAX)?)
+    Ok(compact("content", text.as_str(), DOCUMENT_BYTES_MAX)?.with_secrets(places))
+}
+
+/// The places that a write seals and unseals.
+pub(crate) fn secret_places(secrets: &[String], unseal: &[String]) -> Result<Vec<SecretPlace>, Problem> {
+    let mut places = Vec::new();
+    for (field, pointers, form) in
+        [("secrets", secrets, SecretForm::Open), ("unseal", unseal, SecretForm::Unsealing)]
+    {
+        if pointers.len() > SECRETS_PER_CONFIG_MAX {
+            return Err(invalid(field, &format!("must have at most {SECRETS_PER_CONFIG_MAX} items"))
+                .with("limit", SECRETS_PER_CONFIG_MAX));
+        }
+        places.extend(
+            pointers.iter().map(|pointer| SecretPlace { pointer: pointer.clone(), form: form.clone() }),
+        );
+    }
+    Ok(places)
 }
 
 /// The change to the binding of a config.

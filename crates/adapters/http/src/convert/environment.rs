@@ -5,7 +5,7 @@ use crate::problem::Problem;
 use crate::times::rfc3339;
 use application::{BaseChange, UpdateEnvironment};
 use domain::{Description, Environment, EnvironmentId, EnvironmentName, ProjectName, Version};
-use guardian_api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment};
+use guardian_api::{BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment};
 
 /// The environment to create.
 pub(crate) fn new_environment(
@@ -42,9 +42,9 @@ pub(crate) fn environment_update(
     })
 }
 
-pub(crate) fn environment_body(environment: &Environment) -> EnvironmentBody {
+pub(crate) fn environment_body(environment: &Environment) -> EnvironmentDetail {
     let description = &environment.description;
-    EnvironmentBody {
+    let body = EnvironmentBody {
         project: environment.id.project.to_string(),
         name: environment.id.name.to_string(),
         created_at: rfc3339(environment.created_at),
@@ -52,5 +52,9 @@ pub(crate) fn environment_body(environment: &Environment) -> EnvironmentBody {
         base: environment.base().map(ToString::to_string),
         is_abstract: environment.is_abstract().then_some(true),
         description: (!description.is_empty()).then(|| description.as_str().to_owned()),
+    };
+    EnvironmentDetail {
+        environment: body,
+        secrets_withheld: environment.base().is_some() && !environment.inherits_secrets(),
     }
 }

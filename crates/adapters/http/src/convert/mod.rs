@@ -41,7 +41,8 @@ use guardian_api::Document;
 
 /// Wraps stored content as a document without copying the text.
 pub(crate) fn document(content: &Content) -> Document {
-    Document::from_checked(content.shared())
+    let secrets = content.secrets().iter().map(|place| place.pointer.clone());
+    Document::from_checked(content.shared()).with_secrets(secrets.collect())
 }
 
 /// The refusal of an invalid field.

@@ -22,6 +22,7 @@ mod precondition;
 mod query;
 mod ready;
 mod review;
+mod secrets;
 mod watch;
 
 pub(crate) use api_keys::{CreatedByQuery, OverlapQuery};
@@ -64,4 +65,5 @@ pub(crate) use ready::ReadyQuery;
 pub(crate) use review::{
     AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RouteQuery, WebhookPath,
 };
+pub(crate) use secrets::{RevealQuery, SealQuery};
 pub(crate) use watch::{LastEventId, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

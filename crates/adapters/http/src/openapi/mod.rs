@@ -6,6 +6,7 @@ mod patterns;
 mod refusals;
 mod route;
 mod schemas;
+mod secret_members;
 mod yaml;
 
 pub(crate) use compact::compact;
@@ -68,7 +69,7 @@ const WARNINGS: (&str, [&str; 3]) =
         (name = "operations", description = "Probes, metrics and this document, without authentication")
     ),
     components(schemas(DryRunBody, DocumentFailureBody, ImportReportBody, ProblemBody, RefusedLine,
-        guardian_api::ReviewBody, SchemaWarningBody, SchemaWarningsBody, ViolationBody))
+        guardian_api::ReviewBody, guardian_api::SecretPlaceBody, SchemaWarningBody, SchemaWarningsBody, ViolationBody))
 )]
 struct Frame;
 

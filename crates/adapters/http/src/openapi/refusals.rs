@@ -97,7 +97,23 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::SchemaCheckTooExpensive,
     Code::SchemaChecksBusy,
     Code::ValidationFailed,
+    Code::InvalidSecret,
+    Code::SecretsNotConfigured,
+    Code::SecretKeyUnavailable,
+    Code::SecretLost,
+    Code::SecretNotInherited,
 ];
+/// Refusals of reads that can reveal secrets.
+pub(crate) const REVEAL: &[Code] = &[
+    Code::RevealRequired,
+    Code::SecretKeyUnavailable,
+    Code::SecretLost,
+    Code::SecretNotInherited,
+    Code::UpgradeIncomplete,
+];
+/// Refusals of other operations that check or mark secrets.
+pub(crate) const SECRETS: &[Code] =
+    &[Code::SecretsNotConfigured, Code::SecretKeyUnavailable, Code::SecretLost];
 
 /// One response for each status of these codes.
 pub(crate) fn problems(sets: &[&[Code]]) -> BTreeMap<String, RefOr<Response>> {

@@ -27,6 +27,7 @@ pub(super) fn rewrite(document: &mut Value) {
         refer_to_items(schemas);
         add_names_of_authors(schemas);
         add_review_members(schemas);
+        super::secret_members::add(schemas);
         split_unions(schemas);
         for (name, schema) in schemas.iter_mut() {
             visit(schema, &mut allow_any_value);

@@ -48,6 +48,7 @@ impl From<Error> for Problem {
                 Self::new(Code::TooManyChanges, detail).with("at_least", at_least).with("limit", max)
             }
             Error::Document(fault) => fault.into(),
+            Error::Secret(error) => super::secret::refused(&error),
             Error::Rejected(rejection) => rejection.into(),
             Error::Withheld(rejection) => withheld(&rejection),
             Error::ValidationFailed { violations, .. } => Self::new(Code::ValidationFailed, detail)

@@ -6,6 +6,7 @@
 mod enrolment;
 mod map;
 mod review;
+mod secret;
 
 pub(crate) use guardian_api::Code;
 

@@ -4,9 +4,9 @@ use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
     ChangeContext, ConfigPath, IfMatch, IfNoneMatch, JsonBody, OverwriteQuery, PutPrecondition, Query,
-    ReadQuery, ReadingCaller, StateQuery, StateSelector, WaitQuery,
+    ReadQuery, ReadingCaller, RevealQuery, StateQuery, StateSelector, WaitQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, refusals};
+use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::resource_path::segment;
@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT,
+    ReadRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT,
         &[Code::ConfigNotFound, Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded, Code::TooManyWatchers,
             Code::VersionNotFound];
     PutRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS,
@@ -44,12 +44,13 @@ refusals! {
 /// The current version, or an earlier one by `version`, `revision` or `at`; each version has its own `ETag`.
 /// 404 if the config did not exist or was deleted.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
+    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery, RevealQuery,
         ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
+#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn get_config(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -57,8 +58,10 @@ async fn get_config(
     Query(past): Query<StateQuery>,
     Query(read): Query<ReadQuery>,
     Query(wait): Query<WaitQuery>,
+    Query(form): Query<RevealQuery>,
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
+    let ctx = form.of(ctx);
     let document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
     let reply = match unchanged(&document, &if_none_match) {
         Some(reply) => reply,
@@ -67,14 +70,14 @@ async fn get_config(
             (item, change_request) => Reply::json(StatusCode::OK, &Staged { item, change_request })?,
         },
     };
-    Ok(tagged(reply, &document, &read))
+    Ok(tagged(reply, &document, &read, &ctx))
 }
 
 /// Read the document of a config
 ///
 /// Returns only the document. Parameters and `ETag` are as in "Read a config".
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/content",
-    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery,
+    tag = "configs", params(ConfigPath, StateQuery, ReadQuery, WaitQuery, RevealQuery,
         ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "The document, byte for byte as stored",
@@ -82,6 +85,7 @@ async fn get_config(
         headers(("ETag" = String, description = "The entity tag: the version in quotes")),
         example = json!({"max_items": 20})),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
+#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn get_config_content(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -89,16 +93,24 @@ async fn get_config_content(
     Query(past): Query<StateQuery>,
     Query(read): Query<ReadQuery>,
     Query(wait): Query<WaitQuery>,
+    Query(form): Query<RevealQuery>,
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
+    let ctx = form.of(ctx);
     let mut document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
+    if ctx.reveal.is_none() && document.item.content.as_ref().is_some_and(Content::has_secrets) {
+        return Err(application::Error::from(application::SecretError::RevealRequired(
+            document.item.config.id,
+        ))
+        .into());
+    }
     let reply = match (unchanged(&document, &if_none_match), document.item.config.content.take()) {
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
         (None, None) if document.item.mode == LayerMode::Hide => Reply::json_text(Body::from("null")),
         (None, None) => return Err(Problem::internal("the config has no document")),
     };
-    Ok(tagged(reply, &document, &read))
+    Ok(tagged(reply, &document, &read, &ctx))
 }
 
 async fn found(
@@ -110,7 +122,7 @@ async fn found(
     wait: &WaitQuery,
     if_none_match: &IfNoneMatch,
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
-    Ok(match past.selector()? {
+    let mut document = match past.selector()? {
         StateSelector::Moment(Moment::Now) => wait::read(api, ctx, id, read, wait, if_none_match).await?,
         _ if !wait.wait.is_zero() => {
             let detail = "wait applies only to the current state: leave out version, revision, at and layer";
@@ -121,7 +133,11 @@ async fn found(
         }
         StateSelector::Layer(moment) => api.app.configs.layer(ctx, id, moment, read.freshness()).await?,
         StateSelector::Moment(moment) => api.app.configs.get(ctx, id, moment, read.freshness()).await?,
-    })
+    };
+    if ctx.reveal == Some(true) {
+        Box::pin(api.app.secrets.reveal(ctx, &mut document.item.config)).await?;
+    }
+    Ok(document)
 }
 
 /// The text of a document, sent without a copy.
@@ -137,12 +153,17 @@ fn unchanged(document: &AtRevision<ResolvedConfig>, if_none_match: &IfNoneMatch)
     if_none_match.has_config(document.item.tag()).then(|| Reply::empty(StatusCode::NOT_MODIFIED))
 }
 
-fn tagged(reply: Reply, document: &AtRevision<ResolvedConfig>, read: &ReadQuery) -> Response {
+fn tagged(
+    reply: Reply,
+    document: &AtRevision<ResolvedConfig>,
+    read: &ReadQuery,
+    ctx: &RequestContext,
+) -> Response {
     reply
         .etag(document.item.tag())
         .seen(document.revision, read.freshness(), document.stale_for_ms)
         .staged(document.item.candidate().as_slice())
-        .revalidated()
+        .stored_for(ctx)
         .done()
 }
 

@@ -4,7 +4,7 @@ use crate::convert::schema::warnings_body;
 use crate::extract::{
     Caller, ChangeContext, ContractListQuery, ContractPath, EnvironmentPath, JsonBody, Query, ReadQuery,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, READ, refusals};
+use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, READ, SECRETS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
@@ -29,7 +29,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ListRefusals: COMMON, READ, IN_ENVIRONMENT;
     ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::Contended];
-    PutRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::SchemaTooLarge,
+    PutRefusals: COMMON, SECRETS, CHANGE, BODY, IN_ENVIRONMENT, &[Code::Contended, Code::ContractViolated, Code::SchemaTooLarge,
         Code::InvalidSchema, Code::QuotaExceeded, Code::SchemaCheckTooExpensive, Code::SchemaChecksBusy, Code::UpgradeIncomplete];
     DeleteRefusals: COMMON, CHANGE, IN_ENVIRONMENT, &[Code::ContractNotFound, Code::UpgradeIncomplete];
 }

@@ -66,7 +66,7 @@ async fn list_environments(
     let (request, freshness) =
         list.request(&page, read.freshness(), |text| EnvironmentName::parse(text).ok())?;
     let page = api.app.projects.environments(&ctx, &path.project, request, freshness).await?;
-    let items: Vec<EnvironmentBody> = page.items.iter().map(environment_body).collect();
+    let items: Vec<_> = page.items.iter().map(environment_body).collect();
     let next = page.next.as_ref().map(EnvironmentName::as_str);
     list.answer(items, next, page.revision, freshness, page.stale_for_ms)
 }

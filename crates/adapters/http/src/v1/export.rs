@@ -3,8 +3,8 @@
 use crate::compress::{self, AcceptedEncoding, Coding};
 use crate::convert::transfer::write_line;
 use crate::export_stream;
-use crate::extract::{Caller, EnvironmentPath, OwnLayerQuery, ProjectPath, Query, ReadQuery};
-use crate::openapi::{COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, refusals};
+use crate::extract::{Caller, EnvironmentPath, OwnLayerQuery, ProjectPath, Query, ReadQuery, RevealQuery};
+use crate::openapi::{COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, REVEAL, refusals};
 use crate::problem::Problem;
 use crate::reply::Reply;
 use crate::shares::ExportSlot;
@@ -29,8 +29,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    ProjectRefusals: COMMON, READ, IN_PROJECT;
-    EnvironmentRefusals: COMMON, READ, IN_ENVIRONMENT;
+    ProjectRefusals: COMMON, READ, REVEAL, IN_PROJECT;
+    EnvironmentRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT;
 }
 
 /// Export a project
@@ -39,7 +39,7 @@ refusals! {
 /// last line, `end`, has the counts: a file without it is incomplete. Needs a credential that may read the
 /// whole project.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/export", tag = "transfer",
-    params(ProjectPath, ReadQuery),
+    params(ProjectPath, ReadQuery, RevealQuery),
     responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
         ProjectRefusals))]
 async fn export_project(
@@ -48,7 +48,9 @@ async fn export_project(
     AcceptedEncoding(coding): AcceptedEncoding,
     path: ProjectPath,
     Query(read): Query<ReadQuery>,
+    Query(form): Query<RevealQuery>,
 ) -> Result<Response, Problem> {
+    let ctx = form.of(ctx);
     let export = api.app.transfer.export_project(&ctx, &path.project, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&path.project))?;
     noted(&api, &ctx, BulkRead::Project(path.project.clone()), &path.project).await;
@@ -60,7 +62,7 @@ async fn export_project(
 /// The configs, and all versions of the schemas that they are bound to, in the format of a project export. An
 /// environment with a base is exported with its effective documents or, with `layer=own`, with its own layers.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/export", tag = "transfer",
-    params(EnvironmentPath, OwnLayerQuery, ReadQuery),
+    params(EnvironmentPath, OwnLayerQuery, ReadQuery, RevealQuery),
     responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
         EnvironmentRefusals))]
 async fn export_environment(
@@ -70,8 +72,10 @@ async fn export_environment(
     path: EnvironmentPath,
     Query(which): Query<OwnLayerQuery>,
     Query(read): Query<ReadQuery>,
+    Query(form): Query<RevealQuery>,
 ) -> Result<Response, Problem> {
     let id = path.id();
+    let ctx = form.of(ctx);
     let export = api.app.transfer.export_environment(&ctx, &id, which.layer, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&id.project))?;
     noted(&api, &ctx, BulkRead::Environment(id.clone()), &id.project).await;

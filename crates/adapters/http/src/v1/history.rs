@@ -2,8 +2,10 @@
 
 use super::actors::{add_emails, authored, reviewed};
 use crate::convert::history::{effective_item, history_item, history_version};
-use crate::extract::{Caller, ConfigPath, ConfigVersionPath, HistoryQuery, PageQuery, Query, ReadQuery};
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
+use crate::extract::{
+    Caller, ConfigPath, ConfigVersionPath, HistoryQuery, PageQuery, Query, ReadQuery, RevealQuery,
+};
+use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, REVEAL, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -23,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 refusals! {
     ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::ConfigNotFound];
-    ReadRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::VersionNotFound];
+    ReadRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT, &[Code::VersionNotFound];
 }
 
 /// List the versions of a config
@@ -66,16 +68,21 @@ async fn list_config_history(
 /// Read one version of a config
 #[utoipa::path(get,
     path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/history/{version}",
-    tag = "configs", params(ConfigVersionPath, ReadQuery),
+    tag = "configs", params(ConfigVersionPath, ReadQuery, RevealQuery),
     responses((status = 200, description = "The version with its document", body = HistoryVersion), ReadRefusals))]
 async fn get_config_version(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: ConfigVersionPath,
+    Query(form): Query<RevealQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
     let (freshness, version, id) = (read.freshness(), path.version, path.id());
-    let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
+    let ctx = form.of(ctx);
+    let mut document = api.app.configs.version(&ctx, &id, version, freshness).await?;
+    if ctx.reveal == Some(true) {
+        api.app.secrets.reveal(&ctx, &mut document.item).await?;
+    }
     let mut body = history_version(&document.item);
     add_emails(&api, &ctx, Some(&id.project), freshness, slice::from_mut(&mut body.item)).await;
     let review = document.item.passage.as_deref().map(crate::convert::change_request::review_body);

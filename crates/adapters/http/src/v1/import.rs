@@ -2,7 +2,7 @@
 
 use crate::convert::transfer::{LineContent, import_answer, read_line};
 use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query, RouteQuery};
-use crate::openapi::{COMMON, IN_PROJECT, refusals};
+use crate::openapi::{COMMON, IN_PROJECT, SECRETS, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::shares::Tenant;
@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    ImportRefusals: COMMON, IN_PROJECT, &[Code::InvalidParameter, Code::InvalidIdempotencyKey, Code::InvalidJson,
+    ImportRefusals: COMMON, SECRETS, IN_PROJECT, &[Code::InvalidParameter, Code::InvalidIdempotencyKey, Code::InvalidJson,
         Code::InvalidBody, Code::RequestTimeout, Code::BodyTooLarge, Code::UnsupportedMediaType,
         Code::ImportRefused, Code::SchemaChecksBusy, Code::Contended, Code::Unavailable, Code::OutcomeUnknown];
 }

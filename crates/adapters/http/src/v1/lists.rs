@@ -5,9 +5,9 @@ use super::watch::enter;
 use crate::convert::config::config_item;
 use crate::extract::{
     ConfigListQuery, EnvironmentPath, IfNoneMatch, Include, KeyQuery, MomentQuery, PageQuery, Query,
-    ReadQuery, ReadingCaller, WaitQuery,
+    ReadQuery, ReadingCaller, RevealQuery, WaitQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
+use crate::openapi::{COMMON, IN_ENVIRONMENT, LIST, READ, REVEAL, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -39,7 +39,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    ListRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded,
+    ListRefusals: COMMON, READ, LIST, REVEAL, IN_ENVIRONMENT, &[Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded,
         Code::TooManyWatchers];
 }
 
@@ -60,7 +60,7 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
 /// request each page with the same parameters. Each page has a weak `ETag`. With `If-None-Match`, an unchanged page
 /// returns 304. With `wait`, the response waits for a change.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs", tag = "configs",
-    params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery,
+    params(EnvironmentPath, KeyQuery, ConfigListQuery, MomentQuery, PageQuery, ReadQuery, WaitQuery, RevealQuery,
         ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("If-None-Match" = Option<String>, Header, description = "The client's `ETag`. If it is current, the response is 304")),
     responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
@@ -78,9 +78,10 @@ async fn list_configs(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
     Query(wait): Query<WaitQuery>,
+    Query(form): Query<RevealQuery>,
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
-    let moment = past.moment()?;
+    let (ctx, moment) = (form.of(ctx), past.moment()?);
     check(&filter, moment, &page, &wait)?;
     let listing = Listing::new(uri.path(), &listed(&keys.text(), &filter, moment));
     let (page, freshness) = listing.request(&page, read.freshness(), |text| ConfigKey::parse(text).ok())?;
@@ -95,7 +96,7 @@ async fn list_configs(
         ListOutcome::Page(read) => read,
         ListOutcome::Unchanged(same) => {
             let reply = Reply::empty(StatusCode::NOT_MODIFIED).weak_etag(&same.tag).staged(&same.candidates);
-            return Ok(reply.seen(same.revision, freshness, same.stale_for_ms).revalidated().done());
+            return Ok(reply.seen(same.revision, freshness, same.stale_for_ms).stored_for(&ctx).done());
         }
     };
     let items = found
@@ -105,7 +106,7 @@ async fn list_configs(
         .collect();
     let (tag, next) = (tag(&found, &candidates), found.next.as_ref().map(ConfigKey::as_str));
     let response = listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
-    let mut response = Reply::from(response).staged(&candidates).done();
+    let mut response = Reply::from(response).staged(&candidates).stored_for(&ctx).done();
     if let Some(reserved) = reserved {
         let bytes = response.body().size_hint().exact().and_then(|bytes| usize::try_from(bytes).ok());
         response.extensions_mut().insert(reserved.shrunk(bytes.unwrap_or(PAGE_BYTES_MAX)));
@@ -231,6 +232,11 @@ async fn read(
         found.stale_for_ms = None;
     }
     let tag = tag(&found, &candidates);
+    if ctx.reveal == Some(true) {
+        let sent =
+            if list.with_content && !if_none_match.has_tag(&tag) { &mut found.items[..] } else { &mut [] };
+        api.app.secrets.reveal_list(ctx, environment, &list.filter, sent).await?;
+    }
     Ok(if if_none_match.has_tag(&tag) {
         let (revision, stale_for_ms) = (found.revision, found.stale_for_ms);
         ListOutcome::Unchanged(UnchangedPage { tag, candidates, revision, stale_for_ms })

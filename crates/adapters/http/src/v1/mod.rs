@@ -33,6 +33,7 @@ mod purges;
 mod rollback;
 mod rollouts;
 mod schemas;
+mod secret_key;
 mod transactions;
 mod wait;
 mod watch;
@@ -76,5 +77,6 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(audit::routes())
         .merge(cluster::routes())
         .merge(jobs::routes())
+        .merge(secret_key::routes())
         .merge(backup::routes())
 }

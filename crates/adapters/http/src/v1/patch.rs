@@ -1,7 +1,8 @@
 //! Partial updates of configs.
 
 use super::configs::written;
-use crate::extract::{ChangeContext, ConfigPath, IfMatch, PatchBody};
+use crate::convert::config::secret_places;
+use crate::extract::{ChangeContext, ConfigPath, IfMatch, PatchBody, Query, SealQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
@@ -27,7 +28,7 @@ refusals! {
 /// merge patch (RFC 7396) or a list of at most 128 operations (RFC 6902), applied in order, all or none. The
 /// result must satisfy the limits and the schema, as for a write. `If-Match: *` patches any version.
 #[utoipa::path(patch, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}",
-    tag = "configs", params(ConfigPath,
+    tag = "configs", params(ConfigPath, SealQuery,
         ("If-Match" = String, Header, pattern = "layered entity tag", example = "*",
             description = "The expected version in quotes, or `*` for any version")),
     request_body(content(
@@ -43,9 +44,11 @@ async fn patch_config(
     change: ChangeContext,
     path: ConfigPath,
     IfMatch(expected): IfMatch,
+    Query(seal): Query<SealQuery>,
     body: PatchBody,
 ) -> Result<Response, Problem> {
     let message = change.message(None)?;
-    let request = PatchConfig { id: path.id(), patch: body.parse().await?, expected, message };
+    let parsed = body.parse().await?.with_secrets(secret_places(&seal.secret, &seal.unseal)?);
+    let request = PatchConfig { id: path.id(), patch: parsed, expected, message };
     written(&api.app.configs.patch(&change.with_received(&body.received), request).await?)
 }

@@ -16,7 +16,7 @@ use application::{CompareEnvironments, ComparedConfig};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ConfigKey, EnvironmentId};
-use guardian_api::{DifferenceList, PromotionBody, TransactionAnswer};
+use guardian_api::{DifferenceList, PromotionAnswer, PromotionBody, SecretPlaceBody, TransactionAnswer};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -82,7 +82,7 @@ async fn compare_environments(
 /// `to` are kept. A promotion is one transaction of at most 2,000 configs (128 before format version 3) and 8 MiB;
 /// see `batch` for more. It is refused if both environments changed a
 /// value, or if a valid document in `to` or in an inheriting environment would become invalid. Use `dry_run=true` to
-/// see the effects first, and `expected_revision` to promote exactly those changes.
+/// see the effects first, and `expected_revision` to promote exactly those changes. Secret values are left out.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/promotions", tag = "configs",
     params(ProjectPath, BatchQuery),
     request_body = PromotionBody,
@@ -98,6 +98,13 @@ async fn promote(
     let message = change.message(body.message.as_deref())?;
     let request = promotion(body, &path.project, batch.portion()?, message)?;
     let changed = api.app.transactions.promote(&change.with(&bytes), request).await?;
-    let answer = transaction_answer(changed.revision.0, &changed.item);
+    let place = |(key, pointer): &(ConfigKey, String)| SecretPlaceBody {
+        key: key.to_string(),
+        pointer: pointer.clone(),
+    };
+    let answer = PromotionAnswer {
+        transaction: transaction_answer(changed.revision.0, &changed.item),
+        secrets_left_out: changed.item.secrets_left_out.iter().map(place).collect(),
+    };
     Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
 }

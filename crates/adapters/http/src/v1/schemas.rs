@@ -9,7 +9,7 @@ use crate::extract::{
     Caller, ChangeContext, IfNoneMatch, JsonBody, PageQuery, ProjectPath, Query, ReadQuery, SchemaPath,
     SchemaPrecondition, SchemaVersionPath,
 };
-use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
+use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, SECRETS, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -40,13 +40,13 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 refusals! {
     ListRefusals: COMMON, READ, LIST, IN_PROJECT;
-    CreateRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
+    CreateRefusals: COMMON, SECRETS, CHANGE, BODY, IN_PROJECT,
         &[Code::SchemaExists, Code::QuotaExceeded, Code::SchemaTooLarge, Code::InvalidSchema,
             Code::SchemaChecksBusy, Code::HistoryPruned];
     ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound];
     VersionRefusals: COMMON, READ, IN_PROJECT, &[Code::SchemaNotFound, Code::VersionNotFound];
-    FailuresRefusals: COMMON, READ, LIST, IN_PROJECT, &[Code::SchemaNotFound, Code::SchemaChecksBusy];
-    UpdateRefusals: COMMON, CHANGE, BODY, IN_PROJECT, &[Code::SchemaNotFound, Code::QuotaExceeded, Code::SchemaTooLarge,
+    FailuresRefusals: COMMON, SECRETS, READ, LIST, IN_PROJECT, &[Code::SchemaNotFound, Code::SchemaChecksBusy];
+    UpdateRefusals: COMMON, SECRETS, CHANGE, BODY, IN_PROJECT, &[Code::SchemaNotFound, Code::QuotaExceeded, Code::SchemaTooLarge,
         Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaChecksBusy, Code::Contended, Code::InvalidPrecondition,
         Code::SchemaVersionConflict, Code::HistoryPruned];
     DeleteRefusals: COMMON, CHANGE, IN_PROJECT,

@@ -2,9 +2,9 @@
 
 use crate::convert::watch::changed;
 use crate::extract::{
-    EnvironmentPath, KeyQuery, LastEventId, Query, ReadingCaller, SnapshotForm, WatchQuery,
+    EnvironmentPath, KeyQuery, LastEventId, Query, ReadingCaller, RevealQuery, SnapshotForm, WatchQuery,
 };
-use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, refusals};
+use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
@@ -33,7 +33,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 }
 
 refusals! {
-    WatchRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
+    WatchRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT, &[Code::QuotaExceeded, Code::TooManyWatchers];
 }
 
 /// Watch configs
@@ -51,10 +51,12 @@ refusals! {
 /// the environment is deleted, and when the node stops. A stopping node sends a `bookmark` last, so that the watch can
 /// be resumed at another node.
 ///
+/// Without `reveal`, the stream also ends before a document with secrets, and the next request gets 409.
+///
 /// For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/watch", tag = "configs",
     extensions(("x-handling" = json!("watch"))),
-    params(EnvironmentPath, KeyQuery, WatchQuery,
+    params(EnvironmentPath, KeyQuery, WatchQuery, RevealQuery,
         ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
         ("Last-Event-ID" = Option<String>, Header, pattern = "^[0-9]{1,19}$", example = "1",
             description = "Resume after this revision")),
@@ -68,8 +70,10 @@ async fn watch_configs(
     path: EnvironmentPath,
     Query(keys): Query<KeyQuery>,
     Query(query): Query<WatchQuery>,
+    Query(form): Query<RevealQuery>,
     LastEventId(last): LastEventId,
 ) -> Result<Response, Problem> {
+    let ctx = form.of(ctx);
     let after = last.or(query.after_revision);
     let consistency = query.consistency;
     let environment = path.id();

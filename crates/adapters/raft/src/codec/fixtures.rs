@@ -6,6 +6,7 @@ mod growth;
 mod layers;
 mod reviews;
 mod rollouts;
+mod secrets;
 
 use super::command::{decode_command, encode_command, taken};
 use domain::{
@@ -81,6 +82,7 @@ fn put(binding: BindingChange, expected: Precondition, kind: ChangeKind) -> Comm
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::parse("why").expect("short"),
     }

@@ -105,6 +105,7 @@ mod tests {
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
                 digest: None,
+                sealing: domain::SealTerms::default(),
             },
             message: Message::default(),
         }

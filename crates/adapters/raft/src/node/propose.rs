@@ -5,7 +5,7 @@
 pub(super) use super::proposal_batches::LocalError;
 use super::timing::{FORMER_LEADER_WAIT, LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUSE};
 use super::{NodeState, RaftNode};
-use crate::codec::command::{decode_outcome, encode_command, taken};
+use crate::codec::command::{decode_command, decode_outcome, encode_command, encode_outcome, taken};
 use crate::log_store::APPEND_BATCH_BYTES_MAX;
 use crate::network::ForwardError;
 use crate::network::MESSAGE_BYTES_MAX;
@@ -36,11 +36,22 @@ pub(super) async fn propose_here(
     if shared.space.refuses(&payload) {
         return Err(LocalError::DiskFull);
     }
+    if let Some(refusal) = unsealed(shared, &payload) {
+        return Ok(refusal);
+    }
     let payload = Payload {
         command: taken(&payload, shared.clock.now()),
         trace_parent: shared.observer.trace_parent(),
     };
     shared.batches.propose(payload, deadline).await
+}
+
+/// The encoded refusal of a command whose proposer did not know of a secret yet. It must not enter the log.
+fn unsealed(shared: &NodeState, payload: &[u8]) -> Option<Bytes> {
+    let state = &shared.store.published().state;
+    state.seeds().next()?;
+    let rejection = state.require_sealed(&mut decode_command(payload).ok()?.command).err()?;
+    encode_outcome(&Outcome::Rejected { revision: state.revision(), rejection }).ok().map(Bytes::from)
 }
 
 impl RaftNode {
@@ -206,6 +217,7 @@ mod tests {
             kind: ChangeKind::Promote { environment, from: Version(most) },
             keep_same: true,
             mode: LayerMode::Merge,
+            sealing: domain::SealTerms::default(),
         };
         let operations = vec![Operation::Put(write); TRANSACTION_OPERATIONS_MAX];
         let message = Message::parse(&"m".repeat(MESSAGE_BYTES_MAX)).expect("a message");

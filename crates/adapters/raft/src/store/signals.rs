@@ -119,6 +119,7 @@ impl AffectedEnvironments {
                 | Event::SchemaHeld { .. }
                 | Event::SchemaRegistered(_)
                 | Event::VersionActivated { .. }
+                | Event::Seed(_)
                 | Event::Webhook(_) => {}
             }
         }

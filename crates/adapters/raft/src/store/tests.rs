@@ -83,6 +83,7 @@ fn put(key: u8, text: &str, expected: Precondition) -> Command {
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     }
@@ -116,6 +117,7 @@ fn command() -> impl Strategy<Value = Command> {
                 keep_same: false,
                 mode: domain::LayerMode::Replace,
                 digest: None,
+                sealing: domain::SealTerms::default(),
             },
             message: Message::default(),
         },
@@ -305,6 +307,7 @@ fn a_checkpoint_is_due_when_much_waits_for_it() {
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     };

@@ -47,6 +47,9 @@ impl Linker<'_> {
         let dialect = located.dialect;
         let members = located.json.as_object().unwrap_or_default();
         let at = At { node, place, members, dialect };
+        if matches!(crate::value::member(members, "x-secret"), Some(Json::Bool(true))) {
+            self.program.secrets.insert(node);
+        }
         let mut rules = Vec::new();
         if hides_siblings(dialect) && at.get("$ref").is_some() {
             self.references(at, &mut rules)?;

@@ -21,7 +21,9 @@ impl Comparison<'_> {
         let stored =
             if self.authored.contains(&id.key) { self.document_before(id).await? } else { after.clone() };
         let Some((after, stored)) = after.zip(stored) else { return Ok(violations.to_vec()) };
-        Ok(validator.violations_allowing(&after, &stored).await?)
+        let after = self.core.opened(self.ctx, &self.after, id, &after).await?;
+        let stored = self.core.opened(self.ctx, &self.after, id, &stored).await?;
+        Ok(crate::secrets::opener::redacted(&after, validator.violations_allowing(&after, &stored).await?))
     }
 
     /// Whether the document already violated the same schema version before the change.
@@ -35,8 +37,8 @@ impl Comparison<'_> {
             return Ok(false);
         }
         let Some(document) = self.document_before(id).await? else { return Ok(false) };
-        let id = id.schema_id(&schema.name);
-        let validator = self.engine.committed(&id, schema.version, &*self.before.archive).await?;
-        Ok(!validator.violations_allowing(&document, &document).await?.is_empty())
+        let validator =
+            self.engine.committed(&id.schema_id(&schema.name), schema.version, &*self.before.archive).await?;
+        Ok(!self.core.stored_violations(self.ctx, self.before, id, &document, &*validator).await?.is_empty())
     }
 }

@@ -2,7 +2,7 @@
 //! target.
 
 use super::conflicts::ConflictList;
-use super::{Promote, PromotionStrategy};
+use super::{Promote, PromotionStrategy, secrets};
 use crate::configs::history::{self, Instant};
 use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
@@ -32,6 +32,7 @@ impl PromotedLayer<'_> {
         &self,
         prefer: Option<MergeSide>,
         conflicts: &mut ConflictList,
+        left_out: &mut Vec<(domain::ConfigKey, String)>,
     ) -> Result<Option<Step>, Error> {
         let state = &self.view.state;
         let base = self.base().await?;
@@ -40,6 +41,10 @@ impl PromotedLayer<'_> {
         };
         let theirs = self.read(source)?;
         if base.as_ref().is_some_and(|base| is_same(base, &theirs)) && !self.copies() {
+            return Ok(None);
+        }
+        let secrets = self.secrets(&theirs, left_out).await?;
+        if secrets.contains("") {
             return Ok(None);
         }
         let target = state.config(&self.to);
@@ -65,14 +70,17 @@ impl PromotedLayer<'_> {
         let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
         let (to, exclude, copies) = (self.to.clone(), self.request.exclude.clone(), self.copies());
         let (merge, mut listed) = (
-            LayerMerge { to, exclude, copies, prefer, base, theirs, ours: ours.clone() },
+            LayerMerge { to, exclude, copies, secrets, prefer, base, theirs, ours: ours.clone() },
             std::mem::take(conflicts),
         );
         let merged;
-        (merged, *conflicts) = self.ctx.work(bytes, move || (merge.merged(&mut listed), listed)).await?;
+        (merged, *conflicts) =
+            self.ctx.work(bytes, move || (merge.without_secrets(&mut listed), listed)).await?;
         let Some((mode, content)) = merged? else { return Ok(None) };
         if self.copies()
-            && ours.as_ref().is_some_and(|ours| ours.mode == mode && ours.content.as_ref() == Some(&content))
+            && ours.as_ref().is_some_and(|ours| {
+                ours.mode == mode && ours.content.as_ref().map(Content::as_str) == Some(content.as_str())
+            })
         {
             return Ok(None);
         }
@@ -94,6 +102,21 @@ impl PromotedLayer<'_> {
             expected: Precondition::Version(expected),
             kind: ChangeKind::Promote { environment: self.from.environment.clone(), from: source.version },
         }))
+    }
+
+    /// The pointers that the promotion leaves alone. Notes those at which the source has a value.
+    async fn secrets(
+        &self,
+        theirs: &ConfigRevision,
+        left_out: &mut Vec<(domain::ConfigKey, String)>,
+    ) -> Result<BTreeSet<String>, Error> {
+        let pointers = secrets::secret_pointers(&self.view.state, &self.from, &self.to);
+        if let Some(source) = theirs.content.clone().filter(|_| !pointers.is_empty()) {
+            let all = pointers.clone();
+            let found = self.ctx.work(source.as_str().len(), move || secrets::left_out(&source, all)).await?;
+            left_out.extend(found.into_iter().map(|pointer| (self.from.key.clone(), pointer)));
+        }
+        Ok(pointers)
     }
 
     fn copies(&self) -> bool {
@@ -180,6 +203,7 @@ struct LayerMerge {
     to: ConfigId,
     exclude: BTreeSet<String>,
     copies: bool,
+    secrets: BTreeSet<String>,
     prefer: Option<MergeSide>,
     base: Option<ConfigRevision>,
     theirs: ConfigRevision,
@@ -187,6 +211,19 @@ struct LayerMerge {
 }
 
 impl LayerMerge {
+    /// As [`Self::merged`], which may take whole objects and layers with the secrets in them.
+    fn without_secrets(&self, conflicts: &mut ConflictList) -> Result<Option<(LayerMode, Content)>, Error> {
+        let Some((mode, mut content)) = self.merged(conflicts)? else { return Ok(None) };
+        let target = self.ours.as_ref().and_then(|ours| ours.content.as_ref());
+        if !self.secrets.is_empty()
+            && let Some(text) = secrets::with_own(&content, target, &self.secrets)
+        {
+            content = Content::from_compact(&text)
+                .map_err(|error| Error::MergeTooLarge { config: self.to.clone(), bytes: error.bytes })?;
+        }
+        Ok(Some((mode, content)))
+    }
+
     /// The layer of the target after the changes; `None` if a conflict concerns the whole layer.
     fn merged(&self, conflicts: &mut ConflictList) -> Result<Option<(LayerMode, Content)>, Error> {
         let (base, theirs, ours, prefer) =
@@ -211,7 +248,7 @@ impl LayerMerge {
         }
         // To copy, use the target as the common ancestor, so that the merge applies every difference.
         let base = if self.copies { ours } else { base.filter(|base| base.mode == theirs.mode) };
-        let excluded = self.exclude.clone();
+        let excluded = &self.exclude | &self.secrets;
         let mut merge = ThreeWayMerge::new(excluded, prefer).map_err(|(pointer, rule)| Error::Invalid {
             field: "exclude",
             message: format!("{pointer:?} {rule}"),

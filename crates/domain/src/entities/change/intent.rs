@@ -9,7 +9,7 @@ pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     let mut intent = command.unlayered().clone();
     for write in intent.writes_mut() {
         write.digest = Some(write.digest.unwrap_or_else(|| write.content.digest()));
-        (write.content, write.checked) = (Content::empty(), None);
+        (write.content, write.checked, write.sealing.stamp) = (Content::empty(), None, 0);
     }
     if let Command::UpdateSchema(update) = &mut intent {
         update.checked = Revision(0);

@@ -17,7 +17,7 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
         let steady = |project, version| CommandProperties::new(Some(project), CommandWeight::Steady, version);
         match *self {
             Self::PutConfig { write, .. } => {
-                let weight = CommandWeight::Grows { content_bytes: write.content.as_str().len() };
+                let weight = CommandWeight::Grows { content_bytes: write.bytes() };
                 CommandProperties::new(Some(&write.id.project), weight, write_version(write))
             }
             Self::DeleteConfig(deletion) => {
@@ -56,7 +56,7 @@ fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
     for operation in operations {
         version = version.max(match operation {
             Operation::Put(write) => {
-                *bytes.get_or_insert(0) += write.content.as_str().len();
+                *bytes.get_or_insert(0) += write.bytes();
                 write_version(write)
             }
             Operation::Check { expected, .. } | Operation::Delete { expected, .. } => {
@@ -71,6 +71,9 @@ fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
 
 /// The features for environments with a base need format version 2.
 fn write_version(write: &ConfigWrite) -> u32 {
+    if write.content.has_secrets() || !write.sealing.is_empty() {
+        return crate::limits::SECRETS_FORMAT_VERSION;
+    }
     let is_layered = write.mode != LayerMode::Replace
         || write.binding == BindingChange::Inherit
         || matches!(write.kind, ChangeKind::Promote { .. });
@@ -166,6 +169,7 @@ impl Decision<'_> {
         self.has_same_base(environment, id)?;
         let current = self.met(environment, id, write.expected)?;
         Self::may_have_mode(environment, id, write.mode)?;
+        self.keep_secrets(write)?;
         let (binding, inherits_binding) = match &write.binding {
             _ if hides => (None, true),
             BindingChange::Keep => match current {
@@ -190,7 +194,9 @@ impl Decision<'_> {
             (config.digest, &config.binding) == (digest, &binding)
                 && (config.mode, config.inherits_binding) == (write.mode, inherits_binding)
         };
-        if let Some(config) = current.filter(same).filter(|_| write.keep_same) {
+        if let Some(config) =
+            current.filter(same).filter(|_| write.keep_same && write.sealing.unsealed.is_empty())
+        {
             return Ok(Event::ConfigUnchanged { id: id.clone(), version: config.version });
         }
         Ok(Event::ConfigPut(NewConfigVersion {
@@ -213,6 +219,7 @@ impl Decision<'_> {
             mode: write.mode,
             inherits_binding,
             near,
+            unsealed: write.sealing.unsealed.clone(),
         }))
     }
 
@@ -352,6 +359,7 @@ mod tests {
             keep_same: false,
             mode: LayerMode::Replace,
             digest: None,
+            sealing: crate::SealTerms::default(),
         }
     }
 

@@ -119,6 +119,7 @@ fn audited_put(new: &NewConfigVersion) -> AuditChange<'_> {
         from_version,
         message: Some(new.message.as_str()),
         mode: new.mode,
+        unsealed: (!new.unsealed.is_empty()).then_some(&new.unsealed),
         schema: new.schema.as_ref().map(|schema| format!("{}@{}", schema.name, schema.version)),
         ..AuditChange::new(ChangeAction::ConfigPut, &new.id).at(new.version.0)
     }
@@ -160,6 +161,7 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
     }
     state.note_near(committed, &id.project, &new.near);
     state.insert_config(config, before.as_deref());
+    state.mark(new, committed.revision);
 }
 
 fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: Version) {

@@ -4,6 +4,7 @@ mod commands;
 mod events;
 pub(crate) mod inherited_bindings;
 mod layers;
+pub(crate) mod secrets;
 mod series;
 mod share;
 mod table;

@@ -93,6 +93,19 @@ pub struct ConfigWrite {
     /// write. Older releases ignore this field and get the same result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub digest: Option<Digest>,
+    #[serde(default, skip_serializing_if = "crate::SealTerms::is_empty")]
+    pub sealing: crate::SealTerms,
+}
+
+impl ConfigWrite {
+    /// The size of the document and of the lists of its secrets, in bytes.
+    pub(super) fn bytes(&self) -> usize {
+        /// What a stored place has beside its pointer, at most.
+        const PLACE_BYTES: usize = 96;
+        let pointers =
+            self.content.secrets().iter().map(|place| &place.pointer).chain(&self.sealing.unsealed);
+        self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
+    }
 }
 
 /// A request to delete a config.
@@ -128,6 +141,9 @@ pub struct NewConfigVersion {
     /// that inherit from it (see [`State::near`](crate::State::near)).
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub near: BTreeSet<SchemaName>,
+    /// The pointers that stop being secret.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unsealed: Vec<String>,
 }
 
 /// The version of a config that records its deletion.

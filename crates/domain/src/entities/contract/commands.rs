@@ -95,6 +95,7 @@ impl Decision<'_> {
         self.require(Permission::ContractWrite, Resource::Config(config))?;
         self.require(Permission::DocumentRead, Resource::Config(config))?;
         self.existing_environment(&config.environment_id())?;
+        self.require_secrets(state.is_marked(config).then_some(config))?;
         let replaced = state.contract(&new.id).map(Contract::body);
         if replaced.is_none() {
             within(Limit::ContractsPerConfig, state.contracts_of(config).count(), CONTRACTS_PER_CONFIG_MAX)?;

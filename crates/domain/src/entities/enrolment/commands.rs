@@ -274,7 +274,7 @@ impl EntryTerms {
         let refusal = |&permission: &Permission| match self {
             Self::Join(_) => {
                 let is_for_hosts = permission.least_role() == BuiltInRole::Viewer
-                    || matches!(permission, P::InstanceReport | P::ContractWrite);
+                    || matches!(permission, P::InstanceReport | P::ContractWrite | P::SecretRead);
                 (!is_for_hosts).then_some(EnrolmentRefusal::NotForHosts(permission))
             }
             Self::Trust(_) => {

@@ -20,7 +20,10 @@ impl<'a> EntityCommand<'a> for EnvironmentCommands<'a> {
         let grows = CommandWeight::Grows { content_bytes: 0 };
         match *self {
             Self::CreateEnvironment { id } => CommandProperties::new(Some(&id.project), grows, 1),
-            Self::DefineEnvironment(new) => CommandProperties::new(Some(&new.id.project), grows, 2),
+            Self::DefineEnvironment(new) => {
+                let version = if new.inherits_secrets { crate::limits::SECRETS_FORMAT_VERSION } else { 2 };
+                CommandProperties::new(Some(&new.id.project), grows, version)
+            }
             Self::DeleteEnvironment { id } => CommandProperties {
                 named: NamedEffects::Only(ResourceKind::Environment),
                 ..CommandProperties::new(Some(&id.project), CommandWeight::Steady, 1)
@@ -57,7 +60,7 @@ impl Decision<'_> {
     /// environment and of the environments above it. So the proposer must have validated these documents, and nothing
     /// in the tree of bases may have changed since.
     pub(crate) fn define_environment(&self, new: &EnvironmentDefinition) -> Result<Vec<Event>, Rejection> {
-        let EnvironmentDefinition { id, expected, base, is_abstract, description } = new;
+        let EnvironmentDefinition { id, expected, base, is_abstract, inherits_secrets, description } = new;
         let (version, before) = if expected.0 == 0 {
             self.new_environment(id)?;
             (expected.next(), None)
@@ -74,11 +77,16 @@ impl Decision<'_> {
         if earlier != base.as_ref() {
             self.may_have_base(id, base.as_ref())?;
         }
+        let is_relinked = earlier != base.as_ref()
+            || before.is_some_and(Environment::inherits_secrets) != *inherits_secrets;
+        if is_relinked {
+            self.may_relink_secrets(new)?;
+        }
         let was_abstract = before.is_some_and(Environment::is_abstract);
-        if earlier != base.as_ref() || (was_abstract && !is_abstract) {
+        if is_relinked || (was_abstract && !is_abstract) {
             self.tree_unchanged(id, base.as_ref())?;
         }
-        if earlier != base.as_ref() || was_abstract != *is_abstract {
+        if is_relinked || was_abstract != *is_abstract {
             within(Limit::BaseChanges, before.map_or(0, |before| before.links.len()), BASE_LINKS_MAX)?;
         }
         Ok(vec![Event::EnvironmentDefined(NewEnvironmentVersion {
@@ -86,6 +94,7 @@ impl Decision<'_> {
             version,
             base: base.clone(),
             is_abstract: *is_abstract,
+            inherits_secrets: *inherits_secrets,
             description: description.clone(),
         })])
     }
@@ -115,6 +124,18 @@ impl Decision<'_> {
         let seen = |bases: &[EnvironmentId]| bases.iter().map(layers).sum::<u64>() * above.len() as u64;
         let gone = seen(self.state.chain(id).get(1..).unwrap_or_default());
         self.room_for_effective(&id.project, seen(&below).cast_signed() - gone.cast_signed())
+    }
+
+    /// A base may pass on secrets, and its schemas may check those of the environments above.
+    fn may_relink_secrets(&self, new: &EnvironmentDefinition) -> Result<(), Rejection> {
+        let marked =
+            |id: &EnvironmentId| self.state.marked_in(id).filter(|layer| self.state.config(layer).is_some());
+        if let Some(base) = new.base.as_ref().map(|base| new.id.sibling(base))
+            && (new.inherits_secrets || self.state.chain(&base).iter().flat_map(marked).next().is_some())
+        {
+            self.require(Permission::SecretRead, Resource::Configs(&base, ""))?;
+        }
+        self.require_secrets(self.state.subtree(&new.id).iter().flat_map(marked))
     }
 
     /// The number of environments from `top` down to `id`, inclusive. `id` must be in the chain of `top`.

@@ -27,6 +27,7 @@ impl<'a> EntityEvent<'a> for EnvironmentEvents<'a> {
                 version,
                 base,
                 is_abstract,
+                inherits_secrets,
                 description,
             }) => {
                 let action = if version.0 == 1 {
@@ -36,6 +37,7 @@ impl<'a> EntityEvent<'a> for EnvironmentEvents<'a> {
                 };
                 AuditChange {
                     r#abstract: *is_abstract,
+                    inherits_secrets: *inherits_secrets,
                     base: base.as_ref().map(EnvironmentName::as_str),
                     description: Some(description.as_str()).filter(|text| !text.is_empty()),
                     ..AuditChange::new(action, id).at(version.0)
@@ -66,15 +68,24 @@ impl<'a> EntityEvent<'a> for EnvironmentEvents<'a> {
 }
 
 fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmentVersion) {
-    let NewEnvironmentVersion { id, version, base, is_abstract, description } = new;
+    let NewEnvironmentVersion { id, version, base, is_abstract, inherits_secrets, description } = new;
     let (revision, at) = (committed.revision, committed.at);
     let earlier = state.environment(id).cloned();
     let mut environment = earlier.unwrap_or_else(|| Environment::new(id.clone(), at, revision));
     environment.version = *version;
     environment.description = description.clone();
-    if (environment.base(), environment.is_abstract()) != (base.as_ref(), *is_abstract) {
+    if (environment.base(), environment.is_abstract()) != (base.as_ref(), *is_abstract)
+        || environment.inherits_secrets() != *inherits_secrets
+    {
         let (by, base) = (committed.author().clone(), base.clone());
-        environment.links.push(BaseLink { revision, at, by, base, is_abstract: *is_abstract });
+        environment.links.push(BaseLink {
+            revision,
+            at,
+            by,
+            base,
+            is_abstract: *is_abstract,
+            inherits_secrets: *inherits_secrets,
+        });
     }
     state.set_environment(environment);
 }

@@ -226,6 +226,9 @@ impl State {
         self.environments.remove(id);
         self.policies.remove(id);
         self.rollout_marks.remove(id);
+        for layer in self.marked_in(id).cloned().collect::<Vec<_>>() {
+            self.unmark(&layer);
+        }
     }
 
     fn relink(&mut self, id: &EnvironmentId, base: Option<&EnvironmentName>) {

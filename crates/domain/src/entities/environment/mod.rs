@@ -41,6 +41,9 @@ pub struct BaseLink {
     /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
+    /// Whether the base passes on its secrets. Only a principal who may read them can set this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_secrets: bool,
 }
 
 fn first() -> Version {
@@ -66,6 +69,11 @@ impl Environment {
     /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     pub fn is_abstract(&self) -> bool {
         self.links.last().is_some_and(|link| link.is_abstract)
+    }
+
+    /// Whether the environment has a base that passes on its secrets.
+    pub fn inherits_secrets(&self) -> bool {
+        self.links.last().is_some_and(|link| link.inherits_secrets)
     }
 
     /// A copy with only the current base. Omitting the earlier bases keeps stored receipts small.
@@ -98,6 +106,9 @@ pub struct EnvironmentDefinition {
     /// Whether the environment is abstract: it serves only as a base, and its documents may be incomplete.
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
+    /// Whether the base passes on its secrets. Only a principal who may read them can set this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_secrets: bool,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
 }
@@ -113,6 +124,9 @@ pub struct NewEnvironmentVersion {
     pub base: Option<EnvironmentName>,
     #[serde(default, rename = "abstract", skip_serializing_if = "std::ops::Not::not")]
     pub is_abstract: bool,
+    /// Whether the base passes on its secrets. Only a principal who may read them can set this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inherits_secrets: bool,
     #[serde(default, skip_serializing_if = "Description::is_empty")]
     pub description: Description,
 }

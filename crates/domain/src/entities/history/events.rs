@@ -97,6 +97,7 @@ impl State {
 
     fn purge(&mut self, purged: &PurgedConfig) {
         self.remove_retired(&purged.id);
+        self.unmark(&purged.id);
         let environment = purged.id.environment_id();
         let mark = self.purge_mark(&environment).unwrap_or_default().with(purged.deletion);
         self.set_purge_mark(environment, mark);

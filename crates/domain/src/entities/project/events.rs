@@ -27,6 +27,7 @@ impl<'a> EntityEvent<'a> for ProjectEvents<'a> {
             Self::ProjectDeleted { name } => {
                 state.projects.remove(name);
                 state.numbers.remove(name);
+                state.seeds.remove(name);
             }
         }
     }

@@ -64,6 +64,7 @@ impl Decision<'_> {
         let SchemaUpdate { id, schema, dialect, mode, expected, checked, uses } = update;
         self.require(Permission::SchemaWrite, Resource::Project(&id.project))?;
         let current = self.expected_schema(id, *expected)?;
+        self.require_secrets(self.state.secrets_checked_by(id))?;
         let mode = mode.unwrap_or(current.mode);
         if mode == SchemaMode::Strict
             && (current.bound_changed > *checked || self.state.is_relinked(&id.project, *checked))

@@ -25,6 +25,7 @@ fn put_text(key: &str, text: &str, expected: Precondition) -> Command {
             keep_same: false,
             mode: crate::LayerMode::Replace,
             digest: None,
+            sealing: crate::SealTerms::default(),
         },
         message,
     }
@@ -92,6 +93,7 @@ fn quotas_count_a_transaction_as_a_whole() {
             keep_same: false,
             mode: crate::LayerMode::Replace,
             digest: None,
+            sealing: crate::SealTerms::default(),
         })
     };
     let swap = vec![put("b"), Operation::Delete { id: id("a"), expected: Precondition::Present }];

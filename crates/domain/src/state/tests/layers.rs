@@ -19,6 +19,7 @@ pub(super) fn defined(name: &str, expected: u64, base: Option<&str>) -> Command 
         base: base.map(|base| environment("p", base).name),
         is_abstract: false,
         description: crate::Description::default(),
+        inherits_secrets: false,
     })
 }
 

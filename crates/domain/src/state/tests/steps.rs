@@ -244,7 +244,14 @@ impl CommandRecipe {
         let current = state.environment(&id).map(|found| found.version).unwrap_or_default();
         let expected = if self.aimed { current } else { Version(u64::from(self.detail)) };
         let (is_abstract, description) = (self.binding == 1, crate::Description::default());
-        Command::DefineEnvironment(EnvironmentDefinition { id, expected, base, is_abstract, description })
+        Command::DefineEnvironment(EnvironmentDefinition {
+            id,
+            expected,
+            base,
+            is_abstract,
+            description,
+            inherits_secrets: false,
+        })
     }
 
     /// Wraps a change to a layered environment in `Command::Layered` with the checked revision, as use cases do.
@@ -317,6 +324,7 @@ impl CommandRecipe {
                 mode: self.mode(state, &id),
                 id,
                 digest: None,
+                sealing: crate::SealTerms::default(),
             },
             message: Message::parse("why").expect("text"),
         }

@@ -20,6 +20,7 @@ fn put_operation(key: &str, expected: Precondition) -> Operation {
         keep_same: false,
         mode: crate::LayerMode::Replace,
         digest: None,
+        sealing: crate::SealTerms::default(),
     })
 }
 

@@ -85,6 +85,7 @@ fn a_transaction_reports_unchanged_configs() {
             keep_same: true,
             mode: crate::LayerMode::Replace,
             digest: None,
+            sealing: crate::SealTerms::default(),
         })
     };
     let both =

@@ -22,6 +22,7 @@ fn hide(key: u8) -> Command {
             keep_same: false,
             mode: domain::LayerMode::Hide,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     }
@@ -41,6 +42,7 @@ pub(super) fn filled(dir: &Path) -> Store {
             keep_same: false,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message: Message::default(),
     };
@@ -64,6 +66,7 @@ pub(super) fn filled(dir: &Path) -> Store {
                 base: Some(config_id(1).environment),
                 is_abstract: false,
                 description: domain::Description::default(),
+                inherits_secrets: false,
             })),
             layered(hide(1)),
         ],

@@ -253,6 +253,7 @@ fn watchers_are_notified_only_of_relevant_changes() {
             keep_same,
             mode: domain::LayerMode::Replace,
             digest: None,
+            sealing: domain::SealTerms::default(),
         },
         message,
     };

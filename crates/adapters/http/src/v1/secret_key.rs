@@ -1,0 +1,131 @@
+//! The root keys and seeds that protect secret values.
+
+use crate::extract::{Caller, JsonBody};
+use crate::openapi::{BODY, CHANGE, COMMON, refusals};
+use crate::problem::{Code, Problem};
+use crate::reply::Reply;
+use crate::state::Api;
+use application::ports::{Freshness, KeyReport, SeedState};
+use application::{KeyRotation, KeyStatus};
+use axum::extract::State;
+use axum::response::Response;
+use domain::{ProjectName, ProjectSeed};
+use guardian_api::{
+    DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
+};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::new()
+        .routes(routes!(get_secret_key))
+        .routes(routes!(rotate_secret_key))
+        .routes(routes!(discard_seed))
+}
+
+const KEYS: &[Code] =
+    &[Code::SeedChangeRefused, Code::SecretsNotConfigured, Code::SecretKeyUnavailable, Code::Unavailable];
+
+refusals! {
+    ReadRefusals: COMMON, &[Code::Unavailable];
+    RotateRefusals: COMMON, CHANGE, BODY, KEYS;
+    DiscardRefusals: COMMON, CHANGE, BODY, KEYS, &[Code::ProjectNotFound];
+}
+
+/// Read the state of the keys for secret values
+///
+/// The seeds on the answering node, and the root keys of every member that responds within a second. Works without a
+/// leader.
+#[utoipa::path(get, path = "/api/v1/cluster/secret-key", tag = "cluster",
+    responses((status = 200, description = "The state", body = SecretKeyBody), ReadRefusals))]
+async fn get_secret_key(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
+    let status = api.app.secret_keys.status(&ctx).await?;
+    let KeyStatus { members, seeds } = status.item;
+    let body = SecretKeyBody {
+        member: members.own_name,
+        state: member_state(&members.own).to_owned(),
+        current_root_key: members.own.keys.current,
+        seeds: seeds.into_iter().map(|(row, state)| seed_body(row, &state)).collect(),
+        members: members.reports.into_iter().map(|(name, report)| member_body(name, report)).collect(),
+        unreported: members.unreported,
+    };
+    Ok(Reply::json(StatusCode::OK, &body)?
+        .seen(status.revision, Freshness::STALE, status.stale_for_ms)
+        .done())
+}
+
+/// Rotate the root key
+///
+/// Wraps the seeds of all projects with the current root key, which must be the same on every member. Documents do not
+/// change. Repeat the request while `more` is true. Earlier backups still need the earlier key.
+#[utoipa::path(post, path = "/api/v1/cluster/secret-key/rotate", tag = "cluster", request_body = RotateSecretKeyBody,
+    responses((status = 200, description = "The result", body = KeyRotationBody), RotateRefusals))]
+async fn rotate_secret_key(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    body: JsonBody,
+) -> Result<Response, Problem> {
+    let RotateSecretKeyBody { skip_unreported } = body.parse().await?;
+    let done = api.app.secret_keys.rotate(&ctx, skip_unreported).await?;
+    let KeyRotation { root_key, rewrapped, more, unavailable } = done.item;
+    let unavailable = unavailable.iter().map(ToString::to_string).collect();
+    let body = KeyRotationBody { root_key, rewrapped, more, unavailable };
+    Ok(Reply::json(StatusCode::OK, &body)?.revision(done.revision).done())
+}
+
+/// Discard a lost seed
+///
+/// Gives a project a new seed after its root key was lost. Its secret values can never be read again, and must be
+/// written anew. Refused while a member can open the seed.
+#[utoipa::path(post, path = "/api/v1/cluster/secret-key/discard", tag = "cluster", request_body = DiscardSeedBody,
+    responses((status = 204, description = "Discarded"), DiscardRefusals))]
+async fn discard_seed(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    body: JsonBody,
+) -> Result<Response, Problem> {
+    let DiscardSeedBody { project, skip_unreported } = body.parse().await?;
+    let project = ProjectName::parse(&project)
+        .map_err(|error| Problem::new(Code::InvalidBody, error.to_string()).with("field", "project"))?;
+    let revision = api.app.secret_keys.discard(&ctx, &project, skip_unreported).await?;
+    Ok(Reply::empty(StatusCode::NO_CONTENT).revision(revision).done())
+}
+
+fn member_state(report: &KeyReport) -> &'static str {
+    match report {
+        KeyReport { unavailable: 1.., .. } => "unavailable",
+        KeyReport { cause: Some(_), .. } => "at_risk",
+        KeyReport { pending: 1.., .. } => "pending",
+        KeyReport { keys, .. } => match &keys.current {
+            None => "not_configured",
+            Some(current) if keys.has(current) => "ready",
+            Some(_) => "pending",
+        },
+    }
+}
+
+fn member_body(name: String, report: KeyReport) -> MemberKeysBody {
+    MemberKeysBody {
+        name,
+        state: member_state(&report).to_owned(),
+        current_root_key: report.keys.current,
+        root_keys: report.keys.usable,
+        cause: report.cause,
+    }
+}
+
+fn seed_body(row: ProjectSeed, state: &SeedState) -> SeedBody {
+    let word = match state {
+        SeedState::Open => "open",
+        SeedState::Pending => "pending",
+        SeedState::MemoryOnly(_) => "memory_only",
+        SeedState::Unavailable(_) => "unavailable",
+    };
+    SeedBody {
+        project: row.project.to_string(),
+        root_key: row.seed.root_key,
+        state: word.to_owned(),
+        cause: state.fault().map(ToString::to_string),
+    }
+}

@@ -1,0 +1,46 @@
+//! The keys of secret values: a root key wraps one seed for each project, and a seed seals values.
+
+use async_trait::async_trait;
+use domain::{Digest, ProjectName, WrappedSeed};
+use std::sync::Arc;
+
+/// The reason why this node cannot make or use a seed.
+#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
+pub enum KeyFault {
+    #[error("this node has no root key for secrets")]
+    NotConfigured,
+    /// The cause, for any caller: it contains no key, path or address.
+    #[error("{0}")]
+    Unavailable(String),
+}
+
+/// The root keys of a node, and the seeds that it has unwrapped.
+#[async_trait]
+pub trait Keyring: Send + Sync {
+    /// A new random seed, wrapped by the current root key. `others` are the seeds that the cluster has.
+    async fn create(&self, project: &ProjectName, others: &[&WrappedSeed]) -> Result<WrappedSeed, KeyFault>;
+
+    /// The cipher of a seed. Waits, with a deadline, only until the node has tried once to unwrap it.
+    async fn cipher(
+        &self,
+        project: &ProjectName,
+        seed: &WrappedSeed,
+    ) -> Result<Arc<dyn ValueCipher>, KeyFault>;
+
+    /// The cipher for dry runs in a project without a seed. It is the same until the process ends, and never stored.
+    /// Fails if the node has no root key.
+    fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault>;
+}
+
+/// Authenticated encryption with the seed of one project.
+pub trait ValueCipher: Send + Sync {
+    /// Encrypts a text for one place. The result is different each time, and has at least 64 characters, all of
+    /// base64url. The caller adds [`domain::CIPHERTEXT_PREFIX`].
+    fn seal(&self, place: &[u8], plaintext: &str) -> Result<String, KeyFault>;
+
+    /// `None` unless the text is exactly a result of [`Self::seal`] with this seed and place.
+    fn open(&self, place: &[u8], sealed: &str) -> Option<String>;
+
+    /// A digest of the digest that nobody can compute without the seed.
+    fn keyed(&self, digest: &Digest) -> Digest;
+}

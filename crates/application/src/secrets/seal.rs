@@ -1,0 +1,186 @@
+//! Seals a write before anything checks it: finds its secrets, and checks the permissions that they need.
+
+use super::opener::{ciphertext_at, effort};
+use super::schemas::{bindings_of, marked_pointers, marking};
+use super::values::WrittenValues;
+use crate::layers::{present, read_error};
+use crate::ports::{SchemaEngine, View};
+use crate::{Core, Error, RequestContext};
+use domain::limits::SECRETS_FORMAT_VERSION;
+use domain::{
+    Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, Rejection, SecretForm, Version,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A writer without the secret permission may bring back ciphertext from this many versions of a checked config.
+const RECENT_VERSIONS: u64 = 32;
+
+/// Seals the writes of one request in one view.
+#[derive(Clone, Copy)]
+pub(crate) struct WriteSealer<'a> {
+    pub(crate) core: &'a Core,
+    pub(crate) engine: &'a dyn SchemaEngine,
+    pub(crate) ctx: &'a RequestContext,
+    pub(crate) view: &'a View,
+}
+
+impl WriteSealer<'_> {
+    /// Leaves only ciphertext at the secret places of the write. `others` are the bindings that the same transaction
+    /// gives to other layers near it. Fails with [`Rejection::CheckOutdated`] once the project has got its seed.
+    pub(crate) async fn seal(self, write: &mut ConfigWrite, others: &[Binding]) -> Result<(), Error> {
+        let state = &self.view.state;
+        let has_traces = write.content.has_secrets()
+            || (state.header().active_version >= SECRETS_FORMAT_VERSION
+                && write.content.as_str().contains(CIPHERTEXT_PREFIX));
+        if write.mode != LayerMode::Hide && (has_traces || state.seed(&write.id.project).is_some()) {
+            Box::pin(self.seal_values(write, others, has_traces)).await?;
+        }
+        write.sealing.stamp = state.seal_stamp(write);
+        Ok(())
+    }
+
+    async fn seal_values(
+        self,
+        write: &mut ConfigWrite,
+        others: &[Binding],
+        has_traces: bool,
+    ) -> Result<(), Error> {
+        let (Self { core, engine, ctx, view }, id) = (self, &write.id);
+        let unsealing = write.content.secrets().iter().filter(|place| place.form == SecretForm::Unsealing);
+        write.sealing.unsealed = unsealing.map(|place| place.pointer.clone()).collect();
+        core.require_secrets(ctx, view, &view.state.secrets_reached(write))?;
+        let bindings = bindings_of(&view.state, write, others);
+        let schemas = marking(engine, view, id, &bindings).await?;
+        if !has_traces && schemas.is_empty() && !view.state.is_marked(id) {
+            return Ok(());
+        }
+        let values = self.values(write).await?;
+        let bytes = effort(&write.content) + values.before.as_ref().map_or(0, effort);
+        let is_stored = matches!(write.kind, ChangeKind::Rollback { .. } | ChangeKind::Undelete { .. });
+        let values = ctx.work(bytes, move || values.open(is_stored)).await??;
+        let allowed = core.require_secrets(ctx, view, [id]);
+        if allowed.is_err() && !self.is_familiar(write, &values, &bindings).await? {
+            return allowed;
+        }
+        let (marked, own) = (marked_pointers(&schemas, &values.content).await?, values.clone());
+        let pointers = ctx.work(bytes, move || own.pointers(&marked)).await??;
+        // Inside a larger secret, the padding would show the exact length of a value.
+        if allowed.is_err() && values.carried.keys().any(|pointer| !pointers.contains(pointer)) {
+            return allowed;
+        }
+        if !pointers.is_empty() && core.sow(ctx, view, &id.project).await? {
+            return Err(Error::Rejected(Rejection::CheckOutdated(id.clone())));
+        }
+        let may_compare = allowed.is_ok();
+        write.content = ctx.work(bytes, move || values.sealed(pointers, may_compare)).await??;
+        Ok(())
+    }
+
+    async fn values(self, write: &ConfigWrite) -> Result<WrittenValues, Error> {
+        let (Self { core, ctx, view, .. }, id) = (self, &write.id);
+        let before = present(view, id, core.merger(ctx)).await.map_err(|fault| read_error(view, fault))?;
+        let before = before.and_then(|found| found.config.content);
+        let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
+        implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
+        let named = write.content.secrets().iter().filter(|place| place.form != SecretForm::Unsealing);
+        let named: BTreeSet<String> = named.map(|place| place.pointer.clone()).collect();
+        Ok(WrittenValues {
+            id: id.clone(),
+            mode: write.mode,
+            opener: core.opener(&view.state, &id.project).await,
+            content: write.content.clone(),
+            before,
+            named,
+            implied,
+            unsealed: write.sealing.unsealed.iter().cloned().collect(),
+            carried: BTreeMap::new(),
+        })
+    }
+
+    /// Whether the ciphertext in the write meets only schemas that a holder of the secret permission has allowed for it.
+    /// While a layer is deleted, anyone may prepare a schema that tests guesses.
+    async fn is_familiar(
+        self,
+        write: &ConfigWrite,
+        values: &WrittenValues,
+        bindings: &[Binding],
+    ) -> Result<bool, Error> {
+        let (state, id) = (&self.view.state, &write.id);
+        let carried = values.carried.values().map(|(ciphertext, _)| ciphertext.clone()).collect();
+        let mut strange = self.not_in(values.before.clone(), carried).await?;
+        let has_contract =
+            |above: &domain::EnvironmentId| state.contracts_of(&above.config(&id.key)).next().is_some();
+        if strange.is_empty()
+            || (bindings.is_empty() && !state.subtree(&id.environment_id()).iter().any(has_contract))
+        {
+            return Ok(true);
+        }
+        let current = state.config(id);
+        let newest = current
+            .map(|layer| layer.version)
+            .or_else(|| Some(state.retired_config(id)?.version))
+            .unwrap_or_default();
+        let copied = if let ChangeKind::Rollback { from } | ChangeKind::Undelete { from } = write.kind {
+            Some(from.0)
+        } else {
+            None
+        };
+        let only_schema =
+            if let [only] = bindings { state.effective_schema(id, Some(only)).ok().flatten() } else { None };
+        for version in
+            copied.into_iter().chain((newest.0.saturating_sub(RECENT_VERSIONS) + 1..=newest.0).rev())
+        {
+            crate::yield_now().await;
+            let Some(found) = self.view.archive.config_revision(id, Version(version))? else { continue };
+            if current.is_some_and(|layer| layer.created_at == found.created_at)
+                || (only_schema.is_some() && found.schema == only_schema)
+            {
+                strange = self.not_in(found.content, strange).await?;
+            }
+            if strange.is_empty() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// The ciphertexts that are no secrets of the stored document.
+    async fn not_in(
+        self,
+        stored: Option<Content>,
+        mut ciphertexts: BTreeSet<String>,
+    ) -> Result<BTreeSet<String>, Error> {
+        let Some(stored) = stored.filter(|stored| stored.has_secrets() && !ciphertexts.is_empty()) else {
+            return Ok(ciphertexts);
+        };
+        self.ctx
+            .work(effort(&stored), move || {
+                let document = exact_json::parse(stored.as_str());
+                for known in stored
+                    .secrets()
+                    .iter()
+                    .filter_map(|place| ciphertext_at(document.as_ref()?, &place.pointer))
+                {
+                    ciphertexts.remove(known);
+                }
+                ciphertexts
+            })
+            .await
+    }
+
+    /// Prepares the write of a change request for another check. Returns whether it is still sealed as it must be: a
+    /// schema may mark more since the submission, or may have been changed to test guesses of a config's first secret.
+    pub(crate) async fn restamp(self, write: &mut ConfigWrite) -> Result<bool, Error> {
+        let (state, stamp) = (&self.view.state, self.view.state.seal_stamp(write));
+        if std::mem::replace(&mut write.sealing.stamp, stamp) == stamp || write.mode == LayerMode::Hide {
+            return Ok(true);
+        }
+        if write.content.has_secrets() && state.config(&write.id).and(state.marks(&write.id)).is_none() {
+            return Ok(false);
+        }
+        let schemas = marking(self.engine, self.view, &write.id, &bindings_of(state, write, &[])).await?;
+        // The seed may have been replaced.
+        self.core.opened(self.ctx, self.view, &write.id, &write.content).await?;
+        Ok(super::schemas::first_exposed(&schemas, &write.content).await?.is_none())
+    }
+}

@@ -1,0 +1,41 @@
+//! Keeps secrets out of a promotion. Where either environment has one, the target keeps what it has.
+
+use domain::{ConfigId, Content, State, is_within};
+use exact_json::parse;
+use std::collections::BTreeSet;
+
+/// The pointers that are marked in the source's layer, or in the target or its bases.
+pub(super) fn secret_pointers(state: &State, from: &ConfigId, to: &ConfigId) -> BTreeSet<String> {
+    let targets = state.chain(&to.environment_id()).into_iter().map(|below| below.config(&to.key));
+    let marks = targets.chain([from.clone()]).filter_map(|layer| state.marks(&layer));
+    marks.flat_map(|marks| marks.pointers.iter().cloned()).collect()
+}
+
+/// The pointers at which the source has a value.
+pub(super) fn left_out(source: &Content, pointers: BTreeSet<String>) -> Vec<String> {
+    let (Some(document), mut found) = (parse(source.as_str()), Vec::<String>::new()) else {
+        return Vec::new();
+    };
+    for pointer in pointers {
+        if document.place(&pointer).is_ok() && !found.iter().any(|outer| is_within(&pointer, outer)) {
+            found.push(pointer);
+        }
+    }
+    found
+}
+
+/// The text of the promoted layer with the target's own values at the pointers; `None` if it has no document.
+pub(super) fn with_own(
+    promoted: &Content,
+    target: Option<&Content>,
+    pointers: &BTreeSet<String>,
+) -> Option<String> {
+    let (mut document, target) = (parse(promoted.as_str())?, target.and_then(|own| parse(own.as_str())));
+    for pointer in pointers {
+        match target.as_ref().and_then(|own| own.place(pointer).ok()) {
+            Some(own) => document.set_place(pointer, own.clone()),
+            None => document.remove_place(pointer),
+        }
+    }
+    Some(document.text())
+}

@@ -1,0 +1,203 @@
+//! The rules for secret values. They need no key: a proposer seals and opens the values.
+//!
+//! A layer is *marked* from its first secret until all its pointers are unsealed, also while it is deleted.
+
+use crate::entities::rules::Decision;
+use crate::limits::SECRETS_PER_CONFIG_MAX;
+use crate::planted::planted;
+use crate::{
+    Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Environment, EnvironmentId,
+    EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId, State,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The pointers of a layer at which every write is sealed. Its document need not have a value there.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SecretMarks {
+    pub pointers: BTreeSet<String>,
+    /// The revision that last changed the pointers.
+    pub revision: Revision,
+}
+
+/// What a write says about secrets, beside the places in its document.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SealTerms {
+    /// The [stamp](State::seal_stamp) of the state in which the proposer chose what to seal.
+    pub stamp: u64,
+    /// The pointers that stop being secret.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unsealed: Vec<String>,
+}
+
+impl SealTerms {
+    pub fn is_empty(&self) -> bool {
+        self.stamp == 0 && self.unsealed.is_empty()
+    }
+}
+
+impl State {
+    pub fn marks(&self, id: &ConfigId) -> Option<&SecretMarks> {
+        self.secret_marks.get(id)
+    }
+
+    /// The marked layers of an environment, sorted by key.
+    pub fn marked_in(&self, id: &EnvironmentId) -> impl Iterator<Item = &ConfigId> + use<'_> {
+        let id = id.clone();
+        let later = self.secret_marks.range(id.config(&ConfigKey::min())..).map(|(layer, _)| layer);
+        later.take_while(move |layer| layer.project == id.project && layer.environment == id.name)
+    }
+
+    /// Whether the config has a marked layer, in its environment or in a base.
+    pub fn is_marked(&self, id: &ConfigId) -> bool {
+        self.seed(&id.project).is_some()
+            && self
+                .chain(&id.environment_id())
+                .iter()
+                .any(|below| self.marks(&below.config(&id.key)).is_some())
+    }
+
+    /// The environment, from `reader` down, whose base withholds the secrets of `owner`; `None` if they reach `reader`.
+    pub fn withholder(&self, reader: &EnvironmentId, owner: &EnvironmentName) -> Option<EnvironmentName> {
+        if reader.name == *owner {
+            return None;
+        }
+        let mut above = self.chain(reader).into_iter().take_while(|id| id.name != *owner);
+        above.find(|id| !self.environment(id).is_some_and(Environment::inherits_secrets)).map(|id| id.name)
+    }
+
+    /// The binding that applies to the config after a write with this change.
+    pub fn binding_with<'a>(&'a self, id: &ConfigId, change: &'a BindingChange) -> Option<&'a Binding> {
+        match (change, self.config(id)) {
+            (BindingChange::Set(binding), _) => binding.as_ref(),
+            (BindingChange::Keep, Some(own)) if !own.inherits_binding => own.binding.as_ref(),
+            (BindingChange::Keep | BindingChange::Inherit, _) => {
+                let base = self.environment(&id.environment_id())?.base()?;
+                self.stack(&ConfigId { environment: base.clone(), ..id.clone() }).binding()
+            }
+        }
+    }
+
+    /// The configs whose secrets a write would expose to another schema, or unseal. A schema can test guesses, so the
+    /// writer must be allowed to read them.
+    pub fn secrets_reached(&self, write: &ConfigWrite) -> Vec<ConfigId> {
+        let (id, mut reached) = (&write.id, Vec::new());
+        if self.seed(&id.project).is_none() || write.mode == LayerMode::Hide {
+            return reached;
+        }
+        let (environment, layer) = (id.environment_id(), |near: EnvironmentId| near.config(&id.key));
+        if self.binding_with(id, &write.binding) != self.binding_with(id, &BindingChange::Keep) {
+            // The proposer decides who may bring back the ciphertext of a deleted layer.
+            let is_live = |below: &ConfigId| self.marks(below).is_some() && self.config(below).is_some();
+            let sees =
+                |viewer: &EnvironmentId| self.chain(viewer).into_iter().map(layer).any(|one| is_live(&one));
+            reached.extend(self.subtree(&environment).into_iter().filter(sees).map(layer));
+        }
+        if !write.sealing.unsealed.is_empty() {
+            let has_one =
+                |marks: &SecretMarks| write.sealing.unsealed.iter().any(|one| marks.pointers.contains(one));
+            let chain = self.chain(&environment).into_iter().map(layer);
+            reached.extend(chain.filter(|below| below == id || self.marks(below).is_some_and(has_one)));
+        }
+        reached
+    }
+
+    /// The live marked layers whose secrets a new version of the schema may check, now or when a layer is deleted.
+    pub fn secrets_checked_by(&self, schema: &SchemaId) -> Vec<&ConfigId> {
+        let follows = |layer: ConfigId| {
+            let binding = self.config(&layer).and_then(|layer| layer.binding.as_ref());
+            binding.is_some_and(|binding| binding.schema == schema.name && binding.pinned.is_none())
+        };
+        let is_checked = |id: &&ConfigId| {
+            self.config(id).is_some()
+                && self.near(&id.environment_id()).iter().any(|near| follows(near.config(&id.key)))
+        };
+        self.environments(&schema.project)
+            .flat_map(|one| self.marked_in(&one.id))
+            .filter(is_checked)
+            .collect()
+    }
+
+    /// A number that changes with whatever decides how a write is sealed and checked: the seed, and the marks, schemas
+    /// and contracts near its key. 0 in a project without a seed.
+    pub fn seal_stamp(&self, write: &ConfigWrite) -> u64 {
+        let id = &write.id;
+        let Some(seed) = self.seed(&id.project) else { return 0 };
+        let mut stamp = 0_u64;
+        let mut add =
+            |revision: Revision| stamp = stamp.wrapping_mul(0x0100_0000_01b3).wrapping_add(revision.0);
+        let registered = |binding: &Binding| Some(self.schema(&id.schema_id(&binding.schema))?.revision);
+        for layer in self.near(&id.environment_id()).iter().map(|near| near.config(&id.key)) {
+            let binding = match &write.binding {
+                BindingChange::Set(binding) if layer == *id => binding.as_ref(),
+                _ => self.config(&layer).and_then(|layer| layer.binding.as_ref()),
+            };
+            binding.and_then(registered).into_iter().for_each(&mut add);
+            self.marks(&layer).into_iter().for_each(|marks| add(marks.revision));
+            if write.content.has_secrets() {
+                self.contracts_of(&layer).for_each(|contract| add(contract.revision));
+            }
+        }
+        if write.content.has_secrets() {
+            add(seed.revision);
+        }
+        stamp
+    }
+
+    /// Refuses a command that was sealed in an outdated state. A leader asks before it appends the command: one that
+    /// `decide` refuses stays in the log, with any plaintext that it has.
+    pub fn require_sealed(&self, command: &mut Command) -> Result<(), Rejection> {
+        if self.seeds.is_empty() {
+            return Ok(());
+        }
+        command.writes_mut().into_iter().try_for_each(|write| self.require_stamp(write))
+    }
+
+    fn require_stamp(&self, write: &ConfigWrite) -> Result<(), Rejection> {
+        let is_current = write.sealing.stamp == self.seal_stamp(write) || planted!(SealForgotten);
+        if is_current { Ok(()) } else { Err(Rejection::CheckOutdated(write.id.clone())) }
+    }
+
+    /// Updates the marks of a layer. Beyond the limit, only the pointers that have a value stay.
+    pub(super) fn mark(&mut self, new: &NewConfigVersion, revision: Revision) {
+        if !new.content.has_secrets() && new.unsealed.is_empty() {
+            return;
+        }
+        let before = self.marks(&new.id).map(|marks| marks.pointers.clone()).unwrap_or_default();
+        let sealed = || new.content.secrets().iter().map(|place| place.pointer.clone());
+        let kept = before.iter().filter(|pointer| !new.unsealed.contains(pointer)).cloned();
+        let mut pointers: BTreeSet<String> = kept.chain(sealed()).collect();
+        if pointers.len() > SECRETS_PER_CONFIG_MAX {
+            pointers = sealed().collect();
+        }
+        if pointers.is_empty() {
+            self.unmark(&new.id);
+        } else if pointers != before {
+            self.secret_marks.insert(new.id.clone(), SecretMarks { pointers, revision });
+        }
+    }
+
+    pub(crate) fn unmark(&mut self, id: &ConfigId) {
+        if self.marks(id).is_some() {
+            self.secret_marks.remove(id);
+        }
+    }
+}
+
+impl Decision<'_> {
+    /// The rules for a write. The command of a change request met them at its submission.
+    pub(super) fn keep_secrets(&self, write: &ConfigWrite) -> Result<(), Rejection> {
+        if self.authority == Authority::Granted {
+            return Ok(());
+        }
+        self.state.require_stamp(write)?;
+        self.require_secrets(&self.state.secrets_reached(write))
+    }
+
+    pub(crate) fn require_secrets<'a>(
+        &self,
+        ids: impl IntoIterator<Item = &'a ConfigId>,
+    ) -> Result<(), Rejection> {
+        ids.into_iter().try_for_each(|id| self.require(Permission::SecretRead, Resource::Config(id)))
+    }
+}
