@@ -6,10 +6,10 @@ use reqwest::Response;
 use reqwest::header::{ETAG, HeaderMap};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use std::fmt;
 use std::time::Duration;
 
 /// A successful response.
-#[derive(Debug)]
 pub struct ApiResponse {
     /// The HTTP status: 200 to 299, or 304.
     pub status: u16,
@@ -51,6 +51,16 @@ impl ApiResponse {
             impact: Option<ImpactBody>,
         }
         Ok(self.json::<Members>()?.impact)
+    }
+}
+
+/// Leaves out the body, which may have secret values.
+impl fmt::Debug for ApiResponse {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ApiResponse")
+            .field("status", &self.status)
+            .field("headers", &self.headers)
+            .finish_non_exhaustive()
     }
 }
 

@@ -6,6 +6,7 @@ use crate::pages::Pages;
 use crate::precondition::CallPrecondition;
 use crate::proposal::ProposalOptions;
 use crate::request::Request;
+use crate::secrets::{REVEAL, SecretReading, unquoted};
 use crate::transport::Transport;
 use futures_util::Stream;
 use guardian_api::ChangeRequestBody;
@@ -148,6 +149,11 @@ impl Call {
         self.unless_proposed(self.transport.run(&self.request, ApiResponse::read).await?)
     }
 
+    /// As [`Self::send`], but asks for ciphertext if the server refuses a document because it has secret values.
+    pub async fn send_sealed(self) -> Result<ApiResponse, Error> {
+        Ok(SecretReading::Sealed.read(self, Self::send).await?.0)
+    }
+
     /// Within a project, the status 202 means that the change became a change request.
     fn unless_proposed(&self, answer: ApiResponse) -> Result<ApiResponse, Error> {
         if answer.status == 202 && self.request.path().starts_with("/api/v1/projects/") {
@@ -158,7 +164,14 @@ impl Call {
 
     /// Makes the call and returns the body of the response.
     pub async fn json<T: DeserializeOwned>(self) -> Result<T, Error> {
-        self.send().await?.json()
+        let reveals = self.request.query.iter().any(|(name, value)| name == REVEAL && value == "true");
+        let answer = self.send().await?;
+        match answer.json() {
+            Err(_) if reveals => {
+                Err(Error::InvalidAnswer { status: answer.status, detail: unquoted().to_string() })
+            }
+            parsed => parsed,
+        }
     }
 
     /// Reads a list, page by page. All pages have the revision of the first one.

@@ -9,11 +9,11 @@ use guardian_api::{
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::fmt;
 use std::future::IntoFuture;
 use std::marker::PhantomData;
 
 /// A new document. See [`EnvironmentClient::put`](crate::EnvironmentClient::put).
-#[derive(Debug)]
 #[must_use = "the change is made when it is awaited"]
 pub struct Put {
     call: Call,
@@ -36,6 +36,22 @@ impl Put {
     /// Binds the config to the newest version of a schema. Without this, the binding is unchanged.
     pub fn schema(self, name: impl Into<String>) -> Self {
         self.binding(BindingField::Named(BindingBody { name: name.into(), version: None }))
+    }
+
+    /// Seals the value at a JSON pointer; `""` is the whole document. The pointer stays sealed in later versions.
+    pub fn secret(mut self, pointer: impl Into<String>) -> Self {
+        if let Ok(ConfigPut { content, .. }) = &mut self.body {
+            *content = content.clone().with_secrets([content.secrets(), &[pointer.into()]].concat());
+        }
+        self
+    }
+
+    /// Makes the value at a sealed pointer an ordinary one. This needs `config:secret:read`.
+    pub fn unseal(mut self, pointer: impl Into<String>) -> Self {
+        if let Ok(ConfigPut { content, .. }) = &mut self.body {
+            *content = content.clone().with_unseal([content.unseal(), &[pointer.into()]].concat());
+        }
+        self
     }
 
     /// Sets or removes the binding.
@@ -69,6 +85,13 @@ impl Put {
     fn ready(self) -> Result<Call, Error> {
         let body = self.body.map_err(|error| Error::Invalid(format!("the document is not JSON: {error}")))?;
         Ok(self.call.body(&body))
+    }
+}
+
+/// Leaves out the document: only the server knows all its secret pointers.
+impl fmt::Debug for Put {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Put").field("call", &self.call).finish_non_exhaustive()
     }
 }
 
@@ -112,6 +135,18 @@ impl<T: DeserializeOwned + Send + 'static> Change<T> {
     /// Submits the change as a change request. Returns `None` if it would change nothing.
     pub async fn propose(self, options: &ProposalOptions) -> Result<Option<ChangeRequestBody>, Error> {
         self.call.propose(options).await
+    }
+}
+
+impl Change<ConfigBody> {
+    /// As [`Put::secret`], for a merge or a patch. The server refuses it for a rollback.
+    pub fn secret(self, pointer: impl AsRef<str>) -> Self {
+        Self::new(self.call.query("secret", pointer.as_ref()))
+    }
+
+    /// As [`Put::unseal`], for a merge or a patch. The server refuses it for a rollback.
+    pub fn unseal(self, pointer: impl AsRef<str>) -> Self {
+        Self::new(self.call.query("unseal", pointer.as_ref()))
     }
 }
 

@@ -112,6 +112,7 @@ fn of_code(code: Code) -> Disposition {
         | Code::Overloaded
         | Code::Unavailable
         | Code::IdentityUnavailable
+        | Code::SecretKeyUnavailable
         | Code::TooManyWatchers => Disposition::Elsewhere,
         Code::OutcomeUnknown | Code::Internal => Disposition::Unknown,
         _ => Disposition::Final,

@@ -8,6 +8,7 @@ use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter};
 use crate::operation;
 use crate::pages::{PAGE_SIZE_MAX, Pages};
 use crate::precondition::CallPrecondition;
+use crate::secrets::{SecretReading, mismatch};
 use crate::snapshot::Snapshot;
 use crate::transport::Transport;
 use crate::watch::{Selection, Watch, WatchCalls};
@@ -25,11 +26,26 @@ pub struct EnvironmentClient {
     transport: Arc<Transport>,
     project: String,
     name: String,
+    secrets: SecretReading,
 }
 
 impl EnvironmentClient {
     pub(crate) fn new(transport: Arc<Transport>, project: String, name: String) -> Self {
-        Self { transport, project, name }
+        Self { transport, project, name, secrets: SecretReading::OnDemand }
+    }
+
+    /// A client whose reads of documents, including [`Self::config`], return secret values as plaintext. They need
+    /// `config:secret:read` even if nothing is sealed. [`Self::call`] is not affected.
+    #[must_use]
+    pub fn revealed(&self) -> Self {
+        Self { secrets: SecretReading::Revealed, ..self.clone() }
+    }
+
+    /// A client whose reads of documents return secret values as ciphertext. It is for tools that show or copy
+    /// configs, not for applications that use them. [`Self::call`] is not affected.
+    #[must_use]
+    pub fn sealed(&self) -> Self {
+        Self { secrets: SecretReading::Sealed, ..self.clone() }
     }
 
     pub fn project(&self) -> &str {
@@ -48,15 +64,18 @@ impl EnvironmentClient {
     }
 
     /// Reads a document and deserializes it. The result reflects every change that was acknowledged before the call.
+    /// Secret values are plaintext, and need `config:secret:read`.
     pub async fn get<T: DeserializeOwned>(&self, key: &str) -> Result<T, Error> {
-        let answer = self.call(Method::GET, &["configs", key, "content"]).send().await?;
-        let differs = |source| Error::Document { key: key.to_owned(), source };
+        let call = self.call(Method::GET, &["configs", key, "content"]);
+        let (answer, is_revealed) = self.secrets.read(call, Call::send).await?;
+        let differs = |source| mismatch(key, source, is_revealed);
         serde_json::from_slice(&answer.body).map_err(differs)
     }
 
-    /// Reads a config: document, version, schema, author.
+    /// Reads a config: document, version, schema, author. Secret values are ciphertext, unless the client is
+    /// [`Self::revealed`]; [`Document::secrets`] lists their pointers.
     pub async fn config(&self, key: &str) -> Result<ConfigBody, Error> {
-        self.call(Method::GET, &["configs", key]).json().await
+        self.secrets.first(self.call(Method::GET, &["configs", key])).json().await
     }
 
     /// Evaluates a feature flag on the server. `context` is an object with the attributes that the flag's rule reads;
@@ -174,11 +193,11 @@ impl EnvironmentClient {
 
     fn instance_calls(&self, options: &InstanceOptions, selection: &Selection) -> Result<WatchCalls, Error> {
         let watch = self.selecting("watch", selection).header(INSTANCE_HEADER, options.header()?);
-        Ok(WatchCalls { watch, stable: Some(self.selecting("configs", selection)) })
+        Ok(WatchCalls { watch, stable: Some(self.selecting("configs", selection)), secrets: self.secrets })
     }
 
     fn watch_call(&self, selection: &Selection) -> WatchCalls {
-        WatchCalls { watch: self.selecting("watch", selection), stable: None }
+        WatchCalls { watch: self.selecting("watch", selection), stable: None, secrets: self.secrets }
     }
 
     fn selecting(&self, resource: &str, selection: &Selection) -> Call {

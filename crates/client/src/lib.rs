@@ -21,6 +21,13 @@
 //! the change as a change request instead, and [`Call::emergency`] skips the policy. [`Put`] and [`Change`] have the
 //! same methods.
 //!
+//! # Secret values
+//!
+//! [`EnvironmentClient::get`], watches, snapshots and instances return secret values as plaintext. Without the
+//! permission `config:secret:read`, they fail with [`api::Code::Forbidden`] while a selected config has one.
+//! [`EnvironmentClient::config`] and the responses of changes have ciphertext, which can be written back.
+//! [`EnvironmentClient::revealed`] and [`EnvironmentClient::sealed`] choose a form, and [`Put::secret`] seals a value.
+//!
 //! # Example
 //!
 //! ```no_run
@@ -61,6 +68,7 @@ mod private_file;
 mod project;
 mod proposal;
 mod request;
+mod secrets;
 mod session;
 mod short_lived;
 mod slashes;

@@ -2,11 +2,12 @@
 
 use crate::operation;
 use reqwest::{Method, RequestBuilder};
+use std::fmt;
 use std::time::Duration;
 use uuid::Uuid;
 
 /// The request of a call.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Request {
     pub(crate) method: Method,
     /// The path, which may have a query.
@@ -71,5 +72,16 @@ impl Request {
             Some(body) => request.body(body.clone()),
             None => request,
         }
+    }
+}
+
+/// Leaves out the body, which may have secret values.
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Request")
+            .field("method", &self.method)
+            .field("path", &self.path)
+            .field("query", &self.query)
+            .finish_non_exhaustive()
     }
 }

@@ -1,6 +1,7 @@
 //! The configs of an environment in memory, updated with every change.
 
 use crate::error::Error;
+use crate::secrets::mismatch;
 use crate::watch::{ConfigDeletion, OfferedCandidates, Watch, WatchCalls, WatchUpdate};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, WatchPut};
@@ -13,8 +14,9 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-/// The pause before a refused watch is tried again. The credential may have been replaced by then.
-const REFUSED_PAUSE: Duration = Duration::from_secs(30);
+/// The first pause before a refused watch is tried again. The credential may have been replaced by then.
+const REFUSED_PAUSE_MIN: Duration = Duration::from_secs(1);
+const REFUSED_PAUSE_MAX: Duration = Duration::from_secs(30);
 
 /// The configs of an environment at one revision.
 #[derive(Clone, Debug, Default)]
@@ -47,8 +49,8 @@ impl From<WatchPut> for Item {
 impl SnapshotState {
     /// Deserializes a document; `None` if the config does not exist.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
-        let differs = |source| Error::Document { key: key.to_owned(), source };
-        self.items.get(key).map(|item| item.content.parse()).transpose().map_err(differs)
+        let Some(Item { content, .. }) = self.item(key) else { return Ok(None) };
+        content.parse().map(Some).map_err(|source| mismatch(key, source, !content.secrets().is_empty()))
     }
 
     pub fn item(&self, key: &str) -> Option<&Item> {
@@ -64,9 +66,14 @@ impl SnapshotState {
         self.revision
     }
 
-    /// The reason why the configs are currently not updated, for example a revoked API key.
+    /// The reason why the configs are currently not updated, for example a revoked API key, or a secret value that the
+    /// credential may not read.
     pub fn error(&self) -> Option<&Error> {
         self.error.as_deref()
+    }
+
+    pub(crate) fn has_secrets(&self) -> bool {
+        self.items.values().any(|item| !item.content.secrets().is_empty())
     }
 
     pub(crate) fn candidates(&self) -> &OfferedCandidates {
@@ -152,17 +159,20 @@ impl Snapshot {
         let (sender, view) = watch::channel(Arc::new(first));
         let task = tokio::spawn(async move {
             let (mut watch, mut is_new) = (Ok(watch), false);
+            let mut pause = REFUSED_PAUSE_MIN;
             loop {
                 let error = match watch {
                     Ok(watch) => follow(watch, is_new, &sender, &on_change).await,
                     Err(error) => error,
                 };
+                let was_refused = sender.borrow().error.is_some();
+                pause = if was_refused { (pause * 2).min(REFUSED_PAUSE_MAX) } else { REFUSED_PAUSE_MIN };
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
                     // A watch that is refused would never learn of an abort, so its candidates end.
                     (view.error, view.candidates) = (Some(Arc::new(error)), Arc::default());
                 });
-                sleep(REFUSED_PAUSE).await;
+                sleep(pause).await;
                 (watch, is_new) = (Watch::start(calls.clone()).await, true);
             }
         });

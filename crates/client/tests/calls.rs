@@ -133,6 +133,22 @@ async fn a_request_that_changed_nothing_is_repeated() {
 }
 
 #[tokio::test]
+async fn a_read_moves_on_from_a_node_without_the_secret_key() {
+    check(Operation::Read, [refusal(Code::SecretKeyUnavailable), done()], Ok(()), 2).await;
+}
+
+#[tokio::test]
+async fn a_watch_fails_if_no_node_has_the_secret_key() {
+    let (status, _, body) = refusal(Code::SecretKeyUnavailable);
+    let answers = [(200, None, String::new()), refusal(Code::RevealRequired), (status, Some(60), body)];
+    let (client, _) = client(answers).await;
+    let mut watch = client.environment("p", "e").watch(Selection::all()).await.expect("a watch");
+    let next = tokio::time::timeout(Duration::from_mins(1), futures_util::StreamExt::next(&mut watch)).await;
+    let error = next.expect("it ends").expect("an item").expect_err("a refusal");
+    assert_eq!(error.code(), Some(Code::SecretKeyUnavailable));
+}
+
+#[tokio::test]
 async fn a_watch_moves_on_from_a_node_with_too_many_watchers() {
     let (status, _, body) = refusal(Code::QuotaExceeded);
     let of = |limit: &str| (status, None, body.replacen('{', &format!("{{\"limit\":\"{limit}\","), 1));

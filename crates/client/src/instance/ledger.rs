@@ -5,6 +5,9 @@ use crate::snapshot::SnapshotState;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// Replaces the reason of an application that has secret values.
+const REASON_WITHHELD: &str = "the application rejected the configs (details_withheld)";
+
 /// The configs that an application is asked to run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ConfigOffer {
@@ -70,6 +73,8 @@ impl OfferLedger {
         if self.has_rejected_candidate(offer) {
             return;
         }
+        let known = [&offer.configs, &offer.stable, &self.offer.configs, &self.accepted.0];
+        let reason = if known.iter().any(|state| state.has_secrets()) { REASON_WITHHELD } else { reason };
         let is_outdated = offer.number < self.answered;
         let mut keys = if is_outdated { Vec::new() } else { offer.stable.differing_keys(&self.accepted.0) };
         let mut blamed: Vec<u64> =

@@ -143,7 +143,8 @@ impl InstanceSnapshot {
     ///
     /// If candidates are to blame, [`InstanceClient::next`] returns the configs without them at once, even if no node
     /// can be reached, and does not offer them again. After a stable change, the application should keep what it has.
-    /// Users who may read the configs see the first 500 bytes of the reason.
+    /// Users who may read the configs see the first 500 bytes of the reason. If any selected config has secret
+    /// values, the reason is not sent, and they see the code `details_withheld`.
     pub fn reject(&self, reason: impl Display) {
         if let Some(instance) = self.instance.upgrade() {
             let reason = reason.to_string();

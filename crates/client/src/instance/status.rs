@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-/// What an instance runs and what it refuses.
+/// What an instance runs and what it refuses. The reasons are sent as they are, so they must not quote secret values.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct InstanceStatus {
     /// It has processed all changes up to this revision.

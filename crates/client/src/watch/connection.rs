@@ -5,12 +5,14 @@ use super::delivered::DeliveredConfigs;
 use super::silence::{LastArrival, Silence};
 use super::{ConfigOrigin, WatchCalls, WatchUpdate};
 use crate::answer::Download;
+use crate::call::Call;
 use crate::error::Error;
 use crate::pages::PAGE_SIZE_MAX;
+use crate::secrets::{REVEAL, SecretReading, explained};
 use backon::{BackoffBuilder as _, ExponentialBackoff, ExponentialBuilder};
 use futures_util::StreamExt as _;
 use futures_util::stream::BoxStream;
-use guardian_api::{Code, ResetCandidates, WatchEvent};
+use guardian_api::{Code, ResetCandidates, WatchEvent, WatchPut};
 use reqwest::Response;
 use serde::Deserialize;
 use sse_stream::{Sse, SseByteStream};
@@ -100,7 +102,8 @@ impl WatchConnection {
             Some(revision) => self.calls.watch.clone().header("Last-Event-ID", revision),
             None => self.calls.watch.clone(),
         };
-        call.download()
+        let secrets = self.calls.secrets;
+        async move { Ok(secrets.read(call, Call::download).await?.0) }
     }
 
     /// The next event. Reconnects as often as necessary. Fails only if the server refuses the watch
@@ -115,7 +118,7 @@ impl WatchConnection {
                 match self.connect().await {
                     // A proxy may show a page with the status 200 during maintenance.
                     Err(Error::InvalidAnswer { status: 200, .. }) => continue,
-                    Err(error) if !error.is_temporary() => return Err(error),
+                    Err(error) if !is_outage(&error) => return Err(error),
                     _ => continue,
                 }
             };
@@ -126,7 +129,7 @@ impl WatchConnection {
             };
             if let Some(revision) = self.receive(&event)? {
                 match Box::pin(self.complete_mixed(revision)).await {
-                    Err(error) if error.is_temporary() => self.disconnect(),
+                    Err(error) if is_outage(&error) => self.disconnect(),
                     completed => completed?,
                 }
             }
@@ -144,7 +147,8 @@ impl WatchConnection {
     async fn complete_mixed(&mut self, revision: u64) -> Result<(), Error> {
         let (Some(mixed), Some(list)) = (self.mixed.take(), self.calls.stable.clone()) else { return Ok(()) };
         let list = list.query("include", "content").query("page_size", PAGE_SIZE_MAX);
-        let listed = list.query("consistency", "stale").query("min_revision", revision).pages().all().await?;
+        let list = list.query("consistency", "stale").query("min_revision", revision);
+        let listed = stable_configs(list, self.calls.secrets).await?;
         let (stable, candidates) = mixed.separate(revision, listed, &self.candidates);
         for put in stable {
             self.delivered.receive(WatchEvent::Put(put), None, &mut self.ready);
@@ -194,6 +198,21 @@ impl WatchConnection {
     }
 }
 
+/// Whether the watch waits for the end of this failure. A key that no node has is reported instead: the cluster looks
+/// healthy, so nothing else would tell the application why it gets no changes.
+fn is_outage(error: &Error) -> bool {
+    error.is_temporary() && error.code() != Some(Code::SecretKeyUnavailable)
+}
+
+/// Reads a list with documents. Unlike a watch, a list does not refuse sealed documents, but returns their ciphertext.
+async fn stable_configs(list: Call, secrets: SecretReading) -> Result<Vec<WatchPut>, Error> {
+    let listed: Vec<WatchPut> = secrets.first(list.clone()).pages().all().await?;
+    if secrets == SecretReading::OnDemand && listed.iter().any(|put| !put.content.secrets().is_empty()) {
+        return list.query(REVEAL, true).pages().all().await.map_err(explained);
+    }
+    Ok(listed)
+}
+
 /// The next event; `None` if the stream ends or fails, or if no bytes arrive for `limit`.
 async fn next_event(stream: &mut ServerEvents, arrival: &LastArrival, limit: Duration) -> Option<Sse> {
     let mut left = limit;
@@ -229,7 +248,11 @@ mod tests {
         let body = Body::wrap_stream(bytes.chain(stream::pending()));
         let client =
             Client::builder().endpoints(["http://127.0.0.1:1".to_owned()]).build().expect("a client");
-        let calls = WatchCalls { watch: client.call(Method::GET, &["projects"]), stable: None };
+        let calls = WatchCalls {
+            watch: client.call(Method::GET, &["projects"]),
+            stable: None,
+            secrets: SecretReading::OnDemand,
+        };
         let mut connection = WatchConnection::new(calls, LastArrival::default());
         connection.attach(Response::from(axum::http::Response::new(body)));
         connection

@@ -8,6 +8,7 @@ mod silence;
 
 use crate::call::Call;
 use crate::error::Error;
+use crate::secrets::SecretReading;
 use connection::WatchConnection;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt as _};
@@ -88,7 +89,8 @@ pub struct ConfigDeletion {
 ///   [`WatchUpdate::Deleted`].
 /// - A connection counts as failed if no bytes arrive for 30 to 75 s, depending on the heartbeat of the server. One
 ///   event may take longer.
-/// - An error ends the stream, for example when the API key was revoked or the project deleted.
+/// - An error ends the stream, for example when the API key was revoked or the project deleted, or when a config gets a
+///   secret value that the credential may not read or that no node can open.
 pub struct Watch {
     /// Each update comes with the candidates at that time.
     events: BoxStream<'static, Result<(WatchUpdate, Arc<OfferedCandidates>), Error>>,
@@ -102,6 +104,7 @@ pub(crate) struct WatchCalls {
     pub(crate) watch: Call,
     /// For an instance: the list of the same configs without candidates.
     pub(crate) stable: Option<Call>,
+    pub(crate) secrets: SecretReading,
 }
 
 impl Watch {
