@@ -23,6 +23,20 @@ def python_client(bed):
                  lambda text: store.put("shop/greeting", text), env)
 
 
+@check("consul", quick=True)
+def python_client_gets_a_secret_or_an_error(bed):
+    store = Store(bed)
+    store.project.put("prod", "password", "hunter1", secrets=[""])
+    holder = store.project.api_key(["config:document:read", "config:secret:read"])
+    env = store.variables() | {"PYTHONPATH": str(programs.python_packages())}
+    command = [sys.executable, HERE / "consul/follow.py", "prod/password"]
+    with bed.start(command, env | {"CONSUL_HTTP_TOKEN": holder}) as client:
+        client.until(lambda: "value hunter1" in client.output(), "the client gets no plaintext")
+    with bed.start(command, env) as client:
+        client.until(lambda: "config:secret:read" in client.output(), "the client is not refused")
+        assert not any(line.startswith("value") for line in client.output().splitlines()), client.output()
+
+
 @check("consul", package=f"consul (npm) {programs.NPM_CONSUL}")
 def node_client(bed):
     store = Store(bed)

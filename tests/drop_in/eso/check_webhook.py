@@ -4,7 +4,7 @@ import re
 import subprocess
 from urllib.parse import quote_plus
 
-from bed import EVENTUALLY_S, ROOT, check, sources, tool
+from bed import EVENTUALLY_S, READER, ROOT, check, sources, tool
 
 PROVIDER = "external-secrets 0.16.2"
 DOCUMENT = (b'{"db":{"host":"a\\n\\"b\\"","port":5432,"ratio":1.10},"id":12345678901234567890,"hosts":["x",{"y":1}],'
@@ -105,8 +105,9 @@ def curl_and_jq(bed):
     project = bed.project()
     url = f"{bed.url}/compat/eso/{project.name}/default/app%2Ffollowed?property=%2Ftext"
     poll = """while sleep 0.2; do curl -sf -H "Authorization: Bearer $KEY" "$0" | jq -r '"value " + .value'; done"""
-    bed.scenario(["bash", "-c", poll, url], lambda text: project.put("default", "app/followed", {"text": text}),
-                 {"KEY": project.api_key()})
+    bed.scenario(["bash", "-c", poll, url],
+                 lambda text: project.put("default", "app/followed", {"text": text}, secrets=["/text"]),
+                 {"KEY": project.api_key([*READER, "config:secret:read"])})
 
 
 def provider():

@@ -87,9 +87,10 @@ impl DropInDialect for ConsulKv {
     fn refusal(&self, refusal: &DropInRefusal<'_>) -> Response {
         let (status, summary) = match refusal.code {
             Code::Unauthenticated => (StatusCode::FORBIDDEN, "ACL not found: "),
-            Code::Forbidden => (StatusCode::FORBIDDEN, "Permission denied: "),
+            Code::Forbidden | Code::SecretNotInherited => (StatusCode::FORBIDDEN, "Permission denied: "),
             // Not 400, after which a watch of the npm client ends. The environment may be created later.
             Code::EnvironmentNotFound | Code::ProjectNotFound => (StatusCode::FORBIDDEN, ""),
+            Code::SecretLost => (StatusCode::FORBIDDEN, "Secret lost: "),
             // Not 500, as in Consul: Spring Cloud Consul 5 takes every 5xx for an empty prefix, and starts without its
             // configuration. The other clients retry after 429 as they do after 500.
             Code::NoLeader => (StatusCode::TOO_MANY_REQUESTS, "No cluster leader: "),

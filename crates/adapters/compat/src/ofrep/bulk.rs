@@ -1,12 +1,14 @@
 //! The evaluation of all flags that the caller may evaluate.
 //!
 //! The entity tag covers the context, the revisions of the flags and the results. A rule may read the time, so the
-//! flags are evaluated even if the response is 304.
+//! flags are evaluated even if the response is 304. A tag never covers secret values, because it would allow guessing
+//! them; a response that has any is never 304.
 
 use super::cache::{CACHED_BYTES_MAX, FlagCache};
 use super::evaluation::{FlagInput, PreparedFlag, RESULT_OVERHEAD_BYTES, quoted};
 use super::{NAME, events, request};
 use crate::wire::{JSON, invalid, response};
+use application::drop_in::{FlagConfig, RefusedFlag};
 use axum::body::Body;
 use axum::response::Response;
 use domain::{Digest, EnvironmentId};
@@ -28,15 +30,13 @@ pub(super) async fn evaluate(
     let context = request::context(&call.body)?;
     let reading = call.reads.open(call.ctx, NAME, &environment.project, consistency).await?;
     let selection = reading.select_flags(&environment.name).await?;
-    let configs = reading.documents(&selection).await?;
+    let configs = reading.flags(&selection).await?;
+    let is_secret = configs.iter().flatten().any(|config| config.is_secret);
     let (now, is_public) = (reading.now(), reading.is_public_key());
     drop(reading);
 
     let (bytes, cache) = (selection.bytes + configs.len() * RESULT_OVERHEAD_BYTES, cache.clone());
-    let prepare = move || {
-        let inputs = configs.into_iter().filter_map(FlagInput::of);
-        (prepared(inputs, &cache), events::tag_of(&selection))
-    };
+    let prepare = move || (prepared(configs, &cache), events::tag_of(&selection));
     let (flags, tag) = call.work(bytes, prepare).await?;
     let flags = flags.ok_or_else(|| too_large(&format!("take more than {WEIGHT_MAX} bytes of memory")))?;
     let cost = flags.iter().map(|flag| flag.cost(&context)).fold(0, usize::saturating_add);
@@ -59,12 +59,14 @@ pub(super) async fn evaluate(
             flag.write_result(&mut body, &context, now);
         }
         body.extend([r#"],"metadata":{}"#, &end, "}"]);
-        let digest = Digest::of(&[tag.as_bytes(), body.as_bytes(), &sent]);
+        let results = if is_secret { "" } else { body.as_str() };
+        let digest = Digest::of(&[tag.as_bytes(), results.as_bytes(), &sent]);
         (body, format!("\"{}\"", events::short(digest)))
     };
     let (body, etag) = call.work(bytes + cost, write).await?;
 
-    let mut response = if !request::follows_event(call.head.uri) && is_known(call.head.headers, &etag) {
+    let is_conditional = !is_secret && !request::follows_event(call.head.uri);
+    let mut response = if is_conditional && is_known(call.head.headers, &etag) {
         let mut unchanged = Response::new(Body::empty());
         *unchanged.status_mut() = StatusCode::NOT_MODIFIED;
         unchanged
@@ -76,13 +78,17 @@ pub(super) async fn evaluate(
 }
 
 /// The flags, or `None` if they take too much memory.
-fn prepared(inputs: impl Iterator<Item = FlagInput>, cache: &FlagCache) -> Option<Vec<PreparedFlag>> {
+fn prepared(configs: Vec<Result<FlagConfig, RefusedFlag>>, cache: &FlagCache) -> Option<Vec<PreparedFlag>> {
     let mut weight = 0;
     let within_limit = |flag: PreparedFlag| {
         weight += flag.weight();
         (weight <= WEIGHT_MAX).then_some(flag)
     };
-    inputs.map(|input| input.prepare(cache)).map(within_limit).collect()
+    let flags = configs.into_iter().filter_map(|config| match config {
+        Ok(config) => FlagInput::of(config).map(|input| input.prepare(cache)),
+        Err(refused) => Some(refused.into()),
+    });
+    flags.map(within_limit).collect()
 }
 
 /// Whether `If-None-Match` has the tag. A proxy that compresses responses makes their tags weak.

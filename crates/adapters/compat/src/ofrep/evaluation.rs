@@ -4,7 +4,7 @@
 //! optional, but the providers for Python and Java do not.
 
 use super::cache::FlagCache;
-use application::ResolvedConfig;
+use application::drop_in::{FlagConfig, RefusedFlag};
 use domain::{ConfigId, ConfigKey, Content, SchemaRef, Timestamp};
 use flag_rules::{Flag, FlagContext, FlagReason, FlagResult};
 use std::sync::Arc;
@@ -18,6 +18,8 @@ pub(super) struct FlagInput {
     id: ConfigId,
     document: Content,
     has_rules: bool,
+    /// Whether the document has secret values, which must stay out of the cache.
+    is_secret: bool,
 }
 
 /// A config whose rules are parsed.
@@ -34,12 +36,14 @@ enum FlagSource {
     Rules(Arc<Flag>),
     /// A stored definition that this release cannot parse, with the reason.
     Unparsed(String),
+    /// A config whose secret values cannot be revealed, with the reason.
+    Refused(String),
 }
 
 impl FlagInput {
-    pub(super) fn of(found: ResolvedConfig) -> Option<Self> {
+    pub(super) fn of(FlagConfig { found, is_secret }: FlagConfig) -> Option<Self> {
         let has_rules = found.config.schema.as_ref().is_some_and(SchemaRef::is_flag);
-        Some(Self { id: found.config.id, document: found.config.content?, has_rules })
+        Some(Self { id: found.config.id, document: found.config.content?, has_rules, is_secret })
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -60,7 +64,12 @@ impl FlagInput {
         if let Some(ready) = self.ready(cache) {
             return ready;
         }
-        let source = match cache.parse(&self.id, &self.document) {
+        let parsed = if self.is_secret {
+            Flag::parse(self.document.as_str()).map(Arc::new)
+        } else {
+            cache.parse(&self.id, &self.document)
+        };
+        let source = match parsed {
             Ok(flag) => FlagSource::Rules(flag),
             Err(faults) => {
                 let first = faults.first().map(|fault| format!("{}: {}", fault.pointer, fault.message));
@@ -71,12 +80,18 @@ impl FlagInput {
     }
 }
 
+impl From<RefusedFlag> for PreparedFlag {
+    fn from(RefusedFlag { key, reason }: RefusedFlag) -> Self {
+        Self { key, source: FlagSource::Refused(reason) }
+    }
+}
+
 impl PreparedFlag {
     /// The memory of the parsed rules, in bytes.
     pub(super) fn weight(&self) -> usize {
         match &self.source {
             FlagSource::Rules(flag) => flag.weight(),
-            FlagSource::Document(_) | FlagSource::Unparsed(_) => 0,
+            FlagSource::Document(_) | FlagSource::Unparsed(_) | FlagSource::Refused(_) => 0,
         }
     }
 
@@ -84,7 +99,7 @@ impl PreparedFlag {
     pub(super) fn cost(&self, context: &FlagContext) -> usize {
         match &self.source {
             FlagSource::Rules(flag) => flag.cost(context),
-            FlagSource::Document(_) | FlagSource::Unparsed(_) => 0,
+            FlagSource::Document(_) | FlagSource::Unparsed(_) | FlagSource::Refused(_) => 0,
         }
     }
 
@@ -107,6 +122,7 @@ impl PreparedFlag {
                 Err(failure) => ("GENERAL", quoted(&failure.message)),
             },
             FlagSource::Unparsed(reason) => ("PARSE_ERROR", quoted(reason)),
+            FlagSource::Refused(reason) => ("GENERAL", quoted(reason)),
         };
         append(out, &[r#""errorCode":""#, code, r#"","errorDetails":"#, &details, r#","metadata":{}}"#]);
         false
