@@ -47,10 +47,22 @@ pub struct AgentPlan {
     pub allow_empty: bool,
     /// The maximum age of the last known good copy on disk.
     pub max_stale: Option<Duration>,
+    pub secrets: SecretHandling,
     /// How an operator makes this agent accept a cluster, without the option that names the cluster.
     pub accept_step: String,
     /// Present if the agent takes part in rollouts.
     pub instance: Option<InstancePlan>,
+}
+
+/// What an agent does with secret values.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum SecretHandling {
+    /// It reads only ciphertext, because no target may have secrets. It neither serves nor stores such configs.
+    Sealed,
+    /// It gives plaintext to applications, and stores none.
+    Delivered,
+    /// It also keeps plaintext in its state folder.
+    Stored,
 }
 
 impl AgentPlan {
@@ -165,6 +177,7 @@ impl RunningAgent {
         processes: &Arc<dyn Processes>,
         upstream: impl Fn(&str, Selection) -> Result<U>,
     ) -> Result {
+        let stores_secrets = plan.secrets == SecretHandling::Stored;
         let served = if name == plan.environment { &plan.served[..] } else { &[] };
         let mut patterns: Vec<Pattern> =
             targets.iter().flat_map(|(_, target)| &target.patterns).chain(served).cloned().collect();
@@ -203,6 +216,7 @@ impl RunningAgent {
                 verdicts: replica.clone(),
                 folder: folder.clone(),
                 written: BTreeSet::new(),
+                stores_secrets,
             };
             self.tasks.spawn(keeper.run());
         }
@@ -241,7 +255,14 @@ impl RunningAgent {
         let all_or_nothing =
             targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
         let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
-        let saver = Saver { name: name_of_copy, folder: folder.clone(), replica, targets, acceptance };
+        let saver = Saver {
+            name: name_of_copy,
+            folder: folder.clone(),
+            replica,
+            targets,
+            acceptance,
+            stores_secrets,
+        };
         self.savers.spawn(saver.run(self.board.clone(), self.closing.subscribe()));
         self.followed.insert(
             name.clone(),

@@ -211,6 +211,7 @@ fn plan(folder: &Path) -> AgentPlan {
         served: Vec::new(),
         allow_empty: false,
         max_stale: None,
+        secrets: SecretHandling::Delivered,
         accept_step: String::new(),
         instance: None,
     }

@@ -1,5 +1,6 @@
 //! The formats of the agent's files: their names, their extensions and their writers.
 
+use guardian_cli::follow::secrets::DETAILS_WITHHELD;
 use guardian_cli::writer::env_file::{self, EnvDialect};
 use guardian_cli::writer::{properties, toml, yaml};
 use guardian_client::api::Document;
@@ -68,6 +69,9 @@ impl TargetFormat {
             Self::Systemd => env_file::write(document, EnvDialect::Systemd),
             Self::Raw => document.parse().map_err(|_| "only a string can be written as raw text".to_owned()),
         };
+        if text.is_err() && !document.secrets().is_empty() {
+            return Err(format!("the format cannot express the document {DETAILS_WITHHELD}"));
+        }
         text.map(String::into_bytes)
     }
 }

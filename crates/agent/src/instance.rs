@@ -90,6 +90,9 @@ impl CandidateJudge {
         let (mut entries, mut runs) = (self.board.subscribe(), HealthRuns::new(BTreeSet::new()));
         loop {
             let replica = self.replica.borrow_and_update().clone();
+            if replica.has_secrets() {
+                self.processes.withhold_output();
+            }
             let is_handled = {
                 let entries = entries.borrow_and_update();
                 replica.is_confirmed()

@@ -3,6 +3,7 @@
 
 use super::board::{Board, Entry};
 use super::target::AgentTarget;
+use guardian_cli::follow::secrets::{first_withheld, withhold};
 use guardian_cli::follow::{ClusterAcceptance, ConfigsByKey, Replica, ReplicaState, StateFolder};
 use guardian_cli::output::note;
 use serde::{Deserialize, Serialize};
@@ -79,6 +80,8 @@ pub struct Saver {
     /// The targets of the environment, with their indices on the board.
     pub targets: Vec<(usize, Arc<AgentTarget>)>,
     pub acceptance: Arc<ClusterAcceptance>,
+    /// Whether the copy may have secret values.
+    pub stores_secrets: bool,
 }
 
 impl Saver {
@@ -128,8 +131,15 @@ impl Saver {
         }
     }
 
-    async fn write(&self, copy: LastKnownGood, age: Duration) -> io::Result<()> {
+    async fn write(&self, mut copy: LastKnownGood, age: Duration) -> io::Result<()> {
+        let mut is_partial = false;
+        for configs in copy.older.values_mut().chain([&mut copy.state.configs]) {
+            if !self.stores_secrets {
+                withhold(configs);
+            }
+            is_partial |= first_withheld(configs).is_some();
+        }
         let (folder, name) = (self.folder.clone(), self.name.clone());
-        spawn_blocking(move || folder.write(&name, &copy, age)).await?
+        spawn_blocking(move || folder.write_configs(&name, &copy, age, is_partial)).await?
     }
 }

@@ -30,7 +30,7 @@ mod upstream;
 
 pub use command::AgentCommand;
 
-use self::core::{AgentPlan, RunningAgent};
+use self::core::{AgentPlan, RunningAgent, SecretHandling};
 use accept::AcceptanceFiles;
 use api::Source;
 use board::TargetState;
@@ -202,14 +202,22 @@ impl Agent {
             None => Vec::new(),
         };
         let (client, project) = (watch::Sender::new(origin.client()?), plan.project.clone());
-        let processes: Arc<dyn Processes> = Arc::new(RealProcesses);
+        let processes: Arc<dyn Processes> = Arc::new(RealProcesses::new(folder.clone()));
+        let is_sealed = plan.secrets == SecretHandling::Sealed;
         let core = RunningAgent::start(&plan, &folder, &processes, |environment, selection| {
             let (project, environment) = (project.clone(), environment.to_owned());
             let instance = plan.instance.as_ref().map(|instance| instance.options.clone());
-            Ok(RenewableUpstream { client: client.subscribe(), project, environment, selection, instance })
+            Ok(RenewableUpstream {
+                client: client.subscribe(),
+                project,
+                environment,
+                selection,
+                instance,
+                is_sealed,
+            })
         })?;
         let (followed, board) = (core.followed.clone(), core.board.clone());
-        let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale });
+        let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed });
         let mut servers = JoinSet::new();
         for listener in listeners {
             servers.spawn(api::serve(listener, source.clone()));
@@ -289,6 +297,11 @@ fn plan(origin: &Origin, settings: &AgentSettings, path: &Path) -> Result<AgentP
         served,
         allow_empty: settings.api.as_ref().is_some_and(|api| api.allow_empty),
         max_stale: settings.max_stale_seconds.map(Duration::from_secs),
+        secrets: match (settings.has_only_config_maps(), settings.store_secrets) {
+            (true, _) => SecretHandling::Sealed,
+            (false, false) => SecretHandling::Delivered,
+            (false, true) => SecretHandling::Stored,
+        },
         instance: settings
             .instance
             .clone()

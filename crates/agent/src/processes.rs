@@ -2,6 +2,8 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, FusedFuture as _, join};
+use guardian_cli::follow::StateFolder;
+use guardian_cli::follow::secrets::DETAILS_WITHHELD;
 use guardian_cli::memory;
 use guardian_cli::process::{kill_with_descendants, orphans};
 use rustix::process::{Pid, Signal, getpid, kill_process};
@@ -10,7 +12,8 @@ use std::fs::File;
 use std::os::fd::OwnedFd;
 use std::pin::pin;
 use std::process::{ExitStatus, Stdio};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{io, thread};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
@@ -22,6 +25,9 @@ use tokio::time::timeout;
 const OUTPUT_BYTES_MAX: usize = 1024;
 /// Maximum wait for the rest of the output after a command has exited.
 const OUTPUT_PAUSE: Duration = Duration::from_millis(100);
+
+/// The marker file of an agent that has had secret values. They may still be in its targets after a restart.
+const SECRETS_MARK: &str = "had-secrets";
 
 /// A command with its time limit.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -39,11 +45,24 @@ pub trait Processes: Send + Sync {
 
     /// Sends a signal to a process.
     fn signal(&self, process: Pid, signal: Signal) -> io::Result<()>;
+
+    /// Leaves the output of all commands out of their errors from now on. Must be called before an application gets a
+    /// secret value: any command may print it, also the check of another target.
+    fn withhold_output(&self) {}
 }
 
 /// The processes of this machine.
 #[derive(Debug)]
-pub struct RealProcesses;
+pub struct RealProcesses {
+    folder: Arc<StateFolder>,
+    withholds_output: Arc<AtomicBool>,
+}
+
+impl RealProcesses {
+    pub fn new(folder: Arc<StateFolder>) -> Self {
+        Self { withholds_output: Arc::new(folder.is_marked(SECRETS_MARK).into()), folder }
+    }
+}
 
 /// The process ids of the commands whose exit status is awaited.
 fn awaited() -> MutexGuard<'static, BTreeSet<i32>> {
@@ -89,7 +108,15 @@ impl Drop for AwaitedCommand {
 
 impl Processes for RealProcesses {
     fn run(&self, command: CommandLine) -> BoxFuture<'static, Result<(), String>> {
-        execute(command).boxed()
+        execute(command, self.withholds_output.clone()).boxed()
+    }
+
+    fn withhold_output(&self) {
+        self.withholds_output.store(true, Ordering::SeqCst);
+        if !self.folder.is_marked(SECRETS_MARK) {
+            // After a failure, the next update tries again.
+            let _ = self.folder.mark(SECRETS_MARK);
+        }
     }
 
     fn signal(&self, process: Pid, signal: Signal) -> io::Result<()> {
@@ -97,7 +124,7 @@ impl Processes for RealProcesses {
     }
 }
 
-async fn execute(command: CommandLine) -> Result<(), String> {
+async fn execute(command: CommandLine, withholds_output: Arc<AtomicBool>) -> Result<(), String> {
     let CommandLine { words, limit } = command;
     let Some((program, arguments)) = words.split_first() else {
         return Err("there is no command".to_owned());
@@ -138,7 +165,13 @@ async fn execute(command: CommandLine) -> Result<(), String> {
     let open = [stdout.map(ChildStdout::into_owned_fd), stderr.map(ChildStderr::into_owned_fd)];
     open.into_iter().flatten().flatten().for_each(discard);
     let status = status.map_err(|error| format!("cannot wait for `{program}`: {error}"))?;
-    if status.success() { Ok(()) } else { Err(failure(program, status, &[err, out].concat())) }
+    if status.success() {
+        Ok(())
+    } else if withholds_output.load(Ordering::SeqCst) {
+        Err(format!("{} {DETAILS_WITHHELD}", failure(program, status, &[])))
+    } else {
+        Err(failure(program, status, &[err, out].concat()))
+    }
 }
 
 fn failure(program: &str, status: ExitStatus, output: &[u8]) -> String {
@@ -178,7 +211,7 @@ mod tests {
 
     async fn check(script: &str, expected: Result<(), &str>) {
         let words = ["sh", "-c", script].map(str::to_owned).to_vec();
-        let ended = RealProcesses.run(CommandLine { words, limit: Duration::from_secs(20) }).await;
+        let ended = execute(CommandLine { words, limit: Duration::from_secs(20) }, Arc::default()).await;
         match (&ended, expected) {
             (Err(reason), Err(part)) => assert!(reason.contains(part), "{script}: {reason}"),
             (ended, expected) => assert_eq!(ended.is_ok(), expected.is_ok(), "{script}: {ended:?}"),
@@ -209,7 +242,7 @@ mod tests {
         // On a busy machine, the shell may be killed before it has started its child.
         let child = loop {
             let words = ["sh", "-c", &script].map(str::to_owned).to_vec();
-            let reason = RealProcesses.run(CommandLine { words, limit }).await.expect_err("it hangs");
+            let reason = execute(CommandLine { words, limit }, Arc::default()).await.expect_err("it hangs");
             assert!(reason.contains(&format!("did not end within {} ms", limit.as_millis())), "{reason}");
             match fs::read_to_string(&file) {
                 Ok(child) if !child.is_empty() => break child,

@@ -19,6 +19,9 @@ pub struct AgentSettings {
     pub state_dir: Option<PathBuf>,
     /// The maximum age of the last known good state. Default: no limit.
     pub max_stale_seconds: Option<u64>,
+    /// Whether the state folder also gets the configs that have secret values, as plaintext.
+    #[serde(default)]
+    pub store_secrets: bool,
     /// The local API.
     pub api: Option<ApiSettings>,
     /// Makes the agent report to the fleet and take part in rollouts.

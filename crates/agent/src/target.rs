@@ -8,6 +8,7 @@ use super::settings::TargetSettings;
 use super::template::Template;
 use super::tree;
 use guardian_cli::failure::{Failure, Result};
+use guardian_cli::follow::secrets::{first_withheld, not_stored};
 use guardian_cli::follow::{ConfigsByKey, Pattern};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -119,6 +120,9 @@ impl AgentTarget {
         configs: &ConfigsByKey,
         present: Option<&ConfigsByKey>,
     ) -> std::result::Result<PathContent, String> {
+        if let Some(key) = first_withheld(configs) {
+            return Err(not_stored(key));
+        }
         match &self.source {
             _ if configs.is_empty() && !matches!(self.source, Source::Tree(..)) => Ok(PathContent::Nothing),
             Source::File(format) => {

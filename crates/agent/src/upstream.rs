@@ -16,11 +16,14 @@ pub struct RenewableUpstream {
     pub selection: Selection,
     /// Present if the agent takes part in rollouts.
     pub instance: Option<InstanceOptions>,
+    /// Whether secret values are read as ciphertext.
+    pub is_sealed: bool,
 }
 
 impl RenewableUpstream {
     fn environment(&self) -> EnvironmentClient {
-        self.client.borrow().environment(&self.project, &self.environment)
+        let environment = self.client.borrow().environment(&self.project, &self.environment);
+        if self.is_sealed { environment.sealed() } else { environment }
     }
 
     fn current(&self) -> ClusterUpstream {

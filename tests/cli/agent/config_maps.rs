@@ -1,10 +1,12 @@
 //! The target `[[configmap]]` while the API server fails. `scripts/kubernetes configmaps` tests all else on a real one.
 
+use super::fleet::Operator;
 use super::machine::{Machine, SOON};
 use axum::extract::State;
 use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{IntoResponse as _, Response};
 use axum::{Json, Router};
+use guardian_client::CallPrecondition;
 use serde_json::{Value, json};
 use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -160,4 +162,26 @@ async fn a_restart_survives_a_kill_and_an_empty_prefix_leaves_the_content() {
     server.objects().config_map = Value::Null;
     server.has("1\n").await;
     assert_eq!(server.objects().restarts, 1);
+}
+
+#[tokio::test]
+async fn a_config_with_secrets_is_refused() {
+    for has_file in [true, false] {
+        let (server, mut machine) = ApiServer::start(Fault::Silent, 600_000).await;
+        server.objects().fault = None;
+        if !has_file {
+            // Such an agent needs no right to read secrets.
+            machine.shell.write("reader.key", machine.shell.run_line("api-key create reader -o raw").ok());
+            let settings = machine.text("agent.toml").replace("admin.key", "reader.key");
+            machine.shell.write("agent.toml", settings.split_once("[[file]]").expect("a file").0);
+        }
+        machine.start();
+        server.has("1\n").await;
+        let environment = Operator::of(&machine.shell).await.environment;
+        environment.put("web/a", &2, CallPrecondition::Any).secret("").await.expect("a change");
+        machine.is_in(TARGET, "rejected", "sealed_config").await;
+        assert_eq!(server.objects().config_map["data"], json!({"a.json": "1\n"}));
+        let (status, ..) = machine.config("/web%2Fa/content").await.expect("an answer");
+        assert_eq!(status, if has_file { 200 } else { 501 });
+    }
 }

@@ -17,4 +17,5 @@ mod outages;
 mod paths;
 mod rejections;
 mod restores;
+mod secrets;
 mod supervised;

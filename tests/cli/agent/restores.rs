@@ -4,7 +4,7 @@ use super::link::Link;
 use super::machine::{Machine, SOON};
 use crate::shell::Shell;
 use crate::supervision::supervisor::{IDLE, Supervisor, wrote};
-use guardian_client::{Client, Selection};
+use guardian_client::{CallPrecondition, Client, Selection};
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use testkit::{Options, TestCluster, guardian, until};
@@ -122,4 +122,25 @@ async fn after_a_restore_one_step_removes_the_later_configs() {
         assert_eq!(names(&machine, "once/agent.state"), ["lock", "shop.default"], "the request is used up");
     }
     assert_eq!([run(&["--accept-cluster", id]).ok(), run(&[]).ok()], ["1", "1"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_secret_that_is_not_stored_keeps_its_files_if_another_cluster_answers() {
+    let (old, other) = tokio::join!(one_node(Vec::new()), one_node(Vec::new()));
+    let (mut machine, elsewhere) = (machine(&old).await, machine(&other).await);
+    elsewhere.shell.run_line("set app/kept 1").ok();
+    let client = Client::builder().endpoints([old.node(0).url()]).api_key(old.admin_key());
+    let environment = client.build().expect("a client").environment("shop", "default");
+    environment.put("app/late", &7, CallPrecondition::Any).secret("").await.expect("a change");
+    machine.shell.run_line("agent --config agent.toml --once").ok();
+
+    machine.link.lead_to(other.node(0).url());
+    machine.shell.write("admin.key", other.admin_key());
+    machine.shell =
+        std::mem::replace(&mut machine.shell, Shell::empty()).with("GUARDIAN_TOKEN", other.admin_key());
+    machine.start();
+    for (target, file) in [("app", "app/late.json"), ("late.json", "late.json")] {
+        machine.is_in(target, "pending", "--accept-cluster").await;
+        assert_eq!(machine.text(file), "7\n");
+    }
 }

@@ -1,9 +1,10 @@
 //! Reads of configs, with the paths and parameters of Guardian's API.
 
-use super::Source;
+use super::access::ListenerAccess;
 use super::answer::{AgentResponse, Refusal};
 use super::query::ReadParameters;
 use super::served::ServedConfigs;
+use super::{Source, secrets};
 use crate::core::FollowedEnvironment;
 use guardian_cli::follow::Pattern;
 use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, List, WatchPut};
@@ -19,6 +20,7 @@ const ROOT: &str = "/api/v1/projects/";
 /// Responds to reads of a config, its document, or a list of configs.
 pub async fn answer(
     source: &Source,
+    access: &ListenerAccess,
     path: &str,
     query: &str,
     headers: &HeaderMap,
@@ -35,13 +37,16 @@ pub async fn answer(
     let followed =
         followed.ok_or_else(|| Refusal::not_served(format!("{project}/{environment} is not followed")))?;
     let query = ReadParameters::parse(query)?;
+    let check = |config: &WatchPut| secrets::check(source, access, &query, config);
     match rest {
-        [] => list(source, followed, &query),
+        [] => list(source, followed, &query, check),
         [key] => {
-            get(source, followed, key, &query, headers, |config| AgentResponse::json(&body(config))).await
+            let whole = |config: &WatchPut| check(config).and_then(|()| AgentResponse::json(&body(config)));
+            get(source, followed, key, &query, headers, whole).await
         }
         [key, "content"] => {
-            let document = |config: &WatchPut| Ok(AgentResponse::document(config.content.as_str()));
+            let document =
+                |config: &WatchPut| check(config).map(|()| AgentResponse::document(config.content.as_str()));
             get(source, followed, key, &query, headers, document).await
         }
         _ => Err(unknown()),
@@ -102,6 +107,7 @@ fn list(
     source: &Source,
     followed: &FollowedEnvironment,
     query: &ReadParameters,
+    check: impl Fn(&WatchPut) -> Result<(), Refusal>,
 ) -> Result<AgentResponse, Refusal> {
     let has_all =
         |pattern: &Pattern| matches!(pattern, Pattern::Prefix(own) if query.prefix.starts_with(own));
@@ -113,6 +119,9 @@ fn list(
     let served = ServedConfigs::of(source, followed, &newest, &wanted)?;
     let start = query.page_token.as_deref().map_or(Bound::Included(query.prefix.as_str()), Bound::Excluded);
     let found = served.page(&query.prefix, start, query.page_size + 1);
+    if query.with_content {
+        found.iter().take(query.page_size).try_for_each(|config| check(config))?;
+    }
     let items: Vec<ConfigItem> =
         found.iter().take(query.page_size).map(|config| item(config, query)).collect();
     let last = items.last().map(|item| item.meta.key.clone());
@@ -176,10 +185,14 @@ mod tests {
             followed: [("e".to_owned(), followed)].into(),
             board: Arc::new(Board::new(std::iter::empty())),
             max_stale: None,
+            is_sealed: false,
         };
         let headers: HeaderMap = known.map(|tag| (IF_NONE_MATCH, tag)).into_iter().collect();
         let path = "/api/v1/projects/p/environments/e/configs/web";
-        let answer = answer(&source, path, "", &headers).await.expect("an answer").into_response();
+        let answer = answer(&source, &ListenerAccess::Socket, path, "", &headers)
+            .await
+            .expect("an answer")
+            .into_response();
         (answer.status(), answer.headers()[ETAG].clone())
     }
 

@@ -6,6 +6,7 @@ mod configs;
 mod listen;
 mod metrics;
 mod query;
+mod secrets;
 mod served;
 mod status;
 
@@ -32,6 +33,8 @@ pub struct Source {
     pub board: Arc<Board>,
     /// The maximum age of served configs.
     pub max_stale: Option<Duration>,
+    /// Whether the secret values in the configs are ciphertext.
+    pub is_sealed: bool,
 }
 
 impl Source {
@@ -79,5 +82,5 @@ async fn answer<B>(
     if path == "/status" {
         return AgentResponse::json(&status::Status::of(source));
     }
-    configs::answer(source, path, request.uri().query().unwrap_or_default(), request.headers()).await
+    configs::answer(source, access, path, request.uri().query().unwrap_or_default(), request.headers()).await
 }

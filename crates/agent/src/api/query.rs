@@ -20,6 +20,8 @@ pub struct ReadParameters {
     pub page_size: usize,
     /// Whether items contain their documents.
     pub with_content: bool,
+    /// Whether the request has `reveal=false`.
+    pub wants_ciphertext: bool,
     /// The maximum wait for a change.
     pub wait: Duration,
 }
@@ -28,8 +30,14 @@ impl ReadParameters {
     /// Parses the parameters. Refuses parameters that only nodes support.
     pub fn parse(text: &str) -> Result<Self, Refusal> {
         let (prefix, page_size) = (String::new(), PAGE_SIZE_DEFAULT);
-        let mut query =
-            Self { prefix, page_token: None, page_size, with_content: false, wait: Duration::ZERO };
+        let mut query = Self {
+            prefix,
+            page_token: None,
+            page_size,
+            with_content: false,
+            wants_ciphertext: false,
+            wait: Duration::ZERO,
+        };
         for pair in text.split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let value = value.replace('+', " ");
@@ -43,6 +51,7 @@ impl ReadParameters {
                         size.ok_or_else(|| Refusal::parameter(name, "must be from 1 to 1000"))?;
                 }
                 ("include", "content") => query.with_content = true,
+                ("reveal", "true" | "false") => query.wants_ciphertext = value == "false",
                 ("wait", text) => {
                     let wait = wait(text).filter(|wait| *wait <= WAIT_MAX);
                     query.wait = wait

@@ -3,6 +3,7 @@
 use crate::format::TargetFormat;
 use adapter_kubernetes::StoredConfigMap;
 use guardian_cli::follow::ConfigsByKey;
+use guardian_cli::follow::secrets::has_secrets;
 use guardian_cli::process::Variables;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
@@ -49,6 +50,11 @@ impl ConfigMapContent {
         let folder = prefix.rfind('/').map_or(0, |slash| slash + 1);
         let mut data = BoundedData::default();
         for (key, config) in configs {
+            if has_secrets(config) {
+                return Err(format!(
+                    "{key} has secret values, and a ConfigMap is not secret (sealed_config)"
+                ));
+            }
             let name = &key[folder..];
             match layout {
                 KeyLayout::Files(format) => {

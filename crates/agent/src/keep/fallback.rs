@@ -4,6 +4,7 @@
 use super::{BlockingTarget, Keeper};
 use crate::board::TargetState;
 use crate::replacement::WriteFailure;
+use guardian_cli::follow::secrets::{first_withheld, not_stored, refill, withhold};
 use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState};
 use guardian_cli::output::note;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +26,7 @@ impl Keeper {
         replica: &Replica,
         state: &ReplicaState,
     ) -> Result<(), BlockingTarget> {
+        self.refill_fallback(replica);
         let patterns = || self.targets.iter().flat_map(|kept| &kept.target.patterns);
         let candidates = replica.running_for(|key| patterns().any(|pattern| pattern.matches(key)));
         let mut result = Ok(());
@@ -69,6 +71,15 @@ impl Keeper {
         }
     }
 
+    /// Completes a fallback from disk with the secret values that a node has sent since.
+    fn refill_fallback(&mut self, replica: &Replica) {
+        let Some(stable) = replica.stable() else { return };
+        let fallbacks = self.targets.iter_mut().filter_map(|kept| kept.fallback.as_mut());
+        for configs in fallbacks.filter(|configs| first_withheld(configs).is_some()) {
+            refill(Arc::make_mut(configs), &stable.configs);
+        }
+    }
+
     fn has_fallback(&self) -> bool {
         self.targets.iter().any(|kept| kept.fallback.is_some())
     }
@@ -83,13 +94,24 @@ impl Keeper {
             // If the stable configs are rejected, the content that was accepted before is the fallback.
             let _ = self.apply(stable, replica.is_confirmed()).await;
         }
+        for (at, kept) in self.targets.iter().enumerate() {
+            if let Some(key) = kept.applied.as_deref().and_then(first_withheld) {
+                let reason = format!("the present content could not be restored: {}", not_stored(key));
+                return Err(BlockingTarget { at, state: TargetState::Rejected, reason });
+            }
+        }
         let mut stored = StoredFallback::new();
         for kept in &mut self.targets {
             let configs = kept.fallback.insert(kept.applied.clone().unwrap_or_default());
             stored.insert(kept.target.path.display().to_string(), configs.clone());
         }
+        if !self.stores_secrets {
+            stored.values_mut().map(Arc::make_mut).for_each(withhold);
+        }
+        let is_partial = stored.values().any(|configs| first_withheld(configs).is_some());
         let (folder, name) = (self.folder.clone(), self.fallback_file());
-        let written = spawn_blocking(move || folder.write(&name, &stored, Duration::ZERO)).await;
+        let written =
+            spawn_blocking(move || folder.write_configs(&name, &stored, Duration::ZERO, is_partial)).await;
         written.unwrap_or_else(|error| Err(error.into())).map_err(|error| {
             let reason = format!("the stable content cannot be stored: {error}");
             BlockingTarget { at: 0, state: TargetState::Rejected, reason }

@@ -11,6 +11,7 @@ use super::replacement::{TargetWrite, WriteFailure, write_all};
 use super::target::AgentTarget;
 use futures_util::FutureExt as _;
 use futures_util::future::select_all;
+use guardian_cli::follow::secrets::{first_withheld, not_stored};
 use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
 use guardian_cli::output::note;
 use std::collections::BTreeSet;
@@ -44,6 +45,8 @@ pub struct Keeper {
     pub verdicts: watch::Sender<Replica>,
     /// The folder for the fallback.
     pub folder: Arc<StateFolder>,
+    /// Whether the fallback on disk may have secret values.
+    pub stores_secrets: bool,
     /// The change requests whose candidates are in the targets.
     pub written: BTreeSet<u64>,
 }
@@ -149,6 +152,9 @@ impl Keeper {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return vec![outcome(TargetState::Pending, reason); self.targets.len()];
         };
+        if replica.has_secrets() {
+            self.processes.withhold_output();
+        }
         let blocking = self.follow(replica, state).await.err();
         let wanted = self.targets.iter().map(|kept| kept.select(state));
         let outcomes =
@@ -178,6 +184,10 @@ impl Keeper {
             if configs.is_empty() && !kept.target.allow_empty {
                 let names: Vec<String> = kept.target.patterns.iter().map(ToString::to_string).collect();
                 return waits(format!("there is no config {}", names.join(", ")));
+            }
+            if let Some(key) = first_withheld(configs) {
+                let retained = state.retained_among(configs, &self.accept_step);
+                return waits(retained.unwrap_or_else(|| not_stored(key)));
             }
             // A retained config is from an older revision than the other configs.
             if is_change

@@ -7,6 +7,7 @@ mod values;
 use exact_json::NESTING_MAX;
 use guardian_cli::document;
 use guardian_cli::follow::ConfigsByKey;
+use guardian_cli::follow::secrets::{DETAILS_WITHHELD, has_secrets};
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, Error, UndefinedBehavior, Value, context};
 use std::error::Error as _;
@@ -35,6 +36,7 @@ impl Template {
         if source.trim().is_empty() {
             return Err(format!("{}: the template is empty", self.path.display()));
         }
+        let reason = if configs.values().any(|config| has_secrets(config)) { bare_reason } else { reason };
         let text = render(&source, configs)
             .map_err(|error| format!("{}: {}", self.path.display(), reason(&error)))?;
         Ok(text.into_bytes())
@@ -63,11 +65,20 @@ fn render(source: &str, configs: &ConfigsByKey) -> Result<String, Error> {
     environment.render_str(&source, context! { configs => values })
 }
 
-fn reason(error: &Error) -> String {
+/// The line and the kind of an error, which quote no value.
+fn summary(error: &Error) -> String {
     let line = error.line().map(|line| format!("line {line}: ")).unwrap_or_default();
+    format!("{line}{}", error.kind())
+}
+
+fn bare_reason(error: &Error) -> String {
+    format!("{} {DETAILS_WITHHELD}", summary(error))
+}
+
+fn reason(error: &Error) -> String {
     let detail = error.detail().map(|detail| format!(": {detail}")).unwrap_or_default();
     let cause = error.source().map(|cause| format!(": {cause}")).unwrap_or_default();
-    format!("{line}{}{detail}{cause}", error.kind())
+    format!("{}{detail}{cause}", summary(error))
 }
 
 #[cfg(test)]

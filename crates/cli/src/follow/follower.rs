@@ -8,6 +8,7 @@ use crate::output::note;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
+use guardian_client::api::Code;
 use guardian_client::{
     EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, Watch,
     WatchUpdate,
@@ -250,8 +251,9 @@ impl<U: Upstream> Follower<U> {
         Replica::change(&self.replica, |replica| {
             let new = replica.trouble.as_ref().is_none_or(|known| known.message() != trouble.message());
             // A watch that is refused would never learn of an abort.
-            let is_withdrawn =
-                matches!(trouble.status, exit::FORBIDDEN | exit::NOT_FOUND) && replica.withdraw();
+            let is_refused = matches!(trouble.status, exit::FORBIDDEN | exit::NOT_FOUND)
+                || matches!(trouble.code, Some(Code::SecretLost | Code::SecretKeyUnavailable));
+            let is_withdrawn = is_refused && replica.withdraw();
             replica.trouble = Some(Arc::new(trouble));
             new || is_withdrawn
         });

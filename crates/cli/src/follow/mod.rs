@@ -6,6 +6,7 @@ mod outage;
 mod participant;
 mod pattern;
 mod replica;
+pub mod secrets;
 mod state;
 mod state_folder;
 

@@ -1,6 +1,6 @@
 //! The local copy of an environment: its stable configs and, for an instance, the candidates that cover them.
 
-use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
+use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState, secrets};
 use crate::failure::Failure;
 use crate::output::note;
 use guardian_client::OfferedCandidates;
@@ -74,6 +74,12 @@ impl Replica {
     /// The configs without candidates.
     pub fn stable(&self) -> Option<&Arc<ReplicaState>> {
         self.offer.as_ref().map(|offer| &offer.stable).or(self.state.as_ref())
+    }
+
+    /// Whether a stable config or a running candidate has secret values.
+    pub fn has_secrets(&self) -> bool {
+        let states = self.state.iter().chain(self.offer.as_ref().map(|offer| &offer.stable));
+        states.flat_map(|state| state.configs.values()).any(|config| secrets::has_secrets(config))
     }
 
     /// The change requests whose candidates are in `state`.

@@ -14,6 +14,8 @@ use time::OffsetDateTime;
 
 /// The start of a copy's first line. The line ends with the checksum of the remaining lines.
 const HEADER: &str = "guardian copy 1 crc32 ";
+/// The same for a copy with withheld configs. Older releases refuse it; they would take such a config for `null`.
+const PARTIAL_HEADER: &str = "guardian copy 2 crc32 ";
 const LOCK: &str = "lock";
 
 /// A folder with copies, used by one process.
@@ -92,8 +94,8 @@ impl StateFolder {
         };
         let damaged = || io::Error::new(ErrorKind::InvalidData, "the copy is damaged");
         let (header, body) = text.split_once('\n').ok_or_else(damaged)?;
-        let checksum =
-            header.strip_prefix(HEADER).and_then(|text| text.parse::<u32>().ok()).ok_or_else(damaged)?;
+        let checksum = header.strip_prefix(HEADER).or_else(|| header.strip_prefix(PARTIAL_HEADER));
+        let checksum = checksum.and_then(|text| text.parse::<u32>().ok()).ok_or_else(damaged)?;
         if crc32fast::hash(body.as_bytes()) != checksum {
             return Err(damaged());
         }
@@ -105,8 +107,20 @@ impl StateFolder {
 
     /// Replaces a copy. `age` is the time since the content was current. After an error, the previous copy stays.
     pub fn write<T: Serialize>(&self, name: &str, content: &T, age: Duration) -> io::Result<()> {
+        self.write_configs(name, content, age, false)
+    }
+
+    /// As [`Self::write`]. `is_partial` says whether the content has [withheld](super::secrets) configs.
+    pub fn write_configs<T: Serialize>(
+        &self,
+        name: &str,
+        content: &T,
+        age: Duration,
+        is_partial: bool,
+    ) -> io::Result<()> {
+        let start = if is_partial { PARTIAL_HEADER } else { HEADER };
         let temporary = self.path.join(format!("{name}.tmp"));
-        let written = self.create(&temporary).and_then(|file| fill(file, content, age));
+        let written = self.create(&temporary).and_then(|file| fill(file, start, content, age));
         let written = written.and_then(|()| fs::rename(&temporary, self.path.join(name)));
         written.inspect_err(|_| drop(fs::remove_file(&temporary)))
     }
@@ -152,22 +166,22 @@ impl Write for ChecksumWriter {
 }
 
 /// Streams a copy to a file, because the copy may be large. Then flushes the file to disk.
-fn fill(file: File, content: &impl Serialize, age: Duration) -> io::Result<()> {
+fn fill(file: File, start: &str, content: &impl Serialize, age: Duration) -> io::Result<()> {
     file.set_len(0)?;
     let mut body = ChecksumWriter { file: BufWriter::new(file), checksum: Hasher::new() };
     // The zero is a placeholder; the checksum overwrites it after the content is written.
-    body.file.write_all(header(0).as_bytes())?;
+    body.file.write_all(header(start, 0).as_bytes())?;
     serde_json::to_writer(&mut body, content)?;
     let (mut file, checksum) = (body.file.into_inner()?, body.checksum.finalize());
     file.rewind()?;
-    file.write_all(header(checksum).as_bytes())?;
+    file.write_all(header(start, checksum).as_bytes())?;
     file.set_modified(moment(age))?;
     file.sync_all()
 }
 
 /// The first line, which always has the same length.
-fn header(checksum: u32) -> String {
-    format!("{HEADER}{checksum:010}\n")
+fn header(start: &str, checksum: u32) -> String {
+    format!("{start}{checksum:010}\n")
 }
 
 /// The time at which content of this age was current.

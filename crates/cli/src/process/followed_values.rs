@@ -2,6 +2,7 @@
 
 use super::run_args::RunArgs;
 use crate::failure::{Failure, Result};
+use crate::follow::secrets::{first_withheld, not_stored, withhold};
 use crate::follow::{
     ClusterAcceptance, ClusterUpstream, ConfigsByKey, Follower, Participant, Pattern, Replica, ReplicaState,
     StateFolder, Upstream as _, log_outages, log_retention, selection,
@@ -59,6 +60,12 @@ impl FollowedValues {
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
         if let (false, Some(trouble)) = (replica.is_confirmed(), &replica.trouble) {
             let Some(age) = replica.age() else { return Err(trouble.as_ref().clone()) };
+            if let Some(key) = replica.state.as_ref().and_then(|state| first_withheld(&state.configs)) {
+                return Err(trouble
+                    .as_ref()
+                    .clone()
+                    .detail(format!("{}; see --store-secrets", not_stored(key))));
+            }
             note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
         if let Some(folder) = folder {
@@ -118,7 +125,12 @@ impl ValuesCopy {
         let result = if self.written.as_ref() == Some(&state.configs) {
             self.folder.set_age(&self.file, age)
         } else {
-            self.folder.write(&self.file, &(&self.names, state), age)
+            let mut stored = ReplicaState::clone(state);
+            if !self.args.store_secrets {
+                withhold(&mut stored.configs);
+            }
+            let is_partial = first_withheld(&stored.configs).is_some();
+            self.folder.write_configs(&self.file, &(&self.names, stored), age, is_partial)
         };
         self.written = result.is_ok().then(|| state.configs.clone());
         if let Err(error) = result {

@@ -6,6 +6,7 @@ use super::variables::Variables;
 use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
+use crate::follow::secrets::{DETAILS_WITHHELD, first_withheld, has_secrets, not_stored};
 use crate::follow::{ReplicaState, instance_options};
 use clap::Args;
 use guardian_client::InstanceOptions;
@@ -49,6 +50,9 @@ pub struct RunArgs {
     /// Folder for the last known good values. The command then starts even if no node can be reached
     #[arg(long, value_name = "DIR")]
     pub state_dir: Option<PathBuf>,
+    /// Also store secret values in --state-dir, as plaintext. Otherwise a command that has any needs a node to start
+    #[arg(long, requires = "state_dir")]
+    pub store_secrets: bool,
     /// Drop the retained configs that the cluster with this id lacks, for example after a restore
     #[arg(long, value_name = "ID")]
     pub accept_cluster: Option<String>,
@@ -83,13 +87,25 @@ impl RunArgs {
         if let Some(missing) = self.keys.iter().find(|key| !state.configs.contains_key(*key)) {
             return Err(Failure::new(exit::NOT_FOUND, format!("there is no config {missing}")));
         }
+        if let Some(key) = first_withheld(&state.configs) {
+            return Err(Failure::new(exit::UNAVAILABLE, not_stored(key)));
+        }
+        // The names of members in a sealed object are secret too, and a clash names those of another config.
+        let is_secret = state.configs.values().any(|config| has_secrets(config));
         let mut variables = Variables::default();
         for (key, config) in &state.configs {
-            variables.add(key, &config.content, !self.no_key)?;
+            variables
+                .add(key, &config.content, !self.no_key)
+                .map_err(|failure| if is_secret { unusable(key) } else { failure })?;
         }
         variables.check_total()?;
         Ok(variables)
     }
+}
+
+fn unusable(key: &str) -> Failure {
+    Failure::usage(format!("config {key} cannot become variables {DETAILS_WITHHELD}"))
+        .advise("look for an invalid or repeated name, a NUL byte, or a value above 128 KiB")
 }
 
 fn label(text: &str) -> std::result::Result<(String, String), &'static str> {

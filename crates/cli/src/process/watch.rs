@@ -34,6 +34,7 @@ const BATCH_MAX: usize = 1000;
 
 /// `guardian watch`.
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct WatchArgs {
     /// Key prefix. Default: every config
     #[arg(add = complete::keys())]
@@ -47,6 +48,9 @@ pub struct WatchArgs {
     /// Exit after the current state has been processed
     #[arg(long)]
     once: bool,
+    /// Print secret values instead of their ciphertext. A command always gets them. Both need config:secret:read
+    #[arg(long)]
+    reveal: bool,
     /// If the command fails, exit with its status. With --state-dir, the next start repeats the change
     #[arg(long, requires = "command")]
     fail: bool,
@@ -83,7 +87,11 @@ async fn follow(
 ) -> Result<u8> {
     let selection =
         Selection { keys: args.keys.clone(), prefixes: args.prefix.clone().into_iter().collect() };
-    let environment = invocation.environment()?;
+    let environment = match invocation.environment()? {
+        environment if args.reveal => environment.revealed(),
+        environment if args.command.is_empty() => environment.sealed(),
+        environment => environment,
+    };
     let journal = |path| Journal::open(path, environment.project(), environment.name(), &selection);
     let mut journal = args.state_dir.as_deref().map(journal).transpose()?;
     let mut closed = pin!(closed_output::closed());
