@@ -16,7 +16,7 @@ const TOKENS = '/projects/{project}/join-tokens';
 const RULES = '/projects/{project}/trust-rules';
 const ENROLLED = '/projects/{project}/enrolled-instances';
 const USUAL: Permission[] = ['config:document:read', 'fleet:instance:report'];
-const FOR_HOSTS: Permission[] = [...USUAL, 'config:schema:read', 'config:contract:write'];
+const FOR_HOSTS: Permission[] = [...USUAL, 'config:secret:read', 'config:schema:read', 'config:contract:write'];
 
 function AccessFields({ offered }: { offered: Permission[] }): ReactElement {
   return (

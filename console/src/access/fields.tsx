@@ -13,6 +13,7 @@ export const KEY_PERMISSIONS: Permission[] = [
   'config:document:read',
   'config:document:write',
   'config:document:delete',
+  'config:secret:read',
   'config:flag:evaluate',
   'config:schema:read',
   'config:schema:write',
@@ -84,7 +85,7 @@ export function RoleField({ role, isPlatform }: { role?: string; isPlatform?: bo
   const options: [string, string][] = [
     ['viewer', 'viewer: reads configs and schemas'],
     ['editor', 'editor: also changes them, and proposes changes'],
-    ['admin', 'admin: also approves, and manages the project'],
+    ['admin', 'admin: also approves, reads secrets, and manages the project'],
     ...(isPlatform ? [['platform-admin', 'platform-admin: everything'] as [string, string]] : []),
   ];
   const others = [...new Set([...custom, role ?? 'viewer'])].filter(

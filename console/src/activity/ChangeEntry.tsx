@@ -6,6 +6,7 @@ import { Link } from 'wouter';
 import type { ConfigPlace, Schemas } from '../api/request';
 import { Passage } from '../changes/Passage';
 import { readLayer } from '../config/source';
+import { forDiff } from '../json/secret';
 import { pretty } from '../json/text';
 import { configHref, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
@@ -21,7 +22,7 @@ const DIFF_MS_MAX = 2000;
 async function differences(place: ConfigPlace, revision: number): Promise<string> {
   const [before, after] = await Promise.all([revision - 1, revision].map((at) => readLayer(place, { revision: at })));
   const [from = '', to = ''] = [before, after].map((layer) => (layer ? pretty(layer.text) + '\n' : ''));
-  const patch = structuredPatch('', '', from, to, '', '', { context: 3, timeout: DIFF_MS_MAX });
+  const patch = structuredPatch('', '', ...forDiff(from, to), '', '', { context: 3, timeout: DIFF_MS_MAX });
   if (!patch) throw new Error('The documents differ too much to be compared here. Use guardian diff.');
   return patch.hunks.flatMap(({ oldStart, lines }) => (oldStart > 1 ? ['@@', ...lines] : lines)).join('\n');
 }

@@ -27,6 +27,11 @@ export class Reply<T> {
     return node && textOf(this.text, node);
   }
 
+  /** The entity tag, for `If-Match`. A proxy that compresses responses makes it weak. */
+  get tag(): string {
+    return (this.headers.get('etag') ?? '').replace(/^W\//, '');
+  }
+
   get revision(): number {
     return Number(this.headers.get('guardian-revision'));
   }

@@ -9,6 +9,7 @@ import type { Reply } from '../api/transport';
 import { Diffs, environmentsOf } from '../review/Effects';
 import { Readers } from '../review/readers';
 import { Rollout } from '../rollout/Rollout';
+import { SecretWarnings } from '../secrets/notices';
 import { changeHref, configHref, href } from '../shell/links';
 import { At, Button, EnvironmentBadges, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
@@ -104,6 +105,7 @@ function Differences({ change }: { change: ChangeRequest }): ReactElement {
   return (
     <Section title="Differences" summary={summary}>
       {!change.rollout && <Readers readers={impact.readers} />}
+      {isEffective && <SecretWarnings effects={effects ?? []} />}
       <Diffs effects={effects ?? []} />
       {!effects?.length && <Notice>There are no differences to show for {targets.map(targetText).join(', ')}.</Notice>}
       {same.length > 0 && (

@@ -10,6 +10,7 @@ import { Facts, PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Jobs } from './Jobs';
 import { NodeHealth } from './NodeHealth';
+import { RootKey } from './RootKey';
 import './cluster.css';
 
 const CLUSTER = request('get', '/cluster');
@@ -110,6 +111,7 @@ export default function ClusterPage(): ReactElement {
       </PageHead>
       <Loaded query={cluster}>{({ body }) => <Members cluster={body} refusal={refusal} />}</Loaded>
       {state && <Jobs />}
+      {state && <RootKey refusal={refusal} />}
       {state && <NodeHealth name={state.members.find(({ id }) => id === state.node_id)?.name} />}
     </>
   );

@@ -1,6 +1,7 @@
 // A promotion: first its conflicts, if there are any, and then its review.
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
+import { masked } from '../json/secret';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
 import { ask } from '../ui/dialogs';
@@ -42,6 +43,7 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
       .flatMap((conflict, at) =>
         choiceOf(conflict) === choice ? [problem.raw('conflicts', at, side) ?? '(absent, or too long to show)'] : [],
       )
+      .map(masked)
       .join(', ');
   ask({
     title: `Both environments changed ${counted(problem.body.total ?? conflicts.length, 'value')}`,

@@ -4,6 +4,7 @@ import { Link } from 'wouter';
 import { useEnvironments, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
+import { masked } from '../json/secret';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
 import { isBuiltIn, schemaLabel } from '../schemas/builtIn';
@@ -108,8 +109,8 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
   };
   const document = (
     <div className="documents stack">
-      <Copyable label="Effective document" text={pretty(effective.text)} />
-      {own && layers && <Copyable label={`Own layer of ${place.environment}`} text={pretty(own.text)} />}
+      <Copyable label="Effective document" text={masked(pretty(effective.text))} />
+      {own && layers && <Copyable label={`Own layer of ${place.environment}`} text={masked(pretty(own.text))} />}
     </div>
   );
   return (
@@ -117,7 +118,7 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
       <Facts facts={facts} />
       <Tabs
         tabs={{
-          Values: <Values place={place} />,
+          Values: <Values place={place} source={source} />,
           Document: document,
           History: <History place={place} source={source} />,
           Contracts: <Contracts place={place} document={effective.text} />,

@@ -1,13 +1,18 @@
 // The values of the effective document: the layer that each comes from, and who set it, when and why.
 import { useState, type ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useRead, useReviewRefusals } from '../api/queries';
+import { useRead, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { Passage } from '../changes/Passage';
+import { isSealed, masked } from '../json/secret';
+import { SecretActions } from '../secrets/actions';
+import { SecretValue } from '../secrets/SecretValue';
+import { Withheld } from '../secrets/Withheld';
 import { configHref, editorHref, useQueryString } from '../shell/links';
 import { Button, EnvironmentBadge, When } from '../ui/controls';
 import { author } from '../ui/format';
 import { Loaded, Notice } from '../ui/states';
+import type { ConfigSource } from './source';
 
 const ROWS_STEP = 200;
 
@@ -26,14 +31,22 @@ function Origin({ place, change }: { place: ConfigPlace; change?: Schemas['Histo
   );
 }
 
-export function Values({ place }: { place: ConfigPlace }): ReactElement {
+export function Values({ place, source }: { place: ConfigPlace; source: ConfigSource }): ReactElement {
   const blame = useRead(request('get', `${CONFIG}/blame`, { path: place }));
-  const [mayEdit, marked] = [!useReviewRefusals(place)('config:document:write'), useQueryString().get('at')];
+  const refusals = {
+    write: useReviewRefusals(place)('config:document:write'),
+    reveal: useRefusals(place)('config:secret:read'),
+  };
+  const [secrets, marked] = [source.effective?.meta.secrets ?? [], useQueryString().get('at')];
   const [rows, setRows] = useState(ROWS_STEP);
   return (
     <Loaded query={blame}>
       {({ body: { values, changes, more } }) => (
         <>
+          <Withheld
+            place={place}
+            owners={values.filter(({ preview }) => isSealed(preview)).map(({ environment }) => environment)}
+          />
           <div className="panel values">
             <table aria-label="Values">
               <thead>
@@ -42,6 +55,9 @@ export function Values({ place }: { place: ConfigPlace }): ReactElement {
                   <th>Value</th>
                   <th>Layer</th>
                   <th>Last change</th>
+                  <th>
+                    <span className="unseen">Actions</span>
+                  </th>
                 </tr>
               </thead>
               <tbody>
@@ -51,12 +67,14 @@ export function Values({ place }: { place: ConfigPlace }): ReactElement {
                       <code>{pointer || '(document)'}</code>
                     </td>
                     <td>
-                      {mayEdit ? (
+                      {secrets.includes(pointer) ? (
+                        <SecretValue key={source.effective?.meta.revision} place={place} pointer={pointer} />
+                      ) : !refusals.write ? (
                         <Link className="value" href={editorHref(place, pointer)} title="Edit this value">
-                          <code>{preview}</code>
+                          <code>{masked(preview)}</code>
                         </Link>
                       ) : (
-                        <code>{preview}</code>
+                        <code>{masked(preview)}</code>
                       )}
                     </td>
                     <td>
@@ -64,6 +82,16 @@ export function Values({ place }: { place: ConfigPlace }): ReactElement {
                     </td>
                     <td>
                       <Origin place={place} change={changes[change ?? -1]} />
+                    </td>
+                    <td className="actions">
+                      <SecretActions
+                        place={place}
+                        source={source}
+                        pointer={pointer}
+                        owner={environment}
+                        isSecret={secrets.includes(pointer)}
+                        refusals={refusals}
+                      />
                     </td>
                   </tr>
                 ))}

@@ -22,19 +22,26 @@ export interface ConfigSource {
   precondition: Record<string, string>;
 }
 
+/** The layer that a change starts from. */
+export interface WritableLayer {
+  text: string;
+  mode: 'merge' | 'replace';
+  precondition: Record<string, string>;
+}
+
+export function writableLayer({ own, effective, precondition }: ConfigSource): WritableLayer {
+  if (own && own.meta.mode !== 'hide')
+    return { text: own.text, mode: own.meta.mode === 'merge' ? 'merge' : 'replace', precondition };
+  const merges = effective?.text.startsWith('{');
+  return { text: merges ? '{}' : (effective?.text ?? '{}'), mode: merges ? 'merge' : 'replace', precondition };
+}
+
 export async function readLayer(
   path: ConfigPlace,
-  query: { layer?: string; revision?: number } = {},
+  query: { layer?: string; revision?: number; reveal?: boolean } = {},
 ): Promise<(Layer & { tag: string }) | undefined> {
   const reply = await send(request('get', CONFIG, { path, query })).catch(unlessMissing);
-  // A proxy that compresses responses makes the tag weak.
-  return (
-    reply && {
-      meta: reply.body,
-      text: reply.raw('content') ?? 'null',
-      tag: (reply.headers.get('etag') ?? '').replace(/^W\//, ''),
-    }
-  );
+  return reply && { meta: reply.body, text: reply.raw('content') ?? 'null', tag: reply.tag };
 }
 
 /** The document of a config in a base; `null` if there is none, or if the caller may not read it. */

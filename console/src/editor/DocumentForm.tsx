@@ -3,15 +3,22 @@ import type { Node } from 'jsonc-parser';
 import { useEffect, useId, useRef, useState, type ReactElement } from 'react';
 import type { Schemas } from '../api/request';
 import { overlay } from '../json/merge';
+import { isSealed } from '../json/secret';
 import { initial, shapeAt, type Shape } from '../json/shape';
-import { members, nearest, nodeAt, parse, pointerOf, setAt, textOf, type Path } from '../json/text';
+import { members, nearest, nodeAt, parse, pointerOf, setAt, textAt, textOf, type Path } from '../json/text';
+import { SecretInput } from '../secrets/SecretInput';
 import { Badge, Button } from '../ui/controls';
+import { valueName } from '../ui/format';
 import { Control } from './Control';
 import { editMerged, inherit } from './layer';
 
 interface Props {
   /** The own layer. */
   text: string;
+  /** The own layer before the edit. */
+  origin: string;
+  /** The pointers of secrets, besides those that the schema marks. */
+  secrets: string[];
   /** The effective document on the server, whose types the fields keep if the schema names none. */
   saved?: string;
   /** Set if the layer merges with a base. */
@@ -21,6 +28,8 @@ interface Props {
   /** The pointer of the field that gets the focus. */
   focus: string;
   onChange: (text: string) => void;
+  /** Makes a value secret. `text` is the own layer with it. */
+  onSeal: (pointer: string, text: string) => void;
   onSubmit: () => void;
 }
 
@@ -33,6 +42,11 @@ interface FormState {
   errorsOf: (node: Node) => string[];
   edit: (path: Path, value: string | undefined) => void;
   reset: (path: Path) => void;
+  secrets: string[];
+  /** Sets a value, and makes it secret. */
+  seal: (path: Path, value: string) => void;
+  /** Drops what was typed for a secret. */
+  restore: (path: Path) => void;
   /** Gives the focus to a field, once it is there. */
   focus: (path: Path) => void;
 }
@@ -45,13 +59,18 @@ interface FieldProps {
   isRequired?: boolean;
 }
 
+const isInArray = (path: Path): boolean => path.some((step) => typeof step === 'number');
+const isSecretField = ({ form, path, shape }: FieldProps): boolean =>
+  shape.isSecret || form.secrets.includes(pointerOf(path));
+
 function NewMember({ form, path, shape, taken }: FieldProps & { taken: string[] }): ReactElement {
   const [name, setName] = useState('');
   const known = shapeAt(shape, [name]);
   const [type, setType] = useState('string');
   const add = (): void => {
     if (!name || taken.includes(name)) return;
-    form.edit([...path, name], initial(known.type ? known : { ...known, type }));
+    if (type === 'secret' && !known.type) form.seal([...path, name], '""');
+    else form.edit([...path, name], initial(known.type ? known : { ...known, type }));
     form.focus([...path, name]);
     setName('');
   };
@@ -76,7 +95,7 @@ function NewMember({ form, path, shape, taken }: FieldProps & { taken: string[] 
           value={type}
           onChange={(event) => setType(event.target.value)}
         >
-          {['string', 'number', 'boolean', 'object', 'array'].map((one) => (
+          {['string', 'number', 'boolean', 'object', 'array', ...(isInArray(path) ? [] : ['secret'])].map((one) => (
             <option key={one}>{one}</option>
           ))}
         </select>
@@ -136,17 +155,25 @@ function ValueField(props: FieldProps): ReactElement {
   const id = useId();
   const [last, pointer] = [path.at(-1), pointerOf(path)];
   const name = last === undefined ? 'Document' : typeof last === 'number' ? `Item ${last + 1}` : last;
-  const isContainer = node?.children !== undefined && !shape.isOpaque && !shape.choices;
+  const [text, isSecret] = [node ? textOf(form.text, node) : '', isSecretField(props)];
+  const isContainer = node?.children !== undefined && !isSecret && !shape.isOpaque && !shape.choices;
   const errors = node ? form.errorsOf(node) : [];
-  const isLayered = form.layerTree && path.length > 0 && path.every((step) => typeof step === 'string');
+  const isLayered = form.layerTree && path.length > 0 && !isInArray(path);
   const isOwn = isLayered && nodeAt(form.layerTree, path) !== undefined;
   const range = [shape.minimum && `at least ${shape.minimum}`, shape.maximum && `at most ${shape.maximum}`]
     .filter(Boolean)
     .join(', ');
-  const kind = node && !isContainer && !shape.type && !shape.choices && `Type: ${node.type}.`;
+  const kind = isSecret ? 'Secret.' : node && !isContainer && !shape.type && !shape.choices && `Type: ${node.type}.`;
   const hint = [kind, shape.description, range && `${range.charAt(0).toUpperCase()}${range.slice(1)}.`]
     .filter(Boolean)
     .join(' ');
+  const control = {
+    id,
+    'aria-invalid': errors.length > 0,
+    'aria-describedby':
+      [errors.length > 0 && `${id}-error`, hint && `${id}-hint`].filter(Boolean).join(' ') || undefined,
+  };
+  const isSealable = node && node.type !== 'object' && !isSecret && !isInArray(path) && (isOwn || !isLayered);
   return (
     <div
       className="value-field"
@@ -170,15 +197,20 @@ function ValueField(props: FieldProps): ReactElement {
             <Button icon="plus" aria-label={`Set ${pointer}`} onClick={() => form.edit(path, initial(shape))}>
               {isRequired ? 'Set (required)' : 'Set'}
             </Button>
+          ) : isSecret ? (
+            <SecretInput
+              {...control}
+              name={valueName(pointer)}
+              text={isSealed(text) ? undefined : text}
+              type={shape.type}
+              placeholder={isSealed(text) ? 'Sealed. Type to replace it' : undefined}
+              onText={(value) => (value ? form.edit(path, value) : form.restore(path))}
+            />
           ) : (
             !isContainer && (
               <Control
-                id={id}
-                aria-invalid={errors.length > 0}
-                aria-describedby={
-                  [errors.length > 0 && `${id}-error`, hint && `${id}-hint`].filter(Boolean).join(' ') || undefined
-                }
-                text={textOf(form.text, node)}
+                {...control}
+                text={text}
                 shape={shape}
                 type={shape.type ?? nodeAt(form.savedTree, path)?.type}
                 onText={(value) => form.edit(path, value)}
@@ -192,6 +224,11 @@ function ValueField(props: FieldProps): ReactElement {
           )}
         </div>
         <div className="row">
+          {isSealable && (
+            <Button tone="quiet" aria-label={`Seal ${valueName(pointer)}`} onClick={() => form.seal(path, text)}>
+              Seal
+            </Button>
+          )}
           {isLayered && node && !isContainer && (
             <Badge tone={isOwn ? 'accent' : undefined}>{isOwn ? 'own' : 'inherited'}</Badge>
           )}
@@ -221,12 +258,15 @@ function ValueField(props: FieldProps): ReactElement {
 
 export function DocumentForm({
   text,
+  origin,
+  secrets,
   saved,
   merged,
   shape,
   violations,
   focus,
   onChange,
+  onSeal,
   onSubmit,
 }: Props): ReactElement {
   const element = useRef<HTMLFormElement>(null);
@@ -249,6 +289,16 @@ export function DocumentForm({
     edit: (path, value) => onChange(merged ? editMerged(merged.base, text, path, value) : setAt(text, path, value)),
     focus: (path) => setAdded({ pointer: pointerOf(path) }),
     reset: (path) => onChange(inherit(text, path)),
+    secrets,
+    seal: (path, value) => {
+      onSeal(pointerOf(path), setAt(text, path, value));
+      form.focus(path);
+    },
+    restore: (path) => {
+      const [own, effective] = [textAt(origin, path), textAt(saved ?? '', path)];
+      if (merged && !own && isSealed(effective)) form.reset(path);
+      else form.edit(path, [own, effective].find(isSealed) ?? '""');
+    },
   };
   const root = { form, path: [], shape };
   return (
@@ -261,7 +311,11 @@ export function DocumentForm({
         onSubmit();
       }}
     >
-      {tree?.type === 'object' ? <Children {...root} node={tree} /> : <ValueField {...root} node={tree} />}
+      {tree?.type === 'object' && !isSecretField(root) ? (
+        <Children {...root} node={tree} />
+      ) : (
+        <ValueField {...root} node={tree} />
+      )}
       {/* Lets Enter start the review. */}
       <button hidden />
     </form>

@@ -1,50 +1,34 @@
 // An edit of the own layer of a config: as a form or as text, with the server's verdict while the user types.
 import { useQuery } from '@tanstack/react-query';
-import { Suspense, lazy, use, useMemo, useState, type ReactElement } from 'react';
+import { Suspense, lazy, use, useEffect, useEffectEvent, useMemo, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
 import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
+import { plainSecrets } from '../json/secret';
 import { ANY } from '../json/shape';
-import { compact, parse, pretty, type TextFault } from '../json/text';
-import { dryRun, mustPropose } from '../review/dryRun';
+import { compact, parse, pretty } from '../json/text';
+import { dryRun, mustPropose, type Verdict } from '../review/dryRun';
 import { review } from '../review/Review';
 import { schemaLabel } from '../schemas/builtIn';
+import { writeCommands } from '../secrets/commands';
+import { sealedBy } from '../secrets/secrecy';
 import { configHref, useQueryString } from '../shell/links';
 import { Button, ProtectedEnvironments, Select } from '../ui/controls';
 import { Failure, Loading, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
+import { useConfigDraft, type Draft } from './configDraft';
 import { DocumentForm } from './DocumentForm';
-import { useDraft } from './draft';
 import { Merge } from './Merge';
-import { useShape } from './useShape';
+import { SecretNotes } from './SecretNotes';
 
 const TextEditor = lazy(() => import('./TextEditor'));
 
 /** A larger document has no form, and is checked only in the review. */
 const LIVE_BYTES_MAX = 32 * 1024;
 
-interface Draft {
-  /** What the edit began with. */
-  origin: { text: string; mode: Mode; precondition: Record<string, string> };
-  /** JSON, which may have a syntax error. With `yaml`, the last JSON that it gave. */
-  text: string;
-  yaml?: { text: string; fault?: TextFault };
-  mode: Mode;
-  /** The schema to bind, if the user chose one. */
-  schema?: string;
-}
-
-type Mode = 'merge' | 'replace';
 type View = 'Form' | 'JSON' | 'YAML';
-
-function originOf({ own, effective, precondition }: ConfigSource): Draft['origin'] {
-  if (own && own.meta.mode !== 'hide')
-    return { text: own.text, mode: own.meta.mode === 'merge' ? 'merge' : 'replace', precondition };
-  const merges = effective?.text.startsWith('{');
-  return { text: merges ? '{}' : (effective?.text ?? '{}'), mode: merges ? 'merge' : 'replace', precondition };
-}
 
 interface Props {
   place: ConfigPlace;
@@ -61,10 +45,12 @@ interface Props {
 
 export function Editor({ place, source, base, schemas, refusal, isProposal, replaces }: Props): ReactElement {
   const [[, navigate], { get }] = [useLocation(), useQueryString()];
-  const { draft: stored, setDraft, isKept } = useDraft<Draft>(`${place.project}/${place.environment}/${place.key}`);
-  const latest = useMemo(() => originOf(source), [source]);
-  const fresh = useMemo((): Draft => ({ origin: latest, text: pretty(latest.text), mode: latest.mode }), [latest]);
-  const draft = stored ?? fresh;
+  const { draft, fresh, isKept, chosen, shape, named, secrecy, setDraft, setChecked } = useConfigDraft(place, {
+    source,
+    base,
+    schemas,
+  });
+  const [hasDraft, latest] = [draft !== fresh, fresh.origin];
   const isLarge =
     Math.max(draft.origin.text.length, source.effective?.text.length ?? 0, draft.text.length / 4) > LIVE_BYTES_MAX;
   const settled = useDebounced(draft.text, 300);
@@ -74,16 +60,20 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const [view, setView] = useState<View>(draft.yaml ? 'YAML' : isLarge || fault ? 'JSON' : 'Form');
 
   const bound = source.effective?.meta.schema ?? undefined;
-  const chosen = schemas.find(({ name }) => name === draft.schema);
-  const shape = useShape(place.project, chosen ? { name: chosen.name, version: chosen.version } : bound);
   const isStale = JSON.stringify(draft.origin.precondition) !== JSON.stringify(latest.precondition);
   const put = (json: string): ApiRequest => {
-    const body = { content: new RawJson(compact(json)), mode: draft.mode, schema: chosen && { name: chosen.name } };
+    const secrets = plainSecrets(json, named, ANY);
+    const body = {
+      content: new RawJson(compact(json)),
+      mode: draft.mode,
+      schema: chosen && { name: chosen.name },
+      secrets: secrets.length > 0 ? secrets : undefined,
+    };
     return request('put', CONFIG, { path: place, headers: draft.origin.precondition, body });
   };
 
   const trial =
-    stored && !isLarge && !fault && !isStale && !refusal && settled === draft.text ? put(settled) : undefined;
+    hasDraft && !isLarge && !fault && !isStale && !refusal && settled === draft.text ? put(settled) : undefined;
   const verdict = useQuery({
     queryKey: ['dry run', trial],
     queryFn: () =>
@@ -94,6 +84,13 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
     enabled: trial !== undefined,
     gcTime: 0,
   });
+  const onAccepted = useEffectEvent(({ result }: Verdict) => {
+    const found = sealedBy(result, place);
+    if (secrecy.hasSecrets || found.length > 0) setChecked({ ...draft, found });
+  });
+  useEffect(() => {
+    if (verdict.data) onAccepted(verdict.data);
+  }, [verdict.data]);
   // The button keeps its word while the next verdict is on its way.
   const [isGated, setGated] = useState<boolean>();
   if (verdict.data && mustPropose(verdict.data) !== isGated) setGated(mustPropose(verdict.data));
@@ -106,7 +103,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       ? 'Merge the other change first.'
       : fault
         ? 'Correct the syntax first.'
-        : !stored && source.effective && 'Change something first.');
+        : !hasDraft && source.effective && 'Change something first.');
   const startReview = (): void => {
     if (blocker || parse(draft.text).fault) return;
     review({
@@ -114,6 +111,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       submit: `Save to ${place.environment}`,
       done: `${place.key} is saved in ${place.environment}.`,
       call: () => put(draft.text),
+      commands: writeCommands(place, source, secrecy),
       isProposal,
       replaces,
       onConflict: () => void reload(),
@@ -124,7 +122,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
     });
   };
   const show = (next: View): void => {
-    if (stored && next !== view) setDraft({ ...draft, yaml: undefined });
+    if (hasDraft && next !== view) setDraft({ ...draft, yaml: undefined });
     setView(next);
   };
   const isLayered = base !== undefined || draft.origin.mode === 'merge';
@@ -133,12 +131,12 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
     else
       setDraft({
         ...draft,
-        mode: mode as Mode,
+        mode: mode as Draft['mode'],
         yaml: undefined,
         text: pretty(mode === 'merge' ? '{}' : (source.effective?.text ?? '{}')),
       });
   };
-  const hasEdits = stored !== undefined && draft.mode === draft.origin.mode && draft.text !== fresh.text;
+  const hasEdits = hasDraft && draft.mode === draft.origin.mode && draft.text !== fresh.text;
   return (
     <>
       <div className="filters">
@@ -185,7 +183,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         )}
         <div className="row push">
           <span className="muted" role="status">
-            {verdict.isSuccess ? 'The server accepts this draft' : stored && isKept && 'Draft kept in this tab'}
+            {verdict.isSuccess
+              ? 'The server accepts this draft'
+              : hasDraft && isKept && !secrecy.hasSecrets && 'Draft kept in this tab'}
           </span>
           <Button
             onClick={() => {
@@ -193,7 +193,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
               navigate(configHref(place));
             }}
           >
-            {stored ? 'Discard draft' : 'Cancel'}
+            {hasDraft ? 'Discard draft' : 'Cancel'}
           </Button>
           <Button tone="primary" refusal={blocker} onClick={startReview}>
             {(isGated ?? isProtected) || isProposal || replaces ? 'Review and propose' : 'Review'}
@@ -203,6 +203,10 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       {!isKept && (
         <Notice tone="warn">The draft is too large for the storage of this tab. A reload would lose it.</Notice>
       )}
+      {isLarge && secrecy.hasSecrets && hasDraft && (
+        <Notice tone="warn">The draft of a large document with secrets is not stored. A reload would lose it.</Notice>
+      )}
+      {!fault && <SecretNotes draft={draft} own={source.own?.text} />}
       {isStale && (
         <Merge
           key={JSON.stringify(latest.precondition)}
@@ -210,8 +214,11 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
           origin={draft.origin}
           mine={draft}
           theirs={latest}
+          secrecy={secrecy}
           hasFault={fault !== undefined}
-          onMerged={(merged, mode) => setDraft({ origin: latest, text: pretty(merged), mode, schema: draft.schema })}
+          onMerged={(merged, mode) =>
+            setDraft({ ...draft, origin: latest, text: pretty(merged), mode, yaml: undefined })
+          }
         />
       )}
       {shape.error && !hasCode(shape.error, 'forbidden') && <Failure error={shape.error} retry={shape.refetch} />}
@@ -233,6 +240,8 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       ) : (
         <DocumentForm
           text={draft.text}
+          origin={draft.origin.text}
+          secrets={named}
           saved={source.effective?.text}
           shape={shape.data ?? ANY}
           violations={violations ?? []}
@@ -240,6 +249,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
           onSubmit={startReview}
           merged={draft.mode === 'merge' ? { base: base ?? source.effective?.text } : undefined}
           onChange={(next) => setDraft({ ...draft, text: next })}
+          onSeal={(pointer, next) => setChecked({ ...draft, text: next, seal: [...(draft.seal ?? []), pointer] })}
         />
       )}
       {fault && <Notice tone="warn">{fault.message}</Notice>}

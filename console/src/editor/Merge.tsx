@@ -2,7 +2,10 @@
 import { useMemo, type ReactElement } from 'react';
 import { useRead } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
-import { threeWay } from '../json/merge';
+import { threeWay, type Conflict } from '../json/merge';
+import { MASK, concealed, masked, plainSecrets } from '../json/secret';
+import { stepsOf, textAt } from '../json/text';
+import type { Secrecy } from '../secrets/secrecy';
 import { Form } from '../ui/dialogs';
 import { author, counted } from '../ui/format';
 import { Notice } from '../ui/states';
@@ -18,12 +21,16 @@ interface Props<Mode> {
   mine: Side<Mode>;
   theirs: Side<Mode>;
   hasFault: boolean;
+  secrecy: Secrecy;
   onMerged: (text: string, mode: Mode) => void;
 }
 
-const shortened = (text = '(absent)'): string => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
+function shortened(value = '(absent)'): string {
+  const text = masked(value);
+  return text.length > 300 ? `${text.slice(0, 300)}…` : text;
+}
 
-export function Merge<Mode>({ place, origin, mine, theirs, hasFault, onMerged }: Props<Mode>): ReactElement {
+export function Merge<Mode>({ place, origin, mine, theirs, hasFault, secrecy, onMerged }: Props<Mode>): ReactElement {
   const history = useRead(
     request('get', `${CONFIG}/history`, { path: place, query: { layer: 'effective', page_size: 1 } }),
   );
@@ -38,6 +45,9 @@ export function Merge<Mode>({ place, origin, mine, theirs, hasFault, onMerged }:
     () => (isWhole ? [{ pointer: '', ...documents }] : threeWay(documents).conflicts),
     [documents, isWhole],
   );
+  const unseen = concealed(mine.text, plainSecrets(mine.text, secrecy.pointers, secrecy.shape));
+  const mineOf = ({ pointer, mine: value }: Conflict): string | undefined =>
+    unseen === mine.text ? value : value && (textAt(unseen, stepsOf(pointer)) ?? MASK);
   const who = change ? author(change) : 'Someone';
   return (
     <section className="panel merge stack" aria-label="Merge">
@@ -71,7 +81,7 @@ export function Merge<Mode>({ place, origin, mine, theirs, hasFault, onMerged }:
               </legend>
               <label className="choice">
                 <input type="radio" name={String(at)} value="mine" required />
-                Keep mine: <code>{shortened(conflict.mine)}</code>
+                Keep mine: <code>{shortened(mineOf(conflict))}</code>
               </label>
               <label className="choice">
                 <input type="radio" name={String(at)} value="theirs" />

@@ -15,6 +15,7 @@ import type { Shape } from '../json/shape';
 import { nearest, parse, pretty, type TextFault } from '../json/text';
 import { fromYaml, toYaml } from '../json/yaml';
 import { completeJson, completeYaml } from './completion';
+import { masks } from './masks';
 import './text-editor.css';
 
 interface Props {
@@ -70,6 +71,7 @@ export default function TextEditor(props: Props): ReactElement {
         [lineNumbers(), lintGutter(), foldGutter(), history(), indentOnInput(), bracketMatching(), closeBrackets()],
         [
           highlightSpecialChars(),
+          masks,
           syntaxHighlighting(COLOURS),
           keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
         ],

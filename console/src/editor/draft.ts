@@ -2,21 +2,34 @@
 // and a new sign-in.
 import { useState } from 'react';
 
-export function useDraft<T>(id: string): { draft?: T; setDraft: (next?: T) => void; isKept: boolean } {
+interface DraftState<T> {
+  draft?: T;
+  /** Does both of the next two. */
+  setDraft: (next?: T) => void;
+  /** Changes the draft only in memory. */
+  hold: (next?: T) => void;
+  /** Changes only what a reload finds. */
+  store: (next?: T) => void;
+  /** Whether the storage had room. */
+  isKept: boolean;
+}
+
+export function useDraft<T>(id: string): DraftState<T> {
   const name = `draft ${id}`;
-  const [state, setState] = useState(() => ({
-    draft: (JSON.parse(sessionStorage.getItem(name) ?? 'null') ?? undefined) as T | undefined,
-    isKept: true,
-  }));
-  const setDraft = (draft?: T): void => {
-    let isKept = true;
+  const [draft, hold] = useState<T | undefined>(() => JSON.parse(sessionStorage.getItem(name) ?? 'null') ?? undefined);
+  const [isKept, setKept] = useState(true);
+  const store = (next?: T): void => {
     sessionStorage.removeItem(name);
     try {
-      if (draft !== undefined) sessionStorage.setItem(name, JSON.stringify(draft));
+      if (next !== undefined) sessionStorage.setItem(name, JSON.stringify(next));
+      setKept(true);
     } catch {
-      isKept = false;
+      setKept(false);
     }
-    setState({ draft, isKept });
   };
-  return { ...state, setDraft };
+  const setDraft = (next?: T): void => {
+    store(next);
+    hold(next);
+  };
+  return { draft, setDraft, hold, store, isKept };
 }

@@ -6,6 +6,7 @@ import { request, type ConfigPlace, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
 import { OpenRequests } from '../changes/OpenRequests';
 import { useSource } from '../config/source';
+import { sealedValues } from '../json/secret';
 import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
 import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
@@ -28,6 +29,7 @@ const PAGE_SIZE = 50;
 type Place = Omit<ConfigPlace, 'key'>;
 
 function Serves({ document }: { document: string }): ReactNode {
+  if (sealedValues(document).size > 0) return 'Has secrets';
   const definition = definitionOf(document);
   const { variants, targeting } = definition;
   if (targeting === 'percentages') {
@@ -201,7 +203,11 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
             <>
               <Facts facts={facts} />
               <div className="flag">
-                <FlagForm place={place} source={data} document={text} refusal={refusal} />
+                {meta.secrets?.length ? (
+                  <Empty title="This flag has secrets">Choose Open in the editor, which keeps them unseen.</Empty>
+                ) : (
+                  <FlagForm place={place} source={data} document={text} refusal={refusal} />
+                )}
                 <Evaluation place={place} revision={meta.revision} />
               </div>
             </>

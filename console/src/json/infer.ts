@@ -1,5 +1,6 @@
 // A first schema for existing documents: their types, and the members that all of them have.
 import type { Node } from 'jsonc-parser';
+import { isSealed } from './secret';
 import { members, parse, pretty, textOf } from './text';
 
 interface Sample {
@@ -12,6 +13,8 @@ function typeOf({ text, node }: Sample): string {
 }
 
 function describe(samples: Sample[]): string {
+  // Ciphertext does not tell the type of its value.
+  if (samples.some(({ text, node }) => isSealed(textOf(text, node)))) return '{"x-secret":true}';
   const types = new Set(samples.map(typeOf));
   if (types.has('number')) types.delete('integer');
   if (types.size === 0) return '{}';

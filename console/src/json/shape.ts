@@ -19,6 +19,10 @@ export interface Shape {
   others?: (() => Shape) | false;
   /** Whether the schema has alternatives, which a form cannot show. */
   isOpaque?: boolean;
+  /** Whether the value has `x-secret`. */
+  isSecret?: boolean;
+  /** Of a whole schema: whether `x-secret` occurs anywhere, also in a keyword that is not read here. */
+  hasSecrets?: boolean;
 }
 
 /** A schema version, and those that it refers to by `name` or `name@version`. */
@@ -70,6 +74,7 @@ function read(source: SchemaSource, node: Node | undefined, depth: number): Shap
     items: lazy(get('items')),
     others: raw(get('additionalProperties')) === 'false' ? false : lazy(get('additionalProperties')),
     isOpaque: get('oneOf') || get('anyOf') ? true : undefined,
+    isSecret: raw(get('x-secret')) === 'true' || undefined,
   };
   const reference = string(get('$ref'));
   const parts = (get('allOf')?.children ?? []).map((part) => read(source, part, depth + 1));
@@ -86,7 +91,9 @@ function read(source: SchemaSource, node: Node | undefined, depth: number): Shap
 }
 
 export function shapeOf(source: SchemaSource): Shape {
-  return read(source, treeOf(source), 0);
+  const all = new Set([source]);
+  for (const { uses } of all) for (const used of uses.values()) all.add(used);
+  return { ...read(source, treeOf(source), 0), hasSecrets: [...all].some(({ text }) => text.includes('"x-secret"')) };
 }
 
 export function shapeAt(shape: Shape, path: Path): Shape {
@@ -98,6 +105,7 @@ export function shapeAt(shape: Shape, path: Path): Shape {
 
 /** The value that a new field starts with, as JSON text. */
 export function initial(shape: Shape): string {
+  if (shape.isSecret) return '""';
   const empty: Record<string, string> = { object: '{}', array: '[]', boolean: 'false', null: 'null' };
   const number = shape.type === 'integer' || shape.type === 'number' ? (shape.minimum ?? '0') : undefined;
   const type = shape.type ?? (shape.properties.size > 0 ? 'object' : '');

@@ -3,6 +3,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useEffect, useRef, type CSSProperties, type ReactElement } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
+import { masked } from '../json/secret';
 import { configHref } from '../shell/links';
 import { EnvironmentBadge } from '../ui/controls';
 import { Icon, type IconName } from '../ui/Icon';
@@ -21,7 +22,7 @@ const STATES: Record<string, [IconName, string]> = {
 /** A preview without the outer braces and the quotes of simple names. */
 function readable(preview: string): string {
   const inner = preview.startsWith('{"') ? preview.slice(1).replace(/\}$/, '') : preview;
-  return inner.replace(/"([^"\\]*(?:\\.[^"\\]*)*)"(:)?|,/g, (token, name?: string, colon?: string) =>
+  return masked(inner).replace(/"([^"\\]*(?:\\.[^"\\]*)*)"(:)?|,/g, (token, name?: string, colon?: string) =>
     token === ',' ? ', ' : colon ? `${name}: ` : token,
   );
 }

@@ -1,6 +1,7 @@
 // What a dry run says that a change would do. Environments with the same differences share one diff.
 import type { ReactElement, ReactNode } from 'react';
 import type { Schemas } from '../api/request';
+import { SecretWarnings } from '../secrets/notices';
 import { Badge, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
 import { Diff } from '../ui/Diff';
 import { counted } from '../ui/format';
@@ -107,6 +108,7 @@ export function Effects({
           <Failures failures={failures ?? []} total={failing_documents} />
         </Notice>
       )}
+      <SecretWarnings effects={effects} />
       {children}
       <Diffs effects={effects.map((effect) => ({ ...effect, text: effect.text ?? diff }))} />
     </>

@@ -7,12 +7,13 @@ import { reload } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
+import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, announce, closeDialog, showDialog } from '../ui/dialogs';
 import { Failure, Loading, Notice } from '../ui/states';
-import { dryRun, type Bypass } from './dryRun';
+import { dryRun, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
 import { Bypasses, Planning, Readers } from './readers';
 import { Demands, WayFields, useWay } from './ways';
@@ -28,6 +29,8 @@ export interface Change {
   note?: ReactNode;
   /** The differences of a change whose dry run has none. */
   diff?: string;
+  /** Shows the request for copying, if it may have secrets. `result` is that of its dry run. */
+  commands?: (call: ApiRequest, result?: DryRun) => ReactNode;
   /** Whether it is known that the caller may only propose. */
   isProposal?: boolean;
   /** The change request that this change replaces. */
@@ -114,6 +117,7 @@ function Review(change: Change): ReactElement {
         }}
       >
         {note}
+        <LeftOut secrets={trial.data?.result.secrets_left_out} />
         {trial.error ? (
           <>
             <Failure error={trial.error} />
@@ -137,9 +141,7 @@ function Review(change: Change): ReactElement {
         {!refusal && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
         <details>
           <summary>Copy as command or curl</summary>
-          <div className="stack">
-            <Commands call={exact} />
-          </div>
+          <div className="stack">{change.commands?.(exact, trial.data?.result) ?? <Commands call={exact} />}</div>
         </details>
         <footer className="row saving">
           {saving.error && <Failure error={saving.error} />}

@@ -3,7 +3,14 @@ import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { hasCode } from '../api/transport';
 
-export type DryRun = Partial<Schemas['UpdatedSchemaResult'] & { unchanged: boolean; impact: Schemas['Impact'] }>;
+export type DryRun = Partial<
+  Schemas['UpdatedSchemaResult'] & {
+    unchanged: boolean;
+    impact: Schemas['Impact'];
+    secrets: string[];
+    secrets_left_out: Schemas['SecretPlace'][];
+  }
+>;
 
 export interface Verdict {
   result: DryRun;

@@ -4,6 +4,7 @@ import { useEffect, useId, useState, type ReactElement, type ReactNode } from 'r
 import { useLocation } from 'wouter';
 import { pagesOf, useProjects } from '../api/queries';
 import { request, type Schemas } from '../api/request';
+import { masked } from '../json/secret';
 import { EnvironmentBadge } from '../ui/controls';
 import { Dialog, closeDialog } from '../ui/dialogs';
 import { Icon } from '../ui/Icon';
@@ -42,7 +43,9 @@ function entriesOf(project: string, item: Schemas['SearchItem'], showsProject: b
       </>
     ),
   });
-  const values = item.matches.slice(0, 3).map((match) => entry(match.environments, match.pointer, match.preview));
+  const values = item.matches
+    .slice(0, 3)
+    .map((match) => entry(match.environments, match.pointer, masked(match.preview)));
   return item.key_matches ? [entry(item.environments)] : values;
 }
 

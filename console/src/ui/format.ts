@@ -45,6 +45,10 @@ export function bytes(count: number): string {
   return `${Number((count / 1024 ** power).toFixed(1))} ${['bytes', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
+export function valueName(pointer: string): string {
+  return pointer || 'the document';
+}
+
 export function sentence(text: string): string {
   // A first word such as `http.public_url` or `password:` is a name, and keeps its case.
   return text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/[^.?…]$/, '$&.');
