@@ -162,6 +162,12 @@ async fn the_page_about_the_agent_is_correct() {
 }
 
 #[tokio::test]
+async fn the_page_about_secret_values_is_correct() {
+    let cluster = cluster().await;
+    assert!(!run("docs/secrets.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+}
+
+#[tokio::test]
 async fn the_steps_of_the_pipeline_work() {
     let page = read("docs/pipeline.md");
     let steps: Vec<&str> = page.lines().filter_map(|line| line.trim().strip_prefix("- run: ")).collect();

@@ -34,6 +34,7 @@ mod rollouts;
 mod saved_files;
 mod schema_warnings;
 mod secret_files;
+mod secret_values;
 mod sessions;
 mod shell;
 mod slips;

@@ -1,7 +1,7 @@
 //! Advice after a failure: suggests a command that helps to resolve the error.
 
 use guardian_client::Error;
-use guardian_client::api::{Code, ProblemBody};
+use guardian_client::api::{Code, ProblemBody, ProblemCode};
 
 /// The advice for an error; `None` if the error message is sufficient.
 pub fn of(error: &Error) -> Option<String> {
@@ -24,6 +24,15 @@ pub fn of(error: &Error) -> Option<String> {
                 "to make the change after the freeze, repeat the command with --propose --at {until}; if it cannot \
                  wait, with --emergency REASON"
             ));
+        }
+        Error::Refused(problem)
+            if problem
+                .refused
+                .iter()
+                .flatten()
+                .any(|line| line.code == ProblemCode::Known(Code::InvalidSecret)) =>
+        {
+            "ciphertext is valid only where it was sealed; to move secrets, write the file with `guardian export --reveal`"
         }
         Error::Refused(problem) => {
             let code = error.code()?;
@@ -171,6 +180,20 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::AlertNotFound => "see the alerts: guardian alert list --state all",
         Code::WebhookNotFound => "see the webhooks: guardian webhook list",
         Code::EventNotFound => "see the ids of events: guardian webhook attempts ID",
+        Code::RevealRequired => "the config has secrets; to read them: guardian get KEY --reveal",
+        Code::SecretNotInherited => {
+            "`guardian env list` shows where secrets are withheld. Set that base again, with the permission \
+             config:secret:read: guardian env update NAME --base BASE"
+        }
+        Code::InvalidSecret => {
+            "a pointer must name a value outside of lists, and ciphertext is valid only where it was sealed. To enter \
+             a value: guardian set KEY --secret POINTER"
+        }
+        Code::SecretsNotConfigured => "an operator must give the nodes a root key (docs/secret-keys.md)",
+        Code::SecretKeyUnavailable => {
+            "an operator must check the root key of the nodes (docs/secret-keys.md)"
+        }
+        Code::SecretLost => "enter the value again: guardian set KEY --secret POINTER",
         Code::DiskFull => "free up disk space on the nodes; deletes still work",
         _ => return None,
     })

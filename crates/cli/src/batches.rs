@@ -6,7 +6,9 @@ use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
-use guardian_client::api::{Code, DryRunAnswer, ImpactBody, ReadersBody, TransactionAnswer};
+use guardian_client::api::{
+    Code, DryRunAnswer, ImpactBody, PromotionAnswer, ReadersBody, SecretPlaceBody, TransactionAnswer,
+};
 use guardian_client::{Call, Error};
 
 /// A limit above this many bytes is that of a transaction, not of a document.
@@ -28,6 +30,8 @@ pub struct BatchPlan {
     pub transactions: usize,
     /// What the transactions reach together.
     pub impact: Option<ImpactBody>,
+    /// The secrets that a promotion does not copy.
+    pub secrets_left_out: Vec<SecretPlaceBody>,
 }
 
 impl BatchPlan {
@@ -83,11 +87,13 @@ impl BatchArgs {
         let dry_run = |after| review.attach(self.batch(call, after)).query("dry_run", true).send();
         let first = dry_run(None).await.map_err(advised)?;
         let (mut answer, mut impact) = (first.json::<DryRunAnswer<TransactionAnswer>>()?, first.impact()?);
+        let mut secrets_left_out = first.json::<PromotionAnswer>()?.secrets_left_out;
         let mut transactions = usize::from(!answer.body.results.is_empty());
         if self.batches && transactions > 0 {
             loop {
                 let response = dry_run(last_key(&answer.body)).await?;
                 let next: DryRunAnswer<TransactionAnswer> = response.json()?;
+                secrets_left_out.extend(response.json::<PromotionAnswer>()?.secrets_left_out);
                 if next.body.results.is_empty() {
                     break;
                 }
@@ -99,7 +105,9 @@ impl BatchArgs {
             }
             note(&count_text(transactions));
         }
-        Ok(BatchPlan { answer, transactions, impact })
+        secrets_left_out.sort_by(|a, b| (&a.key, &a.pointer).cmp(&(&b.key, &b.pointer)));
+        secrets_left_out.dedup();
+        Ok(BatchPlan { answer, transactions, impact, secrets_left_out })
     }
 
     /// Makes the change. Returns the results of all transactions, and the revision of the last. `planned` is the number

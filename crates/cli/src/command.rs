@@ -47,7 +47,7 @@ enum CommandTree {
     ///
     /// Overwrites an existing config, unless --if-version or --create is given.
     #[command(
-        after_help = "Examples:\n  guardian set checkout.limits '{\"max_items\": 20}' -m 'for the sale'\n  guardian set checkout.limits @limits.yaml --schema limits\n  guardian set checkout.limits @limits.yaml --stages 1%,25% --bake 5m --wait"
+        after_help = "Examples:\n  guardian set checkout.limits '{\"max_items\": 20}' -m 'for the sale'\n  guardian set checkout.limits @limits.yaml --schema limits\n  guardian set db --secret /password\n  guardian set checkout.limits @limits.yaml --stages 1%,25% --bake 5m --wait"
     )]
     Set(config::SetArgs),
     /// Change a document in your editor

@@ -174,6 +174,8 @@ fn status_of(error: &Error) -> u8 {
             _,
         ) => exit::INVALID,
         (Some(Code::OutcomeUnknown), _) => exit::UNKNOWN,
+        // Unlike a conflict, these do not end when the command is repeated.
+        (Some(Code::SecretsNotConfigured | Code::SecretLost), _) => exit::FAILED,
         (Some(Code::ChangeStale), _) => exit::STALE,
         (Some(Code::Contended), _) | (_, 429 | 503) => exit::UNAVAILABLE,
         (Some(Code::UnknownSchema), _) | (_, 404 | 410) => exit::NOT_FOUND,

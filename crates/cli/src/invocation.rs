@@ -7,6 +7,7 @@ use crate::failure::{Failure, Result};
 use crate::output::{Output, note};
 use crate::proposal;
 use crate::readers::{ChangedConfigs, applied_text, revision_of};
+use crate::secret;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
 use serde::Serialize;
@@ -51,6 +52,15 @@ impl Invocation {
         shell_words::join(words.chain(self.repeated.iter().map(String::as_str)))
     }
 
+    /// A command for a project that a file may have named.
+    pub fn suggestion_in(&self, project: &ProjectClient, words: &[&str]) -> String {
+        let mut words = [&["guardian"], words].concat();
+        if self.target.project_name().ok() != Some(project.name()) {
+            words.extend(["--project", project.name()]);
+        }
+        shell_words::join(words.into_iter().chain(self.repeated.iter().map(String::as_str)))
+    }
+
     pub fn client(&self) -> Result<Client> {
         self.target.client()
     }
@@ -89,11 +99,15 @@ impl Invocation {
     ) -> Result {
         let Some(answer) = self.make(call, args).await? else { return Ok(()) };
         let printed = self.confirm(&answer, done);
+        let config = answer.json::<ConfigBody>().ok();
+        if let Some(config) = &config {
+            Box::pin(secret::after_write(self, config)).await;
+        }
         if !args.review.wait {
             return printed;
         }
         // A document that is unchanged has an older revision than the response.
-        let revision = answer.json::<ConfigBody>().ok().map(|config| config.meta.revision);
+        let revision = config.map(|config| config.meta.revision);
         let missing = || Failure::new(exit::FAILED, "the change was made, but the response has no revision");
         let revision = revision.or_else(|| revision_of(&answer)).ok_or_else(missing)?;
         let changed = ChangedConfigs::one(revision, self.target.environment_name(), key);

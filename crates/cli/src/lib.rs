@@ -34,6 +34,7 @@ mod readers;
 mod replacement;
 mod runtime;
 mod schema_warnings;
+mod secret;
 mod staging;
 mod suggest;
 pub mod writer;

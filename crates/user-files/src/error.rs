@@ -29,6 +29,12 @@ impl ReadError {
         self.syntax.is_some()
     }
 
+    /// Replaces the cause, which may quote the text.
+    #[must_use]
+    pub fn with_cause(self, cause: impl Into<String>) -> Self {
+        Self { cause: cause.into(), ..self }
+    }
+
     /// Names the file.
     #[must_use]
     pub fn in_file(self, name: impl fmt::Display) -> Self {

@@ -7,6 +7,7 @@ use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
+use crate::secret::mask::masked;
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{Authored, BlameBody, HistoryItem};
@@ -49,7 +50,7 @@ pub async fn run(invocation: &Invocation, BlameArgs { key, pointer }: BlameArgs)
         .map(|value| BlameLine {
             change: value.change.and_then(|index| changes.get(index)).cloned(),
             pointer: value.pointer,
-            preview: value.preview,
+            preview: masked(&value.preview),
             environment: value.environment,
         })
         .collect();

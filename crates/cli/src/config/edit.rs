@@ -78,6 +78,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                     invocation.changed(&args.review);
                     let done = written(&config);
                     let printed = invocation.out.value(&config, &done.name, || done.text);
+                    Box::pin(crate::secret::after_write(invocation, &config)).await;
                     let changed = ChangedConfigs::one(config.meta.revision, environment.name(), &args.key);
                     return invocation.await_readers(&args.review, &changed, printed).await;
                 }

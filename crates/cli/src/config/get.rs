@@ -3,10 +3,12 @@
 use super::suggest;
 use crate::complete;
 use crate::document;
+use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
-use crate::output::Format;
+use crate::output::{Format, note};
+use crate::secret::{is_within, place, places, sealed_content};
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{ConfigBody, Document};
@@ -32,11 +34,14 @@ pub struct GetArgs {
     /// Print a string without quotes
     #[arg(long)]
     string: bool,
+    /// Print secrets in plaintext. Needs the permission config:secret:read
+    #[arg(long)]
+    reveal: bool,
 }
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
-    let GetArgs { key, version, at, own, pointer, string } = args;
+    let GetArgs { key, version, at, own, pointer, string, reveal } = args;
     let environment = invocation.environment()?;
     let (out, at) = (&invocation.out, at.as_ref().map(GivenTime::announce));
     let whole = pointer.is_none()
@@ -45,19 +50,40 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let path: &[&str] = if whole { &["configs", &key] } else { &["configs", &key, "content"] };
     let call = environment.call(Method::GET, path).query_if("version", version).query_if("at", at);
     let call = call.query_if("layer", own.then_some("own"));
-    let answer = call.send().await.map_err(Failure::from);
-    let answer = suggest(&environment, &key, answer).await?;
+    let call = call.query_if("reveal", reveal.then_some(true));
     if whole {
-        return out.value(&answer.json::<ConfigBody>()?, &key, String::new);
+        let config: ConfigBody =
+            suggest(&environment, &key, call.json().await.map_err(Failure::from)).await?;
+        out.value(&config, &key, String::new)?;
+        if !reveal && out.format() != Some(Format::Name) {
+            note_ciphertext(config.content.secrets(), "");
+        }
+        return Ok(());
     }
-    let content: Document = answer.json()?;
+    let content = suggest(&environment, &key, sealed_content(call).await.map_err(Failure::from)).await?;
+    let selected = pointer.as_deref().unwrap_or_default();
+    // A script that asks for one value would use the ciphertext as its password.
+    if (pointer.is_some() || string || out.format() == Some(Format::Raw))
+        && let Some(secret) = content.secrets().iter().find(|secret| is_within(selected, secret))
+    {
+        let failure = Failure::new(exit::CONFLICT, format!("{} of {key} is a secret", place(secret)));
+        return Err(failure.advise("add --reveal, which needs the permission config:secret:read"));
+    }
     let part = match &pointer {
-        Some(pointer) => document::at(&content, pointer).ok_or_else(|| {
-            Failure::new(crate::exit::NOT_FOUND, format!("{key} has nothing at `{pointer}`"))
-        })?,
-        None => content,
+        Some(pointer) => document::at(&content, pointer)
+            .ok_or_else(|| Failure::new(exit::NOT_FOUND, format!("{key} has nothing at `{pointer}`")))?,
+        None => content.clone(),
     };
-    if string { out.text(&text(&part)?) } else { out.document(&part) }
+    if string { out.text(&text(&part)?) } else { out.document(&part) }?;
+    note_ciphertext(content.secrets(), selected);
+    Ok(())
+}
+
+fn note_ciphertext(secrets: &[String], selected: &str) {
+    let printed = places(secrets.iter().filter(|secret| is_within(secret, selected)));
+    if !printed.is_empty() {
+        note(&format!("note: this has ciphertext for {printed}; --reveal prints the plaintext"));
+    }
 }
 
 fn text(document: &Document) -> Result<String> {

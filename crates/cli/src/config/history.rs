@@ -8,6 +8,7 @@ use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note, pretty};
+use crate::secret::mask::masked;
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody};
@@ -112,7 +113,7 @@ async fn one_version(
         &ReviewedVersion { version: &found, member: &member },
         &item.version.to_string(),
         || {
-            let document = pretty(document, console::colors_enabled());
+            let document = pretty(&masked(document), console::colors_enabled());
             let review = member
                 .review
                 .as_ref()

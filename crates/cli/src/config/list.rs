@@ -2,16 +2,17 @@
 
 use crate::built_in::BUILT_IN_VERSION;
 use crate::complete;
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago};
+use crate::output::{Format, ListTable, ago, note};
 use clap::Args;
 use guardian_client::api::{ConfigItem, ConfigMeta, SchemaRefBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
 
 /// `guardian list`.
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct ListArgs {
     /// Key prefix
     #[arg(add = complete::keys())]
@@ -25,6 +26,9 @@ pub struct ListArgs {
     /// Include the documents in JSON and YAML output
     #[arg(long)]
     content: bool,
+    /// With --content: print secrets in plaintext. Needs the permission config:secret:read
+    #[arg(long, requires = "content")]
+    reveal: bool,
     /// The state at a time, such as 2026-11-21T08:00:00Z, 2h or '10 minutes ago'
     #[arg(long, value_name = "TIME", value_parser = GivenTime::past)]
     at: Option<GivenTime>,
@@ -36,6 +40,11 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
     let call = call.query_if("prefix", args.prefix).query_if("at", args.at.as_ref().map(GivenTime::announce));
     let call = call.query_if("deleted", args.deleted.then_some(true));
     let call = call.query_if("layer", args.own.then_some("own"));
+    let shows_documents = !invocation.out.is_text() && invocation.out.format() != Some(Format::Name);
+    if args.reveal && !shows_documents {
+        return Err(Failure::usage("this format has no documents to reveal").advise("add -o json or -o yaml"));
+    }
+    let call = call.query_if("reveal", args.reveal.then_some(true));
     let configs =
         call.query_if("include", args.content.then_some("content")).pages::<ConfigItem>().all().await?;
     let is_layered = configs.iter().any(|config| config.meta.layers.is_some());
@@ -45,7 +54,12 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
         .column("SCHEMA", |config| schema(config.meta.schema.as_ref()))
         .column("MESSAGE", |config| config.meta.message.clone());
     let table = if is_layered { table.column("LAYERS", |config| layers(&config.meta)) } else { table };
-    invocation.out.list(&configs, &table)
+    invocation.out.list(&configs, &table)?;
+    let mut documents = configs.iter().filter_map(|config| config.content.as_ref());
+    if shows_documents && !args.reveal && documents.any(|document| !document.secrets().is_empty()) {
+        note("note: this has ciphertext for secrets; --reveal prints the plaintext");
+    }
+    Ok(())
 }
 
 /// A schema version as text for users, such as `limits@3`. The built-in schema has no number.

@@ -23,6 +23,7 @@ mod rollback;
 mod search;
 mod set;
 mod set_part;
+mod set_stored;
 pub mod update;
 
 pub use blame::BlameArgs;

@@ -3,6 +3,7 @@
 use crate::failure::Result;
 use crate::given_time::GivenTime;
 use crate::output::parse_time;
+use crate::secret::sealed_content;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody, HistoryItem};
 use guardian_client::{Call, EnvironmentClient, Method, PAGE_SIZE_MAX};
@@ -124,7 +125,7 @@ pub async fn document(
     state: Option<&EarlierState>,
 ) -> Result<Option<Document>> {
     let call = environment.call(Method::GET, &["configs", key, "content"]);
-    match state.into_iter().fold(call, |call, state| state.read(call)).json().await {
+    match sealed_content(state.into_iter().fold(call, |call, state| state.read(call))).await {
         Ok(document) => Ok(Some(document)),
         Err(error) if error.code() == Some(Code::ConfigNotFound) => Ok(None),
         Err(error) => Err(error.into()),

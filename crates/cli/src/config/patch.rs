@@ -3,9 +3,9 @@
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::document;
 use crate::failure::Result;
 use crate::invocation::Invocation;
+use crate::secret::SecretArgs;
 use clap::Args;
 use guardian_client::Method;
 
@@ -20,6 +20,8 @@ pub struct PatchArgs {
     /// Fail unless the config has this version
     #[arg(long, value_name = "N")]
     if_version: Option<u64>,
+    #[command(flatten)]
+    marks: SecretArgs,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
 }
@@ -38,13 +40,15 @@ struct PatchArg {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: PatchArgs) -> Result {
+    args.marks.check()?;
     let environment = invocation.environment()?;
     let (kind, text) = match (args.patch.merge, args.patch.json) {
         (Some(text), _) => ("application/merge-patch+json", text),
         (None, text) => ("application/json-patch+json", text.unwrap_or_default()),
     };
-    let patch = document::argument(&text)?;
-    let call = environment.call(Method::PATCH, &["configs", &args.key]);
+    let patch = args.marks.argument(&text, None)?;
+    args.marks.warn_ahead(invocation, &environment, &args.key, &args.change).await;
+    let call = args.marks.attach(environment.call(Method::PATCH, &["configs", &args.key]));
     let call = call.precondition(existing(args.if_version)).bytes(kind, patch.as_str().into());
     suggest(&environment, &args.key, invocation.change_config(&args.key, call, &args.change, written).await)
         .await

@@ -5,12 +5,13 @@ use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::failure::Result;
 use crate::invocation::Invocation;
-use crate::output::counted;
+use crate::output::{counted, inert, note};
 use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
+use crate::secret::place;
 use clap::{Args, ValueEnum};
 use guardian_client::Method;
-use guardian_client::api::{PromotionBody, PromotionStrategyBody};
+use guardian_client::api::{PromotionAnswer, PromotionBody, PromotionStrategyBody, SecretPlaceBody};
 
 /// `guardian promote`.
 #[derive(Args, Debug)]
@@ -80,6 +81,13 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
     let call = invocation.project()?.call(Method::POST, &["promotions"]);
     let review = &args.change.review;
     let plan = args.batches.plan(&call.clone().body(&body), review).await?;
+    for SecretPlaceBody { key, pointer, .. } in &plan.secrets_left_out {
+        let command = inert(&invocation.suggestion(&["set", key, "--secret", pointer], &to));
+        note(&format!(
+            "note: {} of {key} is a secret, and is left out. To set it: {command}",
+            place(pointer)
+        ));
+    }
     let (count, yes) = (plan.answer.body.results.len(), args.yes || review.only_proposes());
     if args.change.dry_run || count == 0 {
         return plan.print(invocation);
@@ -92,6 +100,8 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
     let answer = args.batches.commit(invocation, &call.body(&body), review, Some(plan.transactions)).await?;
     let Some(answer) = answer else { return Ok(()) };
     let configs = counted(&answer.results.len(), "config");
+    let changed = ChangedConfigs::of_transaction(&answer);
+    let answer = PromotionAnswer { transaction: answer, secrets_left_out: plan.secrets_left_out };
     let printed = invocation.out.value(&answer, &to, || format!("Promoted {configs} from {from} to {to}."));
-    invocation.await_readers(review, &ChangedConfigs::of_transaction(&answer), printed).await
+    invocation.await_readers(review, &changed, printed).await
 }

@@ -4,6 +4,7 @@ use crate::document::leaves;
 use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
+use crate::secret::mask::{is_ciphertext, masked};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{ConfigItem, Document, SearchItem};
@@ -44,7 +45,7 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     }
     let table = ListTable::new("matches", "KEY", |hit: &Hit| hit.key.clone())
         .column("AT", |hit| hit.pointer.clone())
-        .column("VALUE", |hit| hit.value.as_str().to_owned());
+        .column("VALUE", |hit| masked(hit.value.as_str()));
     invocation.out.list(&hits, &table)
 }
 
@@ -71,7 +72,7 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
             hits.push(ProjectHit { key: key.clone(), environments, pointer: None, preview: None });
         }
         for one in matches {
-            let (pointer, preview) = (Some(one.pointer), Some(one.preview));
+            let (pointer, preview) = (Some(one.pointer), Some(masked(&one.preview)));
             hits.push(ProjectHit { key: key.clone(), environments: one.environments, pointer, preview });
         }
     }
@@ -92,6 +93,6 @@ fn find(config: &ConfigItem, wanted: &str) -> Vec<Hit> {
     }
     let has = |text: &str| text.to_lowercase().contains(wanted);
     let hits = leaves(document, true).into_iter();
-    let hits = hits.filter(|leaf| has(&leaf.plain()) || leaf.names().any(has));
+    let hits = hits.filter(|leaf| !is_ciphertext(&leaf.json) && has(&leaf.plain()) || leaf.names().any(has));
     hits.map(|leaf| hit(leaf.pointer(), &leaf.json)).collect()
 }

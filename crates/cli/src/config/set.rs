@@ -2,14 +2,15 @@
 
 use super::pointer::PartPointer;
 use super::set_part::PartChange;
-use super::{binding, suggest, written};
+use super::{binding, set_stored, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::document::{self, Syntax};
-use crate::failure::Result;
+use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
+use crate::secret::{self, SecretArgs, check_pointer};
 use clap::Args;
-use guardian_client::api::{BindingField, ConfigPut, LayerModeBody};
+use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody};
 use guardian_client::{CallPrecondition, Method};
 
 /// `guardian set`.
@@ -18,9 +19,10 @@ pub struct SetArgs {
     /// Key of the config
     #[arg(add = complete::keys())]
     key: String,
-    /// The document: JSON, @FILE in the syntax of its extension, or - for standard input
-    #[arg(allow_hyphen_values = true)]
-    value: String,
+    /// The document: JSON, @FILE in the syntax of its extension, or - for standard input. Without it, --secret reads one
+    /// string from a hidden prompt or from standard input
+    #[arg(allow_hyphen_values = true, required_unless_present_any = ["secret", "seal", "unseal"])]
+    value: Option<String>,
     /// Treat the value as a string, not as JSON
     #[arg(long)]
     string: bool,
@@ -40,6 +42,11 @@ pub struct SetArgs {
     schema: SchemaArgs,
     #[command(flatten)]
     expected: ExpectedArgs,
+    #[command(flatten)]
+    marks: SecretArgs,
+    /// Make a stored value a secret. Its plaintext stays in the history. May be repeated
+    #[arg(long, value_name = "POINTER", conflicts_with_all = ["value", "secret", "create"], help_heading = SecretArgs::HEADING)]
+    seal: Vec<String>,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
 }
@@ -67,25 +74,71 @@ struct ExpectedArgs {
 }
 
 /// Runs the command.
-pub async fn run(invocation: &Invocation, args: SetArgs) -> Result {
+pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
+    args.check()?;
     let environment = invocation.environment()?;
-    let content = if args.string {
-        document::text_argument(&args.value)?
-    } else {
-        document::argument_in(&args.value, args.syntax)?
+    let content = match (&args.value, args.marks.secret.first()) {
+        (Some(value), _) if args.string => Some(document::text_argument(value)?),
+        (Some(value), _) => Some(args.marks.argument(value, args.syntax)?),
+        (None, Some(pointer)) => {
+            let part = (!pointer.is_empty()).then(|| PartPointer::parse(pointer));
+            args.pointer = part.transpose().map_err(Failure::usage)?;
+            Some(secret::input::read(&args.key, pointer, args.string)?)
+        }
+        (None, None) => None,
     };
-    if let Some(pointer) = &args.pointer {
-        let ExpectedArgs { if_version, create } = args.expected;
-        let part = PartChange {
-            environment: &environment,
-            key: &args.key,
-            pointer,
-            value: &content,
-            create,
-            if_version,
-        };
-        return suggest(&environment, &args.key, part.run(invocation, &args.change).await).await;
+    args.marks.secret.append(&mut args.seal);
+    let SetArgs { key, marks, change, .. } = &args;
+    let ExpectedArgs { if_version, create } = args.expected;
+    marks.warn_ahead(invocation, &environment, key, change).await;
+    let changed = match (content, &args.pointer) {
+        (None, _) => Box::pin(set_stored::run(invocation, key, marks, if_version, change)).await,
+        (Some(content), None) => write(invocation, &args, content).await,
+        (Some(value), Some(pointer)) => {
+            let may_create = args.value.is_none() && if_version.is_none();
+            let part = PartChange {
+                environment: &environment,
+                key,
+                pointer,
+                value: &value,
+                marks,
+                create,
+                may_create,
+                if_version,
+            };
+            Box::pin(part.run(invocation, change)).await
+        }
+    };
+    suggest(&environment, key, changed).await
+}
+
+impl SetArgs {
+    /// Refuses invalid pointers, and options that would have no effect without a value.
+    fn check(&self) -> Result {
+        self.marks.check()?;
+        self.seal.iter().try_for_each(|pointer| check_pointer("--seal", pointer))?;
+        let is_whole = self.marks.secret == [""];
+        let options = [
+            (self.marks.secret.len() > 1, "more than one --secret"),
+            (self.pointer.is_some(), "--pointer"),
+            (self.syntax.is_some(), "--syntax"),
+            (self.merge, "--merge"),
+            (self.replace && !is_whole, "--replace"),
+            (self.schema.schema.is_some() && !is_whole, "--schema"),
+            (self.schema.no_schema && !is_whole, "--no-schema"),
+            (self.expected.create && self.marks.secret.is_empty(), "--create"),
+        ];
+        match options.iter().find(|(is_given, _)| *is_given && self.value.is_none()) {
+            Some((_, option)) => Err(Failure::usage(format!("{option} needs a document after the key"))
+                .advise("give it as @FILE, or as - for standard input; or enter one value: guardian set KEY --secret POINTER")),
+            None => Ok(()),
+        }
     }
+}
+
+/// Writes a whole document, or merges one.
+async fn write(invocation: &Invocation, args: &SetArgs, content: Document) -> Result {
+    let environment = invocation.environment()?;
     let precondition = match args.expected.if_version {
         Some(version) => CallPrecondition::Version(version),
         None if args.expected.create => CallPrecondition::Absent,
@@ -94,20 +147,18 @@ pub async fn run(invocation: &Invocation, args: SetArgs) -> Result {
     };
     let path = ["configs", &args.key];
     let call = if args.merge {
-        let call = environment.call(Method::PATCH, &path);
+        let call = args.marks.attach(environment.call(Method::PATCH, &path));
         call.bytes("application/merge-patch+json", content.as_str().into())
     } else {
         let removed = if args.schema.no_schema { BindingField::Null } else { BindingField::Missing };
-        let schema = args.schema.schema.unwrap_or(removed);
+        let schema = args.schema.schema.clone().unwrap_or(removed);
         environment.call(Method::PUT, &path).body(&ConfigPut {
-            content,
+            content: args.marks.mark(content),
             mode: args.replace.then_some(LayerModeBody::Replace),
             schema,
             inherit_schema: false,
             message: None,
         })
     };
-    let changed =
-        invocation.change_config(&args.key, call.precondition(precondition), &args.change, written).await;
-    suggest(&environment, &args.key, changed).await
+    invocation.change_config(&args.key, call.precondition(precondition), &args.change, written).await
 }

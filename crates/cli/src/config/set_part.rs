@@ -7,8 +7,9 @@ use crate::change::ChangeArgs;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::note;
+use crate::secret::{SecretArgs, is_within, place};
 use exact_json::{NESTING_MAX, compact};
-use guardian_client::api::{Code, Document};
+use guardian_client::api::{Code, ConfigPut, Document};
 use guardian_client::{CallPrecondition, EnvironmentClient, Method};
 
 /// The change of one value.
@@ -18,8 +19,11 @@ pub struct PartChange<'a> {
     pub key: &'a str,
     pub pointer: &'a PartPointer,
     pub value: &'a Document,
+    pub marks: &'a SecretArgs,
     /// Whether to create the config, which must not exist.
     pub create: bool,
+    /// Whether to create the config if it does not exist.
+    pub may_create: bool,
     pub if_version: Option<u64>,
 }
 
@@ -29,12 +33,15 @@ impl PartChange<'_> {
         let value = compact(self.value.as_str(), NESTING_MAX);
         let value = value.map_err(|error| Failure::usage(format!("the value is not valid: {error}")))?;
         if self.create {
-            let document = self.pointer.put(None, tree(&value)?).map_err(|reason| self.refused(&reason))?;
-            let call = self.environment.call(Method::PUT, &["configs", self.key]).body(&put_body(&document)?);
-            let call = call.precondition(CallPrecondition::Absent);
-            return invocation.change_config(self.key, call, change, written).await;
+            return self.create(invocation, &value, change).await;
         }
-        match until_unopposed(async || self.attempt(invocation, &value, change).await).await {
+        let attempt = async || match self.attempt(invocation, &value, change).await {
+            Err(failure) if self.may_create && failure.code == Some(Code::ConfigNotFound) => {
+                self.create(invocation, &value, change).await
+            }
+            done => done,
+        };
+        match until_unopposed(attempt).await {
             Err(failure) if failure.code == Some(Code::ConfigNotFound) => {
                 Err(failure.advise("add --create to make a config with only this value"))
             }
@@ -42,8 +49,23 @@ impl PartChange<'_> {
         }
     }
 
+    async fn create(&self, invocation: &Invocation, value: &str, change: &ChangeArgs) -> Result {
+        let document = self.pointer.put(None, tree(value)?).map_err(|reason| self.refused(&reason))?;
+        let body = ConfigPut::new(self.marks.mark(put_body(&document)?.content));
+        let call = self.environment.call(Method::PUT, &["configs", self.key]).body(&body);
+        invocation.change_config(self.key, call.precondition(CallPrecondition::Absent), change, written).await
+    }
+
     async fn attempt(&self, invocation: &Invocation, value: &str, change: &ChangeArgs) -> Result {
-        let update = ConfigUpdate::read(self.environment, self.key, self.if_version).await?;
+        let update =
+            ConfigUpdate::read(self.environment, self.key, self.if_version).await?.with_marks(self.marks);
+        let is_around =
+            |secret: &&String| **secret != self.pointer.text && is_within(&self.pointer.text, secret);
+        if let Some(secret) = update.config.content.secrets().iter().find(is_around) {
+            return Err(
+                self.refused(&format!("{} is a secret, which changes only as a whole", place(secret)))
+            );
+        }
         let old = tree(update.config.content.as_str())?;
         let new =
             self.pointer.put(Some(old.clone()), tree(value)?).map_err(|reason| self.refused(&reason))?;

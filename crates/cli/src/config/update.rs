@@ -7,6 +7,7 @@ use super::pointer::uncover;
 use crate::change::ReviewArgs;
 use crate::exit;
 use crate::failure::{Failure, Result};
+use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use exact_json::{JsonNode, compose, merge, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody};
@@ -39,6 +40,7 @@ pub async fn until_unopposed(attempt: impl AsyncFn() -> Result) -> Result {
 pub struct ConfigUpdate<'a> {
     environment: &'a EnvironmentClient,
     pub config: ConfigBody,
+    marks: SecretArgs,
 }
 
 impl<'a> ConfigUpdate<'a> {
@@ -49,7 +51,34 @@ impl<'a> ConfigUpdate<'a> {
         if let Some(expected) = expected.filter(|expected| *expected != version) {
             return Err(Failure::new(exit::CONFLICT, format!("{key} has version {version}, not {expected}")));
         }
-        Ok(Self { environment, config })
+        Ok(Self { environment, config, marks: SecretArgs::default() })
+    }
+
+    /// Makes the calls seal and unseal values.
+    #[must_use]
+    pub fn with_marks(self, marks: &SecretArgs) -> Self {
+        Self { marks: marks.clone(), ..self }
+    }
+
+    /// The environment's own layer; `None` if it inherits the whole document.
+    pub async fn own_layer(&self) -> Result<Option<Document>> {
+        if !self.is_merged() {
+            return Ok(Some(self.config.content.clone()));
+        }
+        if self.config.meta.version == 0 {
+            return Ok(None);
+        }
+        Ok(Some(self.call(Method::GET).query("layer", "own").json::<ConfigBody>().await?.content))
+    }
+
+    /// The call that writes the own layer in its present mode.
+    pub fn rewrite(&self, layer: &Document) -> Result<Call> {
+        let (layer, ConfigMeta { version, revision, .. }) = (tree(layer.as_str())?, &self.config.meta);
+        if !self.is_merged() {
+            return self.replace(&layer);
+        }
+        let precondition = CallPrecondition::Layers { version: *version, revision: *revision };
+        Ok(self.put(&layer, Some(LayerModeBody::Merge))?.precondition(precondition))
     }
 
     /// Whether the document is inherited, or merged from layers.
@@ -76,27 +105,28 @@ impl<'a> ConfigUpdate<'a> {
     ) -> Result<Option<Call>> {
         let ConfigMeta { version, revision, .. } = self.config.meta;
         let precondition = CallPrecondition::Layers { version, revision };
-        let simple = self.call(Method::PATCH).precondition(precondition);
+        let simple = self.marks.attach(self.call(Method::PATCH)).precondition(precondition);
         let simple = simple.bytes("application/merge-patch+json", patch.text().into_bytes());
-        if version == 0 {
-            return Ok(Some(simple));
-        }
-        let own: ConfigBody = self.call(Method::GET).query("layer", "own").json().await?;
-        let mut layer = tree(own.content.as_str())?;
+        let Some(own) = self.own_layer().await? else { return Ok(Some(simple)) };
+        let mut layer = tree(own.as_str())?;
         if !uncover(&mut layer, &patch) {
             return Ok(Some(simple));
         }
         // The uncovered members of the base must stay removed. A dry run shows them, even if the caller may not read
         // the base.
         let Some(layer) = compose(layer, patch) else { return Ok(None) };
-        let trial = async |layer: &JsonNode<'_>| -> Result<Document> {
-            let call = self.put(layer, Some(LayerModeBody::Merge))?.precondition(precondition);
+        let trial = async |call: Call| -> Result<Document> {
+            let call = call.precondition(precondition);
             Ok(review.attach(call).query("dry_run", true).json::<ConfigBody>().await?.content)
         };
-        let shown = match trial(&layer).await {
+        let shown = match trial(self.put(&layer, Some(LayerModeBody::Merge))?).await {
             // These members may be what breaks the schema. An empty layer shows the document of the base.
             Err(invalid) if invalid.status == exit::INVALID => {
-                trial(&JsonNode::Object(Vec::new())).await.map_err(|_| invalid)?
+                let empty = ConfigPut {
+                    mode: Some(LayerModeBody::Merge),
+                    ..put_body(&JsonNode::Object(Vec::new()))?
+                };
+                trial(self.call(Method::PUT).body(&empty)).await.map_err(|_| invalid)?
             }
             shown => shown?,
         };
@@ -106,7 +136,8 @@ impl<'a> ConfigUpdate<'a> {
     }
 
     fn put(&self, document: &JsonNode<'_>, mode: Option<LayerModeBody>) -> Result<Call> {
-        Ok(self.call(Method::PUT).body(&ConfigPut { mode, ..put_body(document)? }))
+        let content = self.marks.mark(put_body(document)?.content);
+        Ok(self.call(Method::PUT).body(&ConfigPut { mode, ..ConfigPut::new(content) }))
     }
 
     fn call(&self, method: Method) -> Call {

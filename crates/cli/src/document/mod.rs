@@ -28,6 +28,17 @@ pub fn argument(value: &str) -> Result<Document> {
 
 /// Like [`argument`], for the commands that have `--syntax`. The default is the syntax of the extension, or JSON.
 pub fn argument_in(value: &str, syntax: Option<Syntax>) -> Result<Document> {
+    read_argument(value, syntax, |error| error)
+}
+
+/// Like [`argument_in`], for a document with secrets. A syntax error has its place, but not its cause.
+pub fn secret_argument(value: &str, syntax: Option<Syntax>) -> Result<Document> {
+    read_argument(value, syntax, |error| {
+        error.with_cause("cannot be read; the cause is not shown, as it may quote a secret")
+    })
+}
+
+fn read_argument(value: &str, syntax: Option<Syntax>, shown: fn(ReadError) -> ReadError) -> Result<Document> {
     let path = value.strip_prefix('@').map(Path::new);
     let known = syntax.or_else(|| path.and_then(Syntax::of));
     let syntax = known.unwrap_or(Syntax::Json);
@@ -37,13 +48,13 @@ pub fn argument_in(value: &str, syntax: Option<Syntax>) -> Result<Document> {
         None if known.is_some() => (value.to_owned(), "the value".to_owned()),
         None => {
             let advice = "put quotes around a string, as in '\"blue\"', or use --string; a file is @FILE";
-            let refused = |error: ReadError| Failure::from(error.in_file("the value")).advise(advice);
+            let refused = |error: ReadError| Failure::from(shown(error).in_file("the value")).advise(advice);
             return checked(user_files::json::strict(value).map_err(refused)?);
         }
     };
     checked(to_json(&text, syntax, &name).map_err(|error| {
         let may_be_another_syntax = known.is_none() && error.is_malformed();
-        let failure = Failure::from(error);
+        let failure = Failure::from(shown(error));
         if may_be_another_syntax {
             return failure
                 .advise("`set` takes --syntax yaml, toml, properties or env, and --string for other text");

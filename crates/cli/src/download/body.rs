@@ -4,7 +4,7 @@ use super::check::ContentCheck;
 use super::destination::Destination;
 use crate::exit;
 use crate::failure::{Failure, Result};
-use crate::output::{Output, Progress};
+use crate::output::{Output, Progress, note};
 use backup_files::Encryptor;
 use guardian_client::{Download, Error};
 use std::path::Path;
@@ -64,5 +64,10 @@ pub async fn save(out: &Output, mut body: DownloadBody, progress: Progress, path
         progress.add(chunk.len() as u64);
     }
     drop(progress);
+    if matches!(&body.check, ContentCheck::Export(lines) if lines.has_ciphertext) {
+        note(
+            "note: the secrets are ciphertext, which only this project accepts; for another one, add --reveal",
+        );
+    }
     destination.complete(out, &format!("Wrote {bytes} bytes to {}.", path.display()))
 }

@@ -1,5 +1,6 @@
 //! Verifies the lines of an export as they arrive: each is JSON, and the last one has the counts of the others.
 
+use guardian_client::api::CIPHERTEXT_PREFIX;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -18,6 +19,7 @@ pub struct ExportLines {
     complete: u64,
     counts: [u64; COUNTED.len()],
     has_end: bool,
+    pub has_ciphertext: bool,
 }
 
 impl ExportLines {
@@ -50,6 +52,8 @@ impl ExportLines {
         for (kind, count) in COUNTED.iter().zip(&mut self.counts) {
             *count += u64::from(members.contains_key(*kind));
         }
+        self.has_ciphertext |=
+            members.get("config").is_some_and(|line| line.get().contains(CIPHERTEXT_PREFIX));
         if members.contains_key("end") {
             let line: Value = serde_json::from_slice(&self.line).map_err(damaged)?;
             for (kind, count) in COUNTED.iter().zip(self.counts) {

@@ -9,6 +9,7 @@ use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unoppos
 use crate::config::{suggest, written};
 use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
+use crate::secret::mask::is_ciphertext;
 use crate::{complete, exit};
 use clap::Args;
 use exact_json::{JsonNode, compose, merge_patch};
@@ -120,8 +121,19 @@ impl FlagChange<'_> {
             )));
         }
         let before = update.config.content.as_str();
+        let sealed = || {
+            let failure = Failure::new(exit::CONFLICT, format!("this would overwrite a secret of {key}"));
+            failure.advise("write the whole secret with `guardian set`")
+        };
+        if is_ciphertext(before) {
+            return Err(sealed());
+        }
         let present = TextObject::parse(before).unwrap_or_default();
         let EditedFlag { definition, given } = self.edit.apply(Some(&present))?;
+        let loses_secret = |(name, value)| is_ciphertext(value) && definition.get(name) != Some(value);
+        if present.members().any(loses_secret) {
+            return Err(sealed());
+        }
         let loses_rule = matches!(TargetingForm::of(&present), TargetingForm::Custom)
             && present.get(TARGETING) != definition.get(TARGETING);
         let (after, given) = (definition.text(), given.text());

@@ -3,6 +3,7 @@
 use super::object::TextObject;
 use super::split::VariantSplit;
 use crate::output::inert;
+use crate::secret::mask::is_ciphertext;
 use guardian_client::api::Document;
 
 pub const STATE: &str = "state";
@@ -51,6 +52,7 @@ impl FlagOutline {
         let state = match flag.string(STATE).as_deref() {
             Some(ENABLED) => "on",
             Some(DISABLED) => "off",
+            _ if is_ciphertext(flag.get(STATE).unwrap_or(definition.as_str())) => "(secret)",
             _ => "incomplete",
         };
         let (variants, name) = (flag.object(VARIANTS), flag.string(DEFAULT).unwrap_or_default());

@@ -7,6 +7,7 @@ use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::plan::Plan;
 use super::prune::PruneArgs;
+use super::secrets::FOLDER_ADVICE;
 use super::submission::PlanSubmission;
 use crate::change::{ReviewArgs, WithRollout};
 use crate::exit;
@@ -15,6 +16,7 @@ use crate::invocation::Invocation;
 use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
+use crate::secret::withheld;
 use clap::Args;
 use guardian_client::api::{Code, PlanStepBody};
 use std::path::PathBuf;
@@ -43,16 +45,18 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     let project = manifest.project(&invocation.target)?;
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
-    let plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+    let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+    let yes = args.yes || args.review.only_proposes();
+    plan.find_secrets(&project, !yes).await;
     if plan.is_empty() {
         return plan.print(invocation);
     }
-    let yes = args.yes || args.review.only_proposes();
     if !yes {
         plan.print(invocation)?;
     } else if let Some(text) = plan.transactions() {
         note(&text);
     }
+    plan.report_secrets(invocation, &project, FOLDER_ADVICE);
     plan.check_unless_atomic(&project).await?;
     confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
     let (message, review) = (args.message.as_deref(), ReviewArgs::clone(&args.review));
@@ -86,6 +90,9 @@ impl Plan {
         for (environment, etag) in self.environments.iter().zip(etags) {
             environment.make(&mut submission, environment.completion(), etag).await?;
         }
+        let sealed = self.configs.iter().filter(|config| config.has_secrets());
+        let bases = sealed.map(|config| config.environment.as_str()).collect();
+        withheld::check(submission.invocation, submission.project, &bases).await;
         let text = format!("{verb}: {}.", self.counts(|action| format!("{action}d")));
         match &submission.review {
             review if !review.proposes() => {
@@ -147,6 +154,11 @@ async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]
                     | Code::ChangeClosed
                     | Code::RolloutInProgress
                     | Code::PlanTooLoose
+                    | Code::InvalidSecret
+                    | Code::SecretsNotConfigured
+                    | Code::SecretKeyUnavailable
+                    | Code::SecretNotInherited
+                    | Code::SecretLost
                     | Code::ContractViolated,
                 ) => failure,
                 // Without a code, the failure is that of a proxy or the network, and its own advice says more.

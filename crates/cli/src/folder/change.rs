@@ -1,13 +1,18 @@
 //! One config that differs between the folder and the server.
 
 use super::files::DocumentFile;
-use super::server::{SchemaPin, ServerConfig};
-use crate::output::{compact, unified};
+use super::server::{KeyTrace, SchemaPin, ServerConfig};
+use crate::document::at;
+use crate::output::{compact, note, unified_with};
+use crate::secret::mask::{DiffMask, is_ciphertext};
+use crate::secret::suspect::{self, Suspect, Suspicion};
+use crate::secret::{SuspectReport, exposure, is_within, places};
 use guardian_client::api::{
     BindingField, Document, ExpectedVersion, LayerModeBody, TransactionOperationBody,
     TransactionOperationKind,
 };
 use serde::Serialize;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 /// The change to a config.
@@ -33,6 +38,10 @@ pub struct PlannedChange {
     /// How the document combines with the base's document; `None` without a base.
     mode: Option<LayerModeBody>,
     schema: BindingField,
+    /// The pointers that are known to be sealed after the change.
+    secrets: BTreeSet<String>,
+    /// More pointers that the diff must not show; `None` if any value may be a secret.
+    hidden: Option<BTreeSet<String>>,
 }
 
 impl PlannedChange {
@@ -50,19 +59,29 @@ impl PlannedChange {
             (Some(_), None) => Action::Delete,
             (Some(before), Some(file)) => {
                 let same = compact(before.content.as_str()) == compact(file.content.as_str());
-                if same && before.mode == file.mode && is_bound(before.binding.as_ref(), &schema) {
+                let seals = file.content.secrets().iter().any(|new| !before.content.secrets().contains(new));
+                if same && !seals && before.mode == file.mode && is_bound(before.binding.as_ref(), &schema) {
                     return None;
                 }
                 Action::Update
             }
         };
+        let stored = before.map_or(&[][..], |before| before.content.secrets());
+        let after = file.map(|file| {
+            // A value inside a stored secret is sealed with it.
+            let mut named = file.content.secrets().to_vec();
+            named.retain(|new| !stored.iter().any(|old| old != new && is_within(new, old)));
+            Document::from_checked(compact(file.content.as_str()).into()).with_secrets(named)
+        });
         Some(Self {
+            secrets: after.iter().flat_map(Document::secrets).chain(stored).cloned().collect(),
+            hidden: None,
             action,
             environment: environment.to_owned(),
             key: key.to_owned(),
             path: file.map(|file| file.path.clone()),
             before: before.cloned(),
-            after: file.map(|file| Document::from_checked(compact(file.content.as_str()).into())),
+            after,
             mode: file.map(|file| file.mode).filter(|mode| *mode != LayerModeBody::Replace),
             schema,
         })
@@ -96,10 +115,14 @@ impl PlannedChange {
         }
     }
 
+    /// The environment and the key.
+    pub fn name(&self) -> String {
+        format!("{}/{}", self.environment, self.key)
+    }
+
     /// The path of the file, or the name of the config if it has no file.
     pub fn place(&self) -> String {
-        let name = || format!("{}/{}", self.environment, self.key);
-        self.path.as_ref().map_or_else(name, |path| path.display().to_string())
+        self.path.as_ref().map_or_else(|| self.name(), |path| path.display().to_string())
     }
 
     /// The size of the new document.
@@ -109,12 +132,91 @@ impl PlannedChange {
 
     /// An upper bound for the size of the operation in a request.
     pub fn bytes(&self) -> usize {
-        self.document_bytes() + self.key.len() + 350
+        let secrets: usize = self.named_secrets().iter().map(|pointer| 2 * pointer.len() + 16).sum();
+        self.document_bytes() + secrets + self.key.len() + 350
     }
 
-    /// The unified diff of the documents.
+    /// The unified diff of the documents, without secrets and suspects.
     pub fn diff(&self) -> String {
-        unified(self.before.as_ref().map(|before| &before.content), self.after.as_ref())
+        let Some(mut hidden) = self.hidden.clone() else {
+            return "(no diff: the schema may mark secrets, and no dry run shows which)\n".to_owned();
+        };
+        let (before, after) = (self.before.as_ref().map(|before| &before.content), self.after.as_ref());
+        let suspects =
+            before.into_iter().chain(after).flat_map(|document| suspect::find(&self.key, document));
+        hidden.extend(suspects.map(|suspect| suspect.pointer));
+        unified_with(before, after, &DiffMask { sealed: self.secrets.clone(), hidden })
+    }
+
+    /// Lets the diff show all values but secrets, suspects and these.
+    pub fn allow_diff(&mut self, hidden: &BTreeSet<String>) {
+        self.hidden = Some(hidden.clone());
+    }
+
+    /// Records pointers that the server will seal.
+    pub fn add_secrets(&mut self, pointers: &[String]) {
+        self.secrets.extend(pointers.iter().cloned());
+    }
+
+    pub fn has_secrets(&self) -> bool {
+        self.after.is_some() && !self.secrets.is_empty()
+    }
+
+    /// Whether the new document has secrets or suspects.
+    pub fn concerns_secrets(&self) -> bool {
+        self.has_secrets() || !self.suspects().is_empty()
+    }
+
+    /// What the change means for the other layers of its key.
+    pub fn trace(&self) -> KeyTrace {
+        let mut trace = KeyTrace { secrets: self.secrets.clone(), schemas: BTreeSet::new() };
+        if let BindingField::Named(binding) = &self.schema {
+            trace.schemas.insert((binding.name.clone(), binding.version));
+        }
+        trace
+    }
+
+    /// Warns of suspects, of outdated ciphertext, and of secrets whose plaintext is in the file or in the history.
+    pub fn report_secrets(&self, report: &mut SuspectReport<'_>) {
+        let Some(after) = &self.after else { return };
+        let plain = |document| -> Vec<String> {
+            self.secrets
+                .iter()
+                .filter(|pointer| exposure::has_plaintext(document, pointer))
+                .cloned()
+                .collect()
+        };
+        SuspectReport::sealing(&self.environment, &self.key, self.named_secrets());
+        let unnamed = places(plain(after).iter().filter(|pointer| !self.named_secrets().contains(pointer)));
+        if !unnamed.is_empty() {
+            note(&format!("warning: {} has plaintext for {unnamed}, which the server seals", self.place()));
+        }
+        if let Some(before) = &self.before {
+            exposure::warn(&self.name(), &plain(&before.content));
+            let is_older = |pointer: &&String| {
+                at(after, pointer).is_some_and(|new| {
+                    is_ciphertext(new.as_str()) && at(&before.content, pointer) != Some(new)
+                })
+            };
+            let older = places(before.content.secrets().iter().filter(is_older));
+            if !older.is_empty() {
+                note(&format!(
+                    "warning: {} brings back an earlier secret for {older}; `guardian pull` fetches the present one",
+                    self.place()
+                ));
+            }
+        }
+        report.add(&self.environment, &self.key, &self.suspects());
+    }
+
+    fn named_secrets(&self) -> &[String] {
+        self.after.as_ref().map_or(&[], Document::secrets)
+    }
+
+    fn suspects(&self) -> Vec<Suspect> {
+        let is_sealed = |one: &Suspect| self.secrets.iter().any(|secret| is_within(&one.pointer, secret));
+        let found = self.after.iter().flat_map(|after| suspect::find(&self.key, after));
+        found.filter(|one| one.reason == Suspicion::Cipher || !is_sealed(one)).collect()
     }
 
     /// Whether the config is in an environment with a base.

@@ -109,6 +109,9 @@ impl Plan {
 
     /// Checks the documents with dry runs. The server must have the environments and schemas of the folder.
     pub(super) async fn check_configs(&self, project: &ProjectClient) -> Result<Option<ImpactBody>> {
+        if let Some(trial) = &self.trial {
+            return Ok(trial.impact.clone());
+        }
         let mut impact = None;
         for batch in self.batches() {
             add_impact(&mut impact, try_batch(project, batch).await?);

@@ -44,12 +44,17 @@ impl EnvironmentDifference {
         differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract, etag: None })
     }
 
+    /// The base that the environment gets.
+    pub fn new_base(&self) -> Option<&String> {
+        if let BaseField::Named(base) = &self.base { Some(base) } else { None }
+    }
+
     /// The change that is needed before the configs are written, such as setting a new base. A new environment
     /// with a base is created as abstract, because the inherited documents may be incomplete until the environment's
     /// own configs are written.
     pub fn preparation(&self) -> Option<PlanStepBody> {
         if self.is_new {
-            let base = if let BaseField::Named(base) = &self.base { Some(base.clone()) } else { None };
+            let base = self.new_base().cloned();
             let is_abstract = (base.is_some() || self.is_abstract == Some(true)).then_some(true);
             let body = NewEnvironment { name: self.name.clone(), base, is_abstract, description: None };
             let mut step = PlanStepBody::new();

@@ -16,11 +16,11 @@ mod pull;
 mod rewrite;
 mod scan;
 mod schemas;
+mod secrets;
 pub mod server;
 mod submission;
 
 pub use apply::{ApplyArgs, apply};
-pub use batch::BatchLimits;
 pub use change::PlannedChange;
 pub use environments::EnvironmentDifference;
 pub use files::DocumentFile;

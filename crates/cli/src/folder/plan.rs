@@ -7,7 +7,8 @@ use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::prune::{PruneArgs, require_evidence};
 use super::schemas::{self, SchemaDifference};
-use super::server;
+use super::secrets::{FOLDER_ADVICE, PlanTrial};
+use super::server::{self, KeyTrace};
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
@@ -46,6 +47,10 @@ pub struct Plan {
     pub extra: usize,
     /// What one transaction may have; see [`Self::fit`].
     pub limits: BatchLimits,
+    /// By key, over all environments that were read.
+    pub(super) traces: BTreeMap<String, KeyTrace>,
+    /// The dry runs of [`Self::find_secrets`], if they have checked the whole plan.
+    pub(super) trial: Option<PlanTrial>,
 }
 
 /// Runs the command.
@@ -54,8 +59,10 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
     let project = manifest.project(&invocation.target)?;
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
-    let plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+    let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+    plan.find_secrets(&project, true).await;
     plan.print(invocation)?;
+    plan.report_secrets(invocation, &project, FOLDER_ADVICE);
     plan.check(&project).await?;
     if args.exit_code && !plan.is_empty() {
         return Err(Failure::silent(exit::DIFFERENT));
@@ -64,6 +71,19 @@ pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
 }
 
 impl Plan {
+    /// A plan that changes only these schemas.
+    pub fn new(schemas: Vec<SchemaDifference>) -> Self {
+        Self {
+            environments: Vec::new(),
+            schemas,
+            configs: Vec::new(),
+            extra: 0,
+            limits: BatchLimits::SMALL,
+            traces: BTreeMap::new(),
+            trial: None,
+        }
+    }
+
     /// Compares the folder with the server.
     pub(super) async fn make(
         project: &ProjectClient,
@@ -79,13 +99,7 @@ impl Plan {
             ));
         }
         let schemas = schemas::compare(project, &layout.schemas).await?;
-        let mut plan = Self {
-            environments: Vec::new(),
-            schemas,
-            configs: Vec::new(),
-            extra: 0,
-            limits: BatchLimits::SMALL,
-        };
+        let mut plan = Self::new(schemas);
         for environment in manifest.bases_first() {
             plan.add(project, layout, manifest, environment, options.prune).await?;
         }
@@ -128,6 +142,7 @@ impl Plan {
             Some(_) => {}
         }
         let configs = found.unwrap_or_default();
+        self.trace(&configs);
         let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).collect();
         for key in keys {
             let (before, file) = (configs.own.get(key), files.get(key));
@@ -230,7 +245,7 @@ impl Plan {
                 Action::Update => "update",
                 Action::Delete => "delete",
             };
-            let name = format!("{}/{}", config.environment, config.key);
+            let name = config.name();
             let (diff, binding, settings) = (config.diff(), config.new_binding(), config.new_mode());
             Line { binding, settings, diff, ..Line::new(action, "config", name) }
         });

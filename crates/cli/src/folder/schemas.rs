@@ -2,13 +2,14 @@
 
 use super::files::DocumentFile;
 use super::layout::DocumentFolder;
-use super::server;
+use super::server::{self, SchemaPin};
 use super::submission::PlanSubmission;
 use crate::built_in;
 use crate::failure::{Failure, Result};
 use crate::output::{compact, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
 use guardian_client::{Call, Method, ProjectClient};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 /// A schema that differs from the one on the server.
@@ -49,6 +50,39 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
         }
     }
     Ok(differences)
+}
+
+/// Whether a schema, or one that it refers to, mentions `x-secret` or cannot be read. `new` has the planned versions.
+pub async fn may_mark_secrets(project: &ProjectClient, new: &[SchemaDifference], schema: &SchemaPin) -> bool {
+    const KEYWORD: &str = "\"x-secret\"";
+    let (mut open, mut seen) = (vec![schema.clone()], BTreeSet::new());
+    while let Some((name, version)) = open.pop() {
+        if !seen.insert((name.clone(), version)) {
+            continue;
+        }
+        if let Some(file) = new.iter().find(|file| file.name == name) {
+            if file.after.as_str().contains(KEYWORD) {
+                return true;
+            }
+            let references = file.after.as_str().split("\"schema:").skip(1);
+            for reference in references.filter_map(|rest| rest.split(['"', '#']).next()) {
+                let (name, version) = reference.split_once('@').unwrap_or((reference, ""));
+                open.push((name.to_owned(), version.parse().ok()));
+            }
+        }
+        let call = match version {
+            Some(version) => project.call(Method::GET, &["schemas", &name, "versions", &version.to_string()]),
+            None => project.call(Method::GET, &["schemas", &name]),
+        };
+        match call.json::<SchemaVersionBody>().await {
+            Ok(stored) if !stored.schema.as_str().contains(KEYWORD) => {
+                open.extend(stored.uses.into_iter().map(|used| (used.name, Some(used.version))));
+            }
+            Err(error) if error.problem().is_some_and(|problem| problem.status == 404) => {}
+            _ => return true,
+        }
+    }
+    false
 }
 
 impl SchemaDifference {

@@ -30,6 +30,22 @@ pub struct ServerConfigs {
     pub own: BTreeMap<String, ServerConfig>,
     /// Whether the environment has a base.
     pub has_base: bool,
+    /// By key, including the inherited configs.
+    pub traces: BTreeMap<String, KeyTrace>,
+}
+
+/// What can make a value of a key secret: the pointers that are sealed in some layer, and the bound schemas.
+#[derive(Clone, Debug, Default)]
+pub struct KeyTrace {
+    pub secrets: BTreeSet<String>,
+    pub schemas: BTreeSet<SchemaPin>,
+}
+
+impl KeyTrace {
+    pub fn add(&mut self, other: Self) {
+        self.secrets.extend(other.secrets);
+        self.schemas.extend(other.schemas);
+    }
 }
 
 pub async fn environment(project: &ProjectClient, name: &str) -> Result<EnvironmentBody> {
@@ -56,6 +72,11 @@ pub async fn configs(
     };
     let mut bindings = bindings(project, &configs).await?;
     let has_base = has_base || configs.iter().any(|item| item.meta.layers.is_some());
+    let trace = |item: &ConfigItem| KeyTrace {
+        secrets: item.content.iter().flat_map(Document::secrets).cloned().collect(),
+        schemas: bindings.get(&item.meta.key).into_iter().flatten().cloned().collect(),
+    };
+    let traces = configs.iter().map(|item| (item.meta.key.clone(), trace(item))).collect();
     let items = if has_base { list.query("layer", "own").pages().all().await? } else { configs };
     let mut own = BTreeMap::new();
     for item in items {
@@ -66,7 +87,7 @@ pub async fn configs(
         let binding = bindings.remove(&key).flatten();
         own.insert(key, ServerConfig { version, content, mode, binding });
     }
-    Ok(Some(ServerConfigs { own, has_base }))
+    Ok(Some(ServerConfigs { own, has_base, traces }))
 }
 
 /// The keys of the configs that were deleted in an environment.

@@ -8,9 +8,10 @@ use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Format, counted, note, pretty};
+use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
-use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody};
+use guardian_client::api::{Code, ConfigItem, EnvironmentBody};
 use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
 use shape::DocumentShape;
 
@@ -108,7 +109,7 @@ async fn add_key(
 ) -> Result<Option<usize>> {
     let mut count = 0;
     for environment in environments {
-        match environment.call(Method::GET, &["configs", key, "content"]).json::<Document>().await {
+        match sealed_content(environment.call(Method::GET, &["configs", key, "content"])).await {
             Ok(document) => shape.add(&document)?,
             Err(error) if error.code() == Some(Code::ConfigNotFound) => continue,
             Err(error) => {

@@ -3,6 +3,7 @@
 //! A shape has only types and the names of members. It keeps no value, so no value can appear in the schema.
 
 use crate::failure::{Failure, Result};
+use crate::secret::mask::is_ciphertext;
 use exact_json::{JsonNode, NESTING_MAX, compact, parse};
 use guardian_client::api::Document;
 use serde::{Serialize, Serializer};
@@ -27,16 +28,20 @@ pub struct DocumentShape {
     /// The members by name, each with the position at which it was first seen.
     members: BTreeMap<String, (usize, DocumentShape)>,
     has_too_many_names: bool,
+    /// Whether a value is ciphertext, which may stand for any type.
+    is_secret: bool,
     items: Option<Box<DocumentShape>>,
 }
 
 /// A schema, with its keywords in the usual order.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct InferredSchema<'a> {
     #[serde(rename = "$schema", skip_serializing_if = "Option::is_none")]
     dialect: Option<&'static str>,
-    #[serde(rename = "type", serialize_with = "one_or_list")]
+    #[serde(rename = "x-secret", skip_serializing_if = "std::ops::Not::not")]
+    is_secret: bool,
+    #[serde(rename = "type", skip_serializing_if = "Vec::is_empty", serialize_with = "one_or_list")]
     types: Vec<&'static str>,
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "object")]
     properties: Vec<(&'a str, InferredSchema<'a>)>,
@@ -82,7 +87,7 @@ impl DocumentShape {
         self.values += 1;
         self.types.insert(type_name(node));
         match node {
-            JsonNode::Scalar(_) => {}
+            JsonNode::Scalar(json) => self.is_secret |= is_ciphertext(json),
             JsonNode::Array(items) => {
                 for item in items {
                     self.items.get_or_insert_default().widen(item);
@@ -104,12 +109,16 @@ impl DocumentShape {
     }
 
     fn describe(&self, levels: usize, is_closed: bool) -> InferredSchema<'_> {
+        if self.is_secret {
+            return InferredSchema { is_secret: true, ..InferredSchema::default() };
+        }
         let is_covered = |name: &&str| *name == "integer" && self.types.contains("number");
         let mut members: Vec<_> = self.members.iter().filter(|_| levels > 0).collect();
         members.sort_by_key(|(_, (position, _))| *position);
         let members = || members.iter().map(|&(name, (_, shape))| (name.as_str(), shape));
         InferredSchema {
             dialect: None,
+            is_secret: false,
             types: self.types.iter().copied().filter(|name| !is_covered(name)).collect(),
             properties: members()
                 .map(|(name, shape)| (name, shape.describe(levels - 1, is_closed)))

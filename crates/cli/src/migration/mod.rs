@@ -18,6 +18,7 @@ use crate::failure::{Failure, Result};
 use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
+use crate::secret::{SuspectReport, suspect};
 use findings::ForeignConfig;
 use guardian_client::api::LayerModeBody;
 use names::Names;
@@ -39,6 +40,8 @@ pub struct Migration {
     pub dry_run: bool,
     /// Whether to skip the confirmation.
     pub yes: bool,
+    /// Whether to store the values that look like passwords as secrets.
+    pub seal: bool,
 }
 
 impl Migration {
@@ -69,6 +72,8 @@ impl Migration {
             }
             let key = names.key(place, &name, &name[prefix.len()..])?;
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
+            let suspects = if self.seal { suspect::find(&key, &content) } else { Vec::new() };
+            let content = content.with_secrets(suspect::sealable(&suspects));
             let file = DocumentFile { path: PathBuf::from(name), content, mode: LayerModeBody::Replace };
             let documents = match environment {
                 Some(profile) => layers.profiles.entry(profile).or_default(),
@@ -76,14 +81,16 @@ impl Migration {
             };
             documents.insert(key, file);
         }
-        let plan = layers.plan(&project, base).await?;
-        plan.check(&project).await?;
+        let mut plan = layers.plan(&project, base).await?;
         let yes = self.yes || review.only_proposes();
+        plan.find_secrets(&project, self.dry_run || !yes).await;
+        plan.check(&project).await?;
         let shows_plan = self.dry_run || !yes || plan.is_empty();
         names.print(if shows_plan { "" } else { prefix });
         if shows_plan {
             plan.print(invocation)?;
         }
+        plan.report_secrets(invocation, &project, SuspectReport::IMPORT);
         if self.dry_run || plan.is_empty() {
             return Ok(());
         }

@@ -24,14 +24,13 @@ impl Layers {
     /// Plans the changes that the project still needs. `base` is the environment of the command.
     pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
         let Self { common, profiles, empty_files } = self;
-        let limits = crate::folder::BatchLimits::SMALL;
-        let mut plan =
-            Plan { environments: Vec::new(), schemas: Vec::new(), configs: Vec::new(), extra: 0, limits };
+        let mut plan = Plan::new(Vec::new());
         let below = server::configs(project, base, false).await?;
         if below.is_none() {
             plan.environments.push(EnvironmentDifference::new(base, &EnvironmentSettings::default()));
         }
         let below = below.unwrap_or_default();
+        plan.trace(&below);
         refuse_emptying(&empty_files, base, &below)?;
         plan.configs.extend(changes(base, &common, &below));
         for (profile, mut files) in profiles {
@@ -43,6 +42,7 @@ impl Layers {
                 }
             }
             let present = add_environment(&mut plan, project, &profile, base).await?;
+            plan.trace(&present);
             refuse_emptying(&empty_files, &profile, &present)?;
             for key in present.own.keys().filter(|key| common.contains_key(*key) && !files.contains_key(*key))
             {

@@ -6,7 +6,9 @@ use crate::failure::Result;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::api::{BaseField, EnvironmentBody, EnvironmentChange, NewEnvironment, NoBody};
+use guardian_client::api::{
+    BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment, NoBody,
+};
 use guardian_client::{CallPrecondition, Method};
 
 /// `guardian env`.
@@ -83,17 +85,23 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
     match command {
         EnvironmentCommand::List => {
             let call = whole(project.call(Method::GET, &["environments"]));
-            let environments = call.pages::<EnvironmentBody>().all().await?;
-            let table = ListTable::new("environments", "NAME", |item: &EnvironmentBody| item.name.clone())
-                .column("CREATED", |item| ago(&item.created_at));
-            let is_layered = environments.iter().any(|item| item.base.is_some());
-            let base = |item: &EnvironmentBody| item.base.clone().unwrap_or_default();
+            let environments = call.pages::<EnvironmentDetail>().all().await?;
+            let table = ListTable::new("environments", "NAME", |item: &EnvironmentDetail| {
+                item.environment.name.clone()
+            })
+            .column("CREATED", |item| ago(&item.environment.created_at));
+            let is_layered = environments.iter().any(|item| item.environment.base.is_some());
+            let base = |item: &EnvironmentDetail| item.environment.base.clone().unwrap_or_default();
             let table = if is_layered { table.column("BASE", base) } else { table };
+            let secrets =
+                |item: &EnvironmentDetail| if item.secrets_withheld { "withheld" } else { "" }.to_owned();
+            let withholds = environments.iter().any(|item| item.secrets_withheld);
+            let table = if withholds { table.column("SECRETS", secrets) } else { table };
             invocation.out.list(&environments, &table)
         }
         EnvironmentCommand::Get(super::NameArg { name }) => {
             let call = project.call(Method::GET, &["environments", &name]);
-            invocation.out.details(&call.json::<EnvironmentBody>().await?, &name)
+            invocation.out.details(&call.json::<EnvironmentDetail>().await?, &name)
         }
         EnvironmentCommand::Create(CreateArgs { base, is_abstract, environment }) => {
             let EnvironmentArgs { name, change } = environment;

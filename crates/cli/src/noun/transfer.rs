@@ -1,5 +1,6 @@
 //! `guardian export` and `guardian import`: projects and environments as files.
 
+use super::import_secrets::ImportedSecrets;
 use crate::change::{ReviewArgs, WithRollout};
 use crate::document;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
@@ -8,6 +9,7 @@ use crate::invocation::Invocation;
 use crate::migration::{Migration, MigrationOptions, System};
 use crate::output::{Progress, impact_lines, note};
 use crate::readers::ChangedConfigs;
+use crate::secret::{SuspectReport, withheld};
 use clap::{Args, ValueEnum};
 use futures_util::stream;
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
@@ -38,6 +40,9 @@ pub struct ExportArgs {
     /// Only the environment's own layers, without inherited configs
     #[arg(long, conflicts_with = "all")]
     own: bool,
+    /// Write secrets in plaintext, for another project or cluster. Needs the permission config:secret:read
+    #[arg(long)]
+    reveal: bool,
 }
 
 /// `guardian import`.
@@ -66,6 +71,9 @@ pub struct ImportArgs {
     /// Import a file that lacks its last line, `end`, and may be cut off
     #[arg(long, conflicts_with = "from")]
     partial: bool,
+    /// Store the values that look like passwords as secrets
+    #[arg(long)]
+    seal: bool,
     /// Check the file and count the changes, but do not make them
     #[arg(long)]
     dry_run: bool,
@@ -94,6 +102,7 @@ pub async fn export(invocation: &Invocation, args: ExportArgs) -> Result {
         let call = invocation.environment()?.call(Method::GET, &["export"]);
         call.query_if("layer", args.own.then_some("own"))
     };
+    let call = call.query_if("reveal", args.reveal.then_some(true));
     let file = args.file.as_deref().unwrap_or(Path::new(STANDARD_OUTPUT));
     let has_bar = args.all && io::stderr().is_terminal();
     let usage = if has_bar { read_usage(&invocation.project()?).await } else { None };
@@ -115,31 +124,13 @@ fn export_bytes(usage: &UsageBody) -> u64 {
 pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     if let Some(system) = args.from {
         let prefix = args.strip_prefix.unwrap_or_default();
-        let ImportArgs { file: source, options, dry_run, yes, .. } = args;
-        let migration = Migration { system, source, prefix, options, dry_run, yes };
+        let ImportArgs { file: source, options, dry_run, yes, seal, .. } = args;
+        let migration = Migration { system, source, prefix, options, dry_run, yes, seal };
         return migration.run(invocation, args.message.as_deref(), &args.review).await;
     }
     invocation.target.refuse_environment("the file")?;
-    let is_document = document::Syntax::of(&args.file).is_some_and(|syntax| syntax != document::Syntax::Json);
-    let text = if args.file.is_dir() { String::new() } else { document::read(&args.file)? };
-    if args.file.is_dir() || is_document && !text.starts_with('{') {
-        let other =
-            Failure::usage(format!("{} is not a file that `guardian export` wrote", args.file.display()));
-        return Err(other
-            .advise("import a folder with --from dir or --from spring; store one file with `guardian set`"));
-    }
-    if text.trim_start().starts_with('[') || text.lines().next().is_some_and(|line| line.trim() == "{") {
-        let other = Failure::usage(format!(
-            "{} is not an export, which has one JSON object on each line",
-            args.file.display()
-        ));
-        return Err(
-            other.advise("undo a reformatting with `jq -c .`; for a file of Consul or etcd, add --from")
-        );
-    }
-    if !args.partial {
-        require_end(&text).map_err(|failure| failure.during(args.file.display()))?;
-    }
+    let (mut text, project) = (read_export(&args)?, invocation.project()?);
+    let secrets = ImportedSecrets::inspect(&mut text, args.seal, SuspectReport::new(invocation, &project))?;
     let progress = Arc::new(Progress::bytes("Importing", Some(text.len() as u64)));
     let seen = progress.clone();
     let body = stream::iter((0..text.len()).step_by(CHUNK_BYTES).map(move |start| {
@@ -152,7 +143,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         Mode::Merge => "merge",
         Mode::Replace => "replace",
     };
-    let call = invocation.project()?.call(Method::POST, &["import"]).query("mode", mode);
+    let call = project.call(Method::POST, &["import"]).query("mode", mode);
     let call = call.query_if("bases", args.change_bases.then_some("change"));
     let call = call.query_if("dry_run", args.dry_run.then_some(true)).query_if("message", args.message);
     let sent = args.review.attach(call).upload(MEDIA_TYPE, body).await;
@@ -177,10 +168,41 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let lines = kinds.map(|(kind, counts)| format!("\n  {kind}: {}", count(counts)));
         format!("{verb} into the project {}:{}{demands}", answer.project, lines.concat())
     });
+    if secrets.has_new && answer.configs.updated > 0 {
+        note(
+            "warning: if an updated config had such a value before, its plaintext stays in the history and in backups: rotate it",
+        );
+    }
+    withheld::check(invocation, &project, &secrets.environments.iter().map(String::as_str).collect()).await;
     if args.dry_run {
         return printed;
     }
     invocation.await_readers(&args.review, &ChangedConfigs::any(answer.revision), printed).await
+}
+
+/// The text of the file, if it is a whole export.
+fn read_export(args: &ImportArgs) -> Result<String> {
+    let is_document = document::Syntax::of(&args.file).is_some_and(|syntax| syntax != document::Syntax::Json);
+    let text = if args.file.is_dir() { String::new() } else { document::read(&args.file)? };
+    if args.file.is_dir() || is_document && !text.starts_with('{') {
+        let other =
+            Failure::usage(format!("{} is not a file that `guardian export` wrote", args.file.display()));
+        return Err(other
+            .advise("import a folder with --from dir or --from spring; store one file with `guardian set`"));
+    }
+    if text.trim_start().starts_with('[') || text.lines().next().is_some_and(|line| line.trim() == "{") {
+        let other = Failure::usage(format!(
+            "{} is not an export, which has one JSON object on each line",
+            args.file.display()
+        ));
+        return Err(
+            other.advise("undo a reformatting with `jq -c .`; for a file of Consul or etcd, add --from")
+        );
+    }
+    if !args.partial {
+        require_end(&text).map_err(|failure| failure.during(args.file.display()))?;
+    }
+    Ok(text)
 }
 
 /// Refuses an export that was cut off. The server cannot: it accepts files without the last line, and commits a large

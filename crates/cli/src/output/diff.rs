@@ -1,6 +1,7 @@
 //! Differences between documents, for users.
 
 use super::compact;
+use crate::secret::mask::DiffMask;
 use console::style;
 use exact_json::{DiffSide, parse};
 use guardian_client::api::Document;
@@ -8,9 +9,15 @@ use std::fmt::Write as _;
 
 /// The unified diff of two pretty-printed documents, without the two header lines. Empty if the documents are equal.
 pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
+    unified_with(before, after, &DiffMask::default())
+}
+
+/// As [`unified`], which shows no ciphertext, and also without the values of the mask.
+pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &DiffMask) -> String {
     let text = |document: Option<&Document>| document.map(|document| compact(document.as_str()));
     let (before, after) = (text(before), text(after));
-    let (before, after) = (before.as_deref().and_then(parse), after.as_deref().and_then(parse));
+    let (mut before, mut after) = (before.as_deref().and_then(parse), after.as_deref().and_then(parse));
+    mask.apply(before.as_mut(), after.as_mut());
     let side = |document| DiffSide { title: String::new(), document };
     let (text, _) = exact_json::unified(&side(before.as_ref()), &side(after.as_ref()));
     text.split_inclusive('\n').skip(2).collect()

@@ -22,7 +22,7 @@ use serde::Serialize;
 use std::io::{self, Write as _};
 
 pub use amount::{counted, span, tally};
-pub use diff::{coloured, unified};
+pub use diff::{coloured, unified, unified_with};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
 pub use progress::Progress;

@@ -1,0 +1,132 @@
+//! Keeps secrets out of a printed plan, and points out values that should be secret.
+//!
+//! Only the server knows which values a write seals, so a dry run decides. Where there is none, a document whose schema
+//! mentions `x-secret` gets no diff.
+
+use super::batch::{body, check_call};
+use super::change::PlannedChange;
+use super::plan::Plan;
+use super::server::{self, KeyTrace, ServerConfigs};
+use crate::batches::add_impact;
+use crate::invocation::Invocation;
+use crate::secret::{SuspectReport, mask};
+use guardian_client::api::{BindingField, DryRunAnswer, ImpactBody, TransactionAnswer, TransactionBody};
+use guardian_client::{Method, ProjectClient};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The advice for suspects in a folder.
+pub const FOLDER_ADVICE: &str = "to keep a password out of Git and of the history, enter it with `guardian set KEY \
+    --secret POINTER`, and fetch its ciphertext with `guardian pull`";
+
+/// What the dry runs of a plan have shown. Configs are named `ENVIRONMENT/KEY`.
+#[derive(Debug, Default)]
+pub struct PlanTrial {
+    /// The sealed pointers of each resulting document.
+    sealed: BTreeMap<String, Vec<String>>,
+    /// The configs that were not tried with their schemas.
+    untried: BTreeSet<String>,
+    unchanged: BTreeSet<String>,
+    pub impact: Option<ImpactBody>,
+}
+
+impl PlanTrial {
+    async fn add(&mut self, project: &ProjectClient, transaction: &TransactionBody) -> Option<()> {
+        if transaction.operations.is_empty() {
+            return Some(());
+        }
+        let call = project.call(Method::POST, &["transactions"]).body(transaction).query("dry_run", true);
+        let response = check_call(call).await.ok()?;
+        let DryRunAnswer::<TransactionAnswer> { body, dry_run } = response.json().ok()?;
+        add_impact(&mut self.impact, response.impact().ok()?);
+        let unchanged = body.results.iter().filter(|result| result.unchanged == Some(true));
+        self.unchanged.extend(unchanged.map(|result| format!("{}/{}", result.environment, result.key)));
+        for effect in dry_run.effects.iter().filter(|effect| effect.kind == "config") {
+            if let (Some((_, name)), Some(after)) = (effect.name.split_once('/'), &effect.after) {
+                self.sealed.entry(name.to_owned()).or_default().extend(mask::sealed_pointers(after));
+            }
+        }
+        Some(())
+    }
+}
+
+impl Plan {
+    /// Remembers the secrets and the schemas that the keys have in an environment.
+    pub fn trace(&mut self, configs: &ServerConfigs) {
+        for (key, trace) in &configs.traces {
+            self.traces.entry(key.clone()).or_default().add(trace.clone());
+        }
+    }
+
+    /// Finds the values that will be sealed, and drops the changes that only repeat a secret. A plan has no diffs of
+    /// configs before this. One that is not printed and has no sign of a secret needs no request.
+    pub async fn find_secrets(&mut self, project: &ProjectClient, is_printed: bool) {
+        if !is_printed && !self.configs.iter().any(PlannedChange::concerns_secrets) {
+            return;
+        }
+        let bases: BTreeSet<String> =
+            self.environments.iter().filter_map(|one| one.new_base().cloned()).collect();
+        for base in bases {
+            self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
+        }
+        let trial = self.try_configs(project).await;
+        for config in &mut self.configs {
+            config.add_secrets(trial.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
+            self.traces.entry(config.key.clone()).or_default().add(config.trace());
+        }
+        let (mut marking, none) = (BTreeMap::new(), KeyTrace::default());
+        for config in &mut self.configs {
+            let (name, trace) = (config.name(), self.traces.get(&config.key).unwrap_or(&none));
+            let is_tried = trial.sealed.contains_key(&name) && !trial.untried.contains(&name);
+            let mut is_known = true;
+            for pin in trace
+                .schemas
+                .iter()
+                .filter(|pin| !is_tried || self.schemas.iter().any(|new| new.name == pin.0))
+            {
+                if !marking.contains_key(pin) {
+                    marking.insert(pin, super::schemas::may_mark_secrets(project, &self.schemas, pin).await);
+                }
+                is_known &= marking.get(pin) == Some(&false);
+            }
+            if is_known {
+                config.allow_diff(&trace.secrets);
+            }
+        }
+        if self.changes_only_configs() && trial.untried.is_empty() {
+            self.configs.retain(|config| !(config.has_secrets() && trial.unchanged.contains(&config.name())));
+            self.trial = Some(trial);
+        }
+    }
+
+    async fn try_configs(&self, project: &ProjectClient) -> PlanTrial {
+        let mut trial = PlanTrial::default();
+        let has_new_bases = self.environments.iter().any(|one| !one.is_new && one.new_base().is_some());
+        for batch in self.batches() {
+            let mut transaction = body(batch, None);
+            let is_new = |name: &str| self.environments.iter().any(|one| one.is_new && one.name == name);
+            transaction.operations.retain(|operation| !is_new(&operation.environment));
+            let is_refused = trial.add(project, &transaction).await.is_none();
+            if is_refused || has_new_bases {
+                trial.untried.extend(batch.iter().map(PlannedChange::name));
+            }
+            if is_refused {
+                // Without schemas, the dry run still shows the pointers that stayed sealed after their removal.
+                transaction.operations.retain(|operation| operation.content.is_some());
+                for operation in &mut transaction.operations {
+                    operation.schema = BindingField::Null;
+                }
+                trial.add(project, &transaction).await;
+            }
+        }
+        trial
+    }
+
+    /// Prints the warnings about secrets and suspects on standard error.
+    pub fn report_secrets(&self, invocation: &Invocation, project: &ProjectClient, advice: &str) {
+        let mut report = SuspectReport::new(invocation, project);
+        for config in &self.configs {
+            config.report_secrets(&mut report);
+        }
+        report.finish(advice);
+    }
+}

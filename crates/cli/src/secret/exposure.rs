@@ -1,0 +1,66 @@
+//! Warns when a value is sealed at a place where the history has plaintext. Sealing rewrites no history.
+
+use super::{is_within, mask, places, suspect};
+use crate::document::{self, leaves};
+use crate::output::note;
+use futures_util::StreamExt as _;
+use guardian_client::api::{Document, HistoryVersion};
+use guardian_client::{EnvironmentClient, Method};
+
+/// Maximum number of earlier versions that are read.
+const VERSIONS_MAX: usize = 20;
+
+/// Checks the pointers that this version has sealed.
+pub async fn check_written(environment: &EnvironmentClient, key: &str, version: u64) {
+    // The response of the write also lists inherited secrets.
+    if version > 1
+        && let Some(layer) = layer(environment, key, version).await
+    {
+        check(environment, key, version - 1, layer.secrets().to_vec()).await;
+    }
+}
+
+/// Checks the pointers that the next version will seal.
+pub async fn check_planned(environment: &EnvironmentClient, key: &str, pointers: Vec<String>) {
+    if let Some(Ok(newest)) = environment.history(key).next().await {
+        check(environment, key, newest.version, pointers).await;
+    }
+}
+
+/// Goes back from `newest`, until each pointer was seen sealed or in plaintext.
+async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut pointers: Vec<String>) {
+    let mut exposed = Vec::new();
+    for version in (1..=newest).rev().take(VERSIONS_MAX) {
+        if pointers.is_empty() {
+            break;
+        }
+        let Some(layer) = layer(environment, key, version).await else { continue };
+        pointers.retain(|pointer| !layer.secrets().iter().any(|sealed| is_within(pointer, sealed)));
+        exposed.extend(pointers.extract_if(.., |pointer| has_plaintext(&layer, pointer)));
+    }
+    warn(key, &exposed);
+}
+
+async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
+    let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
+    call.json::<HistoryVersion>().await.ok()?.content
+}
+
+/// Whether the document has something at the pointer that is neither ciphertext nor a placeholder.
+pub fn has_plaintext(document: &Document, pointer: &str) -> bool {
+    let found = document::at(document, pointer).map(|value| leaves(&value, true)).unwrap_or_default();
+    found.iter().any(|leaf| {
+        !leaf.is_null() && !mask::is_ciphertext(&leaf.json) && !suspect::is_placeholder(&leaf.plain())
+    })
+}
+
+/// Prints the warning, if there are pointers.
+pub fn warn(config: &str, pointers: &[String]) {
+    if !pointers.is_empty() {
+        note(&format!(
+            "warning: {config}: the earlier plaintext of {} stays in the history and in backups. If it is still \
+             valid, rotate it.",
+            places(pointers)
+        ));
+    }
+}

@@ -1,0 +1,258 @@
+//! Finds values that look like passwords, by their names and their forms. It prefers a miss to a false alarm.
+
+use super::is_within;
+use super::mask::is_ciphertext;
+use crate::document::{Leaf, PathStep, leaves};
+use guardian_client::api::Document;
+
+/// The endings of a name, without case and separators, that make it the name of a secret.
+const ENDINGS: &[&str] = &[
+    "password",
+    "passwords",
+    "passwd",
+    "passphrase",
+    "secret",
+    "token",
+    "credentials",
+    "apikey",
+    "apikeys",
+    "secretkey",
+    "secretkeybase",
+    "privatekey",
+    "accesskey",
+    "accountkey",
+    "signingkey",
+    "encryptionkey",
+    "masterkey",
+];
+/// Names with such an ending whose value only refers to a secret.
+const REFERENCES: &[&str] = &["existingsecret", "pullsecret", "tlssecret", "pagetoken"];
+/// Values that switch something, and so are no password.
+const SWITCHES: &[&str] = &[
+    "true",
+    "false",
+    "yes",
+    "no",
+    "on",
+    "off",
+    "null",
+    "none",
+    "enabled",
+    "disabled",
+    "required",
+    "optional",
+    "include",
+    "omit",
+    "same-origin",
+    "{}",
+    "[]",
+];
+/// How the tokens of well-known services begin.
+const TOKEN_PREFIXES: &[&str] = &[
+    "ghp_",
+    "gho_",
+    "ghs_",
+    "ghu_",
+    "ghr_",
+    "github_pat_",
+    "glpat-",
+    "xoxb-",
+    "xoxp-",
+    "xapp-",
+    "sk_live_",
+    "rk_live_",
+    "whsec_",
+    "sk-ant-",
+    "sk-proj-",
+    "hvs.",
+    "pypi-AgE",
+    "AIza",
+    "AGE-SECRET-KEY-",
+    "https://hooks.slack.com/services/",
+];
+/// Minimum length of such a token after its prefix.
+const TOKEN_BYTES_MIN: usize = 16;
+
+/// A value that should probably be secret.
+#[derive(Clone, Debug)]
+pub struct Suspect {
+    pub pointer: String,
+    /// The pointer that seals the value: its own, or that of the list around it.
+    pub sealable: String,
+    pub reason: Suspicion,
+}
+
+/// Why a value is suspected.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Suspicion {
+    Name,
+    Url,
+    PrivateKey,
+    Token,
+    /// Spring's config server has encrypted the value. Sealing it would not give applications the password.
+    Cipher,
+}
+
+impl Suspicion {
+    /// The rest of a sentence about the value.
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::Name => "looks like a password",
+            Self::Url => "is an address with a password",
+            Self::PrivateKey => "is a private key",
+            Self::Token => "looks like an access token",
+            Self::Cipher => "is a {cipher} value, which Guardian cannot decrypt",
+        }
+    }
+}
+
+/// The suspects of a config. Inside the secrets that the document names, only `{cipher}` values count.
+pub fn find(key: &str, document: &Document) -> Vec<Suspect> {
+    let (leaves, mut found) = (leaves(document, true), Vec::new());
+    for (at, leaf) in leaves.iter().enumerate().filter(|(_, leaf)| !is_ciphertext(&leaf.json)) {
+        let name = pair_name(leaves[..at].last(), leaf);
+        let name = name.as_deref().or_else(|| leaf.names().last()).unwrap_or(key);
+        let Some(reason) = suspicion(name, &leaf.plain()) else { continue };
+        let members = leaf.path.iter().take_while(|step| matches!(step, PathStep::Member(_)));
+        let sealable = Leaf { path: members.cloned().collect(), json: String::new() }.pointer();
+        if reason == Suspicion::Cipher
+            || !document.secrets().iter().any(|secret| is_within(&sealable, secret))
+        {
+            found.push(Suspect { pointer: leaf.pointer(), sealable, reason });
+        }
+    }
+    found
+}
+
+/// The pointers that seal the suspects, other than `{cipher}` values.
+pub fn sealable(suspects: &[Suspect]) -> Vec<String> {
+    let plain = suspects.iter().filter(|suspect| suspect.reason != Suspicion::Cipher);
+    let mut pointers: Vec<String> = plain.map(|suspect| suspect.sealable.clone()).collect();
+    pointers.dedup();
+    pointers
+}
+
+/// The name of the value in `{"name": …, "value": …}`.
+fn pair_name(previous: Option<&Leaf>, leaf: &Leaf) -> Option<String> {
+    let previous =
+        previous.filter(|one| one.names().last() == Some("name") && leaf.names().last() == Some("value"))?;
+    (previous.path.split_last()?.1 == leaf.path.split_last()?.1).then(|| previous.plain())
+}
+
+fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
+    if value.starts_with("{cipher}") {
+        Some(Suspicion::Cipher)
+    } else if value.contains("-----END ")
+        && (value.contains("PRIVATE KEY-----") || value.contains("PRIVATE KEY BLOCK-----"))
+    {
+        Some(Suspicion::PrivateKey)
+    } else if is_token(value.trim().trim_start_matches("Bearer ")) {
+        Some(Suspicion::Token)
+    } else if has_credentials(value) {
+        Some(Suspicion::Url)
+    } else {
+        (is_secret_name(name) && may_be_password(value)).then_some(Suspicion::Name)
+    }
+}
+
+fn is_token(value: &str) -> bool {
+    let mut rests = TOKEN_PREFIXES.iter().filter_map(|prefix| value.strip_prefix(prefix));
+    rests.any(|rest| rest.len() >= TOKEN_BYTES_MIN && !rest.contains(' ') && !is_placeholder(rest))
+}
+
+/// Whether the value has `://user:password@`, or a parameter such as `;Password=…`.
+fn has_credentials(value: &str) -> bool {
+    let in_urls = value.split("://").skip(1).filter_map(|rest| {
+        let user = rest.split(['/', '?', ' ', '\n']).next()?.rsplit_once('@')?.0;
+        // `${USER:app}` has a colon of its own.
+        let user =
+            user.strip_prefix("${").and_then(|rest| rest.split_once('}')).map_or(user, |(_, rest)| rest);
+        Some(user.split_once(':')?.1)
+    });
+    let parameters = value.split(['?', '&', ';', ' ', '\n']).filter_map(|part| part.split_once('='));
+    let in_parameters = parameters.filter(|(name, value)| is_secret_name(name) && may_be_password(value));
+    in_urls.chain(in_parameters.map(|(_, value)| value)).any(|password| !is_placeholder(password))
+}
+
+fn is_secret_name(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let joined: String = name.chars().filter(char::is_ascii_alphanumeric).collect();
+    let ends_with = |endings: &[&str]| endings.iter().any(|ending| joined.ends_with(ending));
+    let last_word = name.rsplit(|character: char| !character.is_ascii_alphanumeric()).next();
+    ends_with(ENDINGS) && !ends_with(REFERENCES) || matches!(last_word, Some("pass" | "pwd"))
+}
+
+/// Whether a value with the name of a secret is not a switch, a count, a location or a text for users.
+fn may_be_password(value: &str) -> bool {
+    let lower = value.to_lowercase();
+    let is_count = value.parse::<f64>().is_ok() && (value.len() < 5 || value.contains('.'));
+    // Base64 may begin with a slash too, but it has capitals.
+    let is_path = ["/", "./", "~/"].iter().any(|start| value.starts_with(start)) && lower == value;
+    let is_location = is_path
+        || value.contains("://")
+        || ["classpath:", "file:"].iter().any(|start| value.starts_with(start));
+    let is_label = value == "Password"
+        || value.contains(' ') && ["password", "token"].iter().any(|word| lower.contains(word));
+    !(is_placeholder(value) || SWITCHES.contains(&lower.as_str()) || is_count || is_location || is_label)
+}
+
+/// Whether a text is empty, or stands for a value that is kept elsewhere.
+pub fn is_placeholder(text: &str) -> bool {
+    let text = text.trim();
+    let brackets =
+        [("{", "}"), ("<", ">"), ("$(", ")"), ("#{", "}"), ("%", "%"), ("ENC(", ")"), ("ENC[", "]")];
+    let is_variable = |name: &str| name.chars().all(|letter| letter.is_ascii_uppercase() || letter == '_');
+    text.chars().all(|character| character == '*')
+        || text.split_once("${").is_some_and(|(_, rest)| rest.contains('}'))
+        || text.strip_prefix('$').is_some_and(is_variable)
+        || ["{{", "{cipher}", "vault:", "arn:"].iter().any(|start| text.starts_with(start))
+        || !text.contains('"')
+            && brackets.iter().any(|(open, close)| text.starts_with(open) && text.ends_with(close))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn passwords_are_told_from_their_neighbours() {
+        let pem = ["BEGIN", "END"].map(|edge| format!("-----{edge} EC PRIVATE KEY-----")).join("\nAA\n");
+        let token = format!("ghp_{}", "a".repeat(36));
+        for (name, value, expected) in [
+            ("spring.datasource.password", "hunter2", Some(Suspicion::Name)),
+            ("PGPASSWORD", "123456", Some(Suspicion::Name)),
+            ("clientSecret", "/Xy+9a==", Some(Suspicion::Name)),
+            ("db_pass", "$2a$10$abc", Some(Suspicion::Name)),
+            ("api-key", "correct horse", Some(Suspicion::Name)),
+            ("url", "redis://:hunter2@${HOST}/0", Some(Suspicion::Url)),
+            ("dsn", "Server=db;Password=hunter2;", Some(Suspicion::Url)),
+            ("tls", &pem, Some(Suspicion::PrivateKey)),
+            ("bot", &token, Some(Suspicion::Token)),
+            ("password", "{cipher}AQ", Some(Suspicion::Cipher)),
+            ("password", "", None),
+            ("password", "${DB_PASSWORD:}", None),
+            ("password", "{{ vault_password }}", None),
+            ("password", "$DB_PASSWORD", None),
+            ("password_min_length", "twelve", None),
+            ("require_password", "true", None),
+            ("forgot_password", "Forgot your password?", None),
+            ("cost_per_token", "0.00002", None),
+            ("private_key", "/etc/tls/key.pem", None),
+            ("proxy_pass", "http://app:8080/a@b", None),
+            ("bypass", "cache", None),
+            ("existingSecret", "db", None),
+            ("url", "postgres://${USER:app}:${PASSWORD}@db", None),
+            ("url", "ssh://git@example.org:22/a?token={token}", None),
+        ] {
+            assert_eq!(suspicion(name, value), expected, "{name}: {value}");
+        }
+    }
+
+    #[test]
+    fn a_list_and_a_bare_value_are_sealed_as_a_whole() {
+        let check = |key, json: &str| sealable(&find(key, &Document::new(json).expect("JSON")));
+        assert_eq!(check("db/password", r#""x""#), [""]);
+        assert_eq!(check("a", r#"{"u/s":[{"pwd":"x"},{"pwd":"y"}],"token":"{cipher}A"}"#), ["/u~1s"]);
+        assert_eq!(check("a", r#"{"env":[{"name":"DB_PASSWORD","value":"x"}]}"#), ["/env"]);
+    }
+}

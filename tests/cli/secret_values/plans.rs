@@ -1,0 +1,73 @@
+//! A folder in Git has ciphertext, and a plan prints no secret.
+
+use super::{CIPHERTEXT, check, editor, revealed, sealed};
+use crate::shell::Shell;
+use std::fs;
+
+#[tokio::test]
+async fn a_folder_with_ciphertext_converges_without_the_permission() {
+    let shell = sealed().await;
+    let pipeline = editor(&shell).await;
+    pipeline.run_line("pull -f c --format yaml").ok();
+    let file = fs::read_to_string(pipeline.path("c/default/db.yaml")).expect("the file");
+    assert!(file.contains(CIPHERTEXT), "{file}");
+    pipeline.write("c/default/db.yaml", file.replace("host: a", "host: b"));
+    assert!(!check(&pipeline, "plan -f c", 0, &["\n   \"pin\": \"(secret)\""]).contains("warning"));
+    check(&pipeline, "apply -f c --yes", 0, &["1 updated"]);
+    check(&pipeline, "plan -f c --exit-code", 0, &["No changes."]);
+    assert_eq!(revealed(&shell, "db"), r#"{"host":"b","pin":"hunter1"}"#);
+    shell.run_with("hunter2", &["set", "db", "--secret", "/pin"]).ok();
+    check(&pipeline, "plan -f c", 0, &["(secret changed)", "brings back an earlier secret for /pin"]);
+    pipeline.write("c/default/copy.yaml", file);
+    check(&pipeline, "apply -f c --yes", 2, &["copy.yaml", "only where it was sealed"]);
+}
+
+#[tokio::test]
+async fn plaintext_at_a_sealed_pointer_is_not_printed() {
+    let shell = sealed().await;
+    shell.run_line("pull -f c").ok();
+    shell.write("c/default/db.json", r#"{"host":"a","pin":"hunter2"}"#);
+    check(&shell, "plan -f c -o json", 0, &["(secret changed)", "db.json has plaintext for /pin"]);
+    check(&shell, "apply -f c --yes", 0, &["1 updated"]);
+    check(&shell, "plan -f c --exit-code", 0, &["No changes."]);
+
+    // Only the server remembers the pointer now. It also stays hidden in a refused plan, and in a new layer.
+    shell.run_line("set db {}").ok();
+    check(&shell, "plan -f c", 0, &["(secret)"]);
+    shell.run_line("schema set never false").ok();
+    let project = shell.variable("GUARDIAN_PROJECT");
+    let environments = "{default: {}, prod: {base: default}}";
+    shell.write(
+        "c/guardian.yaml",
+        format!("project: {project}\nenvironments: {environments}\nbindings: {{bad: never}}"),
+    );
+    shell.write("c/default/bad.json", "1");
+    shell.write("c/prod/.merge/db.json", r#"{"pin":"hunter3"}"#);
+    check(&shell, "plan -f c", 5, &["(secret)", "(hidden)"]);
+}
+
+#[tokio::test]
+async fn what_a_schema_marks_and_what_looks_like_a_password_is_not_printed() {
+    let shell = Shell::new().await;
+    let project = shell.variable("GUARDIAN_PROJECT");
+    shell.run_line(r#"schema set pin {"x-secret":true,"type":"string"}"#).ok();
+    shell.write(
+        "c/guardian.yaml",
+        format!("project: {project}\nenvironments: {{default: {{}}}}\nbindings: {{db*: db}}"),
+    );
+    shell.write("c/schemas/db.json", r#"{"properties":{"pin":{"$ref":"schema:pin"}}}"#);
+    shell.write("c/default/db.json", r#"{"pin":"hunter1"}"#);
+    shell.write("c/default/web.json", r#"{"port":80,"password":"hunter2"}"#);
+    check(
+        &shell,
+        "plan -f c",
+        0,
+        &["(no diff", "\"port\": 80", "(hidden)", "guardian set web --seal /password"],
+    );
+    check(&shell, "apply -f c --yes", 0, &["looks like a password"]);
+    assert_eq!(revealed(&shell, "db"), r#"{"pin":"hunter1"}"#);
+    shell.write("c/default/db2.json", r#"{"pin":"hunter3"}"#);
+    check(&shell, "plan -f c", 0, &["(secret)", "1 to create."]);
+    shell.write("c/default/db2.json", r#"{"pin":["hunter3"]}"#);
+    check(&shell, "plan -f c", 5, &["(no diff"]);
+}
