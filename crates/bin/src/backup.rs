@@ -1,5 +1,6 @@
 //! `guardian backup verify` checks a backup; `guardian restore` makes a new cluster from one.
 
+use crate::backup_keys::{self, BackupRootKeys};
 use crate::backup_source::prepare;
 use crate::cli::{RestoreArgs, WantedState};
 use crate::settings::ServerSettings;
@@ -10,13 +11,15 @@ use adapter_raft::store::backup::{BackupReader, VerifiedBackup};
 use adapter_raft::type_config::PeerInfo;
 use adapter_raft::{RestoredMember, restore_member, stored_node_id};
 use adapter_schema::JsonSchemaEngine;
+use adapter_security::RootKeySources;
 use adapter_system::SystemClock;
 use anyhow::{Context as _, bail};
 use application::ports::Clock as _;
 use application::{BackupCheck, DocumentFailure};
 use backup_files::Keys;
+use clap::Args;
 use domain::Restore;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -29,10 +32,28 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before members that did not respond are asked again.
 const ASK_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The root keys for `guardian backup verify`.
+#[derive(Args, Debug)]
+pub struct RootKeyArgs {
+    /// Folder with files `root-N.key`. Also checks the documents with secret values, and fails if a key is missing.
+    #[arg(long, value_name = "DIR", conflicts_with = "config")]
+    root_keys: Option<PathBuf>,
+    /// As --root-keys, with the key files and the transit engine in the settings of a member.
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+}
+
 /// Fully verifies a backup, or the requested state in a backup folder, and prints a summary.
-pub fn verify(from: &str, wanted: &WantedState) -> anyhow::Result<()> {
+pub fn verify(from: &str, wanted: &WantedState, root_keys: &RootKeyArgs) -> anyhow::Result<()> {
+    let sources = match &root_keys.config {
+        Some(file) => {
+            Some(settings::load(file, &[]).with_context(|| file.display().to_string())?.root_keys.sources())
+        }
+        None => root_keys.root_keys.clone().map(RootKeySources::in_folder),
+    };
+    let root_keys = BackupRootKeys { are_required: sources.is_some(), sources };
     let work = work_folder(&std::env::temp_dir(), "guardian-verify-")?;
-    let (backup, invalid) = read(from, wanted, keys(wanted)?, work.path())?;
+    let (backup, invalid) = read(from, wanted, keys(wanted)?, root_keys, work.path())?;
     if !invalid.is_empty() {
         bail!(summary(&invalid));
     }
@@ -44,14 +65,15 @@ pub fn verify(from: &str, wanted: &WantedState) -> anyhow::Result<()> {
         format_time(origin.at),
         state.config_count()
     ));
-    print_incarnation(&backup);
+    print_details(&backup);
     Ok(())
 }
 
-fn print_incarnation(backup: &VerifiedBackup) {
+fn print_details(backup: &VerifiedBackup) {
     if let Some(incarnation) = backup.state().header().incarnation {
         terminal::print(format_args!("The backup is from incarnation {}.", incarnation.id));
     }
+    backup_keys::needed(backup.state()).into_iter().for_each(terminal::print);
 }
 
 /// Prints a new key file.
@@ -86,7 +108,9 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let work = work_folder(&settings.data_dir, "restore-")?;
     let keys = keys(&args.wanted)?.or(settings.backup_keys);
-    let (backup, invalid) = read(&args.from, &args.wanted, keys, work.path())?;
+    let root_keys =
+        BackupRootKeys { sources: Some(settings.root_keys.sources()), are_required: !args.without_root_key };
+    let (backup, invalid) = read(&args.from, &args.wanted, keys, root_keys, work.path())?;
     if !invalid.is_empty() && !args.delete_invalid {
         bail!("{}\nTo restore without these documents, add --delete-invalid", summary(&invalid));
     }
@@ -105,7 +129,7 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
         "Restored cluster {} at revision {} as cluster {} at revision {revision}.",
         origin.cluster_id, origin.revision, restore.cluster_id
     ));
-    print_incarnation(&backup);
+    print_details(&backup);
     terminal::print(format_args!(
         "Changes after {made_at} are lost. API keys revoked since then are valid again."
     ));
@@ -164,6 +188,7 @@ fn read(
     from: &str,
     wanted: &WantedState,
     keys: Option<Arc<Keys>>,
+    root_keys: BackupRootKeys,
     work: &Path,
 ) -> anyhow::Result<(VerifiedBackup, Vec<DocumentFailure>)> {
     // On a single-threaded runtime, the schema engine would validate on this thread, whose stack may be too small.
@@ -171,11 +196,21 @@ fn read(
     let runtime = runtime.context("cannot start threads")?;
     let file = runtime.block_on(prepare(from, wanted, keys, work))?;
     let mut reader = BackupReader::open(&file).with_context(|| format!("cannot open {}", file.display()))?;
-    let mut check = BackupCheck::new(Arc::new(JsonSchemaEngine::default()));
-    while let Some(documents) = reader.next_documents()? {
+    // The reader has the state, with its seeds, only after its first batch.
+    let mut batch = reader.next_documents()?;
+    let check = BackupCheck::new(Arc::new(JsonSchemaEngine::default()));
+    let mut check = runtime.block_on(root_keys.unlock(check, reader.state()))?;
+    while let Some(documents) = batch {
         runtime.block_on(check.add(reader.state(), reader.schemas(), documents))?;
+        batch = reader.next_documents()?;
     }
     let invalid = runtime.block_on(check.finish(reader.state(), reader.schemas()))?;
+    if check.unchecked() > 0 {
+        terminal::print_error(format_args!(
+            "warning: documents not checked against their schemas, because their secret values stay sealed: {}",
+            check.unchecked()
+        ));
+    }
     Ok((reader.finish()?, invalid))
 }
 

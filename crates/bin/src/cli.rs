@@ -1,9 +1,11 @@
 //! The command line.
 
+use crate::backup::RootKeyArgs;
 use crate::http_certificate::HttpCertificateArgs;
 use crate::init_options::InitOptions;
 use crate::pki_command::PkiCommand;
 use crate::rollout::RolloutArgs;
+use crate::root_key::RootKeyCommand;
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use domain::ClusterId;
 use guardian_cli::{ClientCommand, GivenTime};
@@ -69,6 +71,9 @@ pub enum ProgramCommand {
     /// Certificates of the members.
     #[command(subcommand)]
     Pki(PkiCommand),
+    /// Files with the root keys of secret values.
+    #[command(subcommand)]
+    RootKey(RootKeyCommand),
     /// Check a backup of a cluster.
     #[command(subcommand)]
     Backup(BackupCommand),
@@ -120,6 +125,7 @@ const OWN_GROUPS: &[(&str, &[&str])] = &[
             "init",
             "add-member",
             "pki",
+            "root-key",
             "backup",
             "restore",
             "migrate",
@@ -263,7 +269,7 @@ pub enum BackupCommand {
     /// Verify a backup completely, without a cluster.
     ///
     /// Checks that nothing is damaged or missing, and that every document satisfies its schema. For a folder, checks
-    /// the state that `guardian restore` would restore from it.
+    /// the state that `guardian restore` would restore from it. Names the root keys that its secret values need.
     #[command(after_help = "Example: guardian backup verify prod.backup")]
     Verify {
         /// File that `guardian cluster backup` wrote, or the value of `backup.dir`: a folder or `s3://BUCKET/PREFIX`.
@@ -272,6 +278,8 @@ pub enum BackupCommand {
         /// Which state to use, if there are several backups.
         #[command(flatten)]
         wanted: WantedState,
+        #[command(flatten)]
+        keys: Box<RootKeyArgs>,
     },
     /// Print a new key for encrypted backups.
     ///
@@ -318,6 +326,10 @@ pub struct RestoreArgs {
     /// Deletes configs whose documents break their schemas instead of refusing the backup. Their history stays.
     #[arg(long)]
     pub delete_invalid: bool,
+    /// Restores although a root key of the backup is missing. Its secret values stay sealed, and their documents are
+    /// neither checked nor deleted.
+    #[arg(long)]
+    pub without_root_key: bool,
     /// Restores only on the member with this name. Also does nothing if the data folder already has data, or if the
     /// other members already form a cluster. Use this option if the command runs before each start of a node.
     #[arg(long, value_name = "NAME")]

@@ -3,7 +3,7 @@
 
 use crate::http_certificate::{self, HttpCertificateArgs};
 use crate::settings::{IdentitySection, MemberEntry, PeerSection, Settings, SettingsError, load_with};
-use crate::{member_files, node_id, private_file};
+use crate::{member_files, node_id, private_file, root_key};
 use adapter_pki::ClusterCa;
 use adapter_security::{ApiKeyMint, create_secrets};
 use adapter_system::SystemClock;
@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 /// The file name of a member's settings.
 pub const SETTINGS_FILE: &str = "guardian.toml";
 /// The name of the folder with the cluster's secrets, in each member's folder.
-const SECRETS_FOLDER: &str = "secrets";
+pub(crate) const SECRETS_FOLDER: &str = "secrets";
 
 /// The plan of a new cluster.
 #[derive(Clone, Debug)]
@@ -108,6 +108,7 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
         plan.members.iter().zip(&ids).map(|(planned, id)| member_entry(planned, *id)).collect();
     let secrets = dir.join("secrets.new");
     create_secrets(&secrets).context("cannot create the secrets of the cluster")?;
+    root_key::add(std::slice::from_ref(&secrets))?;
     for (planned, id) in plan.members.iter().zip(&ids) {
         copy_secrets(&secrets, &dir.join(&planned.name).join(SECRETS_FOLDER))?;
         let mut settings = Settings { identity: plan.identity.clone(), ..Settings::default() };
@@ -228,6 +229,10 @@ fn write_added(
         )
     };
     let mut warnings: Vec<String> = outside.iter().map(warning).collect();
+    if !settings.secrets.key_dir.is_empty() {
+        let keys = &settings.secrets.key_dir;
+        warnings.push(format!("secrets.key_dir: the machine of the member needs the root keys in {keys}"));
+    }
     let certificate = folder.join(&settings.http.tls.cert_file);
     if certificate.is_file()
         && let Err(error) = http_certificate::check_host(&certificate, &settings)

@@ -8,7 +8,7 @@ use crate::identity::IdentityRuntime;
 use crate::metrics_page::{MetricSources, MetricsPage};
 use crate::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
 use crate::probes::NodeProbes;
-use crate::settings::{ServerSettings, Settings};
+use crate::settings::{RootKeySettings, ServerSettings, Settings};
 use adapter_egress::GuardedEgress;
 use adapter_http::server::{self, AccessLog, HttpServer};
 use adapter_http::{HttpPorts, NodeLog, WatchRules};
@@ -16,13 +16,14 @@ use adapter_raft::log_store::OnFatal;
 use adapter_raft::space::SpaceLimits;
 use adapter_raft::{NodeConfig, RaftNode};
 use adapter_schema::JsonSchemaEngine;
-use adapter_security::ApiKeyMint;
+use adapter_security::{ApiKeyMint, NodeKeyring};
 use adapter_system::{JobRunner, RandomIds, SystemClock};
 use adapter_telemetry::Metrics;
 use anyhow::Context as _;
 use application::backups::ScheduledBackups;
 use application::fleet::Fleet;
 use application::jobs::Job;
+use application::ports::{KeyReport, RootKeys as _};
 use application::{Application, Env, Housekeeping, Ports, WebhookPorts};
 use domain::{ApiKeyId, Digest, KeyLabel, NewApiKey, Permission};
 use share::ShareList;
@@ -91,7 +92,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         None => None,
     };
     let app = application(&ports, identity.as_deref(), &values, origin, metrics.clone());
-    let app = app.with_metrics(checks).with_enrolments(enrolment);
+    let app = with_keys(app, &settings.root_keys, &node).with_metrics(checks).with_enrolments(enrolment);
     node.exchange_fleet(app.fleet.table().clone());
     let backups = settings
         .backups
@@ -100,6 +101,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     jobs.extend(backups.iter().flat_map(ScheduledBackups::jobs));
     jobs.extend(identity.as_ref().map(|identity| identity.job(data_dir.clone())));
     let jobs = JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &ports.env.clock);
+    node.jobs().wake(KeyReport::JOB);
     let shares = ShareList::default();
     node.list_shares(&shares);
     let stopping = watch::Sender::new(false);
@@ -112,17 +114,16 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         schemas,
         configs: app.configs.clone(),
         fleet: Fleet::clone(&app.fleet),
+        secrets: app.secrets.clone(),
         identity: identity.clone(),
         tls: tls.clone(),
         backups,
         shares: shares.clone(),
         data_dir,
     });
+    let reachable = identity.as_ref().map(|identity| identity.reachable());
     let ports = HttpPorts {
-        probes: Arc::new(NodeProbes {
-            node: node.clone(),
-            identity: identity.as_ref().map(|identity| identity.reachable()),
-        }),
+        probes: Arc::new(NodeProbes { node: node.clone(), identity: reachable }),
         observer: Arc::new(HttpMetrics { metrics, forwarded }),
         metrics: Arc::new(move |format| page.render(format)),
         ids: Arc::new(RandomIds),
@@ -190,6 +191,16 @@ fn application(
     })
 }
 
+fn with_keys(app: Application, settings: &RootKeySettings, node: &Arc<RaftNode>) -> Application {
+    let keyring = Arc::new(NodeKeyring::new(settings.sources(), Some(node.clone())));
+    if let Some(current) = keyring.names().current {
+        tracing::info!(current, "root key for secrets configured");
+    } else {
+        tracing::info!(folder = %settings.folder.display(), "no root key: secret values cannot be used");
+    }
+    app.with_keyring(keyring.clone()).with_root_keys(keyring)
+}
+
 fn watch_rules(values: &Settings, stopping: &watch::Sender<bool>) -> WatchRules {
     WatchRules {
         watchers_max: values.http.watchers_max,
@@ -209,6 +220,7 @@ fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<d
     let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
     jobs.extend([app.changes.job(), app.changes.rollout_job(), app.contracts.job(), app.fleet.job()]);
     jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
+    jobs.extend(app.secret_keys.job());
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
     let minutes = values.cluster.auto_replace_after_minutes;
     jobs.extend((minutes > 0).then(|| node.replacement_job(Duration::from_mins(minutes))));

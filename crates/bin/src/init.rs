@@ -2,9 +2,9 @@
 //! one more.
 
 use crate::cli::{AddMemberArgs, InitArgs, NewMemberArg};
-use crate::cluster_files::{self, ClusterPlan, MemberPlan};
+use crate::cluster_files::{self, ClusterPlan, MemberPlan, SECRETS_FOLDER};
 use crate::settings::IdentitySection;
-use crate::{http_certificate, terminal};
+use crate::{http_certificate, root_key, terminal};
 use adapter_security::ApiKeyMint;
 use anyhow::Context as _;
 use application::ports::KeyMint as _;
@@ -51,7 +51,9 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
         for member in &plan.members {
             warnings.extend(options.apply(dir, member)?.iter().map(ToString::to_string));
         }
-        Ok(())
+        // The folder of --secrets may be from a cluster without a root key.
+        let folders = plan.members.iter().map(|member| dir.join(&member.name).join(SECRETS_FOLDER));
+        root_key::complete(&folders.collect::<Vec<_>>())
     })?;
     warn(warnings);
     let dir = args.out.display();
@@ -64,6 +66,9 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
             name = member.name
         ));
     }
+    terminal::print(
+        "Keep a copy of a member's secrets/root-*.key apart from the backups: secret values cannot be read without it.",
+    );
     if options.tls {
         terminal::print(format_args!(
             "Clients must trust {dir}/{}: guardian context set NAME --ca-file FILE",

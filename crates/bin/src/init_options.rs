@@ -37,7 +37,8 @@ pub struct InitOptions {
     /// Without a database users cannot sign in; API keys still work.
     #[arg(long, value_name = "FILE")]
     pub database_file: Option<PathBuf>,
-    /// Uses the folder `secrets` of an earlier cluster instead of new secrets. Its identity database needs them.
+    /// Uses the folder `secrets` of an earlier cluster instead of new secrets. Its identity database and its secret
+    /// values need them.
     #[arg(long, value_name = "DIR")]
     pub secrets: Option<PathBuf>,
     /// Where the leader writes backups: the absolute path of a folder that all members share, or `s3://BUCKET/PREFIX`.

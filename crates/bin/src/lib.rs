@@ -3,6 +3,7 @@
 
 mod audit_anchor;
 pub mod backup;
+mod backup_keys;
 mod backup_source;
 pub mod cli;
 pub mod cluster_files;
@@ -34,6 +35,7 @@ mod private_file;
 mod probes;
 pub mod recover;
 pub mod rollout;
+pub mod root_key;
 pub mod server;
 pub mod settings;
 pub mod terminal;

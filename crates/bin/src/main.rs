@@ -4,7 +4,8 @@ use clap::FromArgMatches as _;
 use guardian::cli::{BackupCommand, Cli, ProgramCommand, program, version};
 use guardian::settings::SettingsError;
 use guardian::{
-    EXIT_SETTINGS, backup, database, dev, init, pki_command, recover, rollout, server, settings, terminal,
+    EXIT_SETTINGS, backup, database, dev, init, pki_command, recover, rollout, root_key, server, settings,
+    terminal,
 };
 use std::process::ExitCode;
 
@@ -22,7 +23,10 @@ fn main() -> ExitCode {
         ProgramCommand::Init(args) => init::run(&args),
         ProgramCommand::AddMember(args) => init::add_member(&args),
         ProgramCommand::Pki(command) => pki_command::run(&command),
-        ProgramCommand::Backup(BackupCommand::Verify { from, wanted }) => backup::verify(&from, &wanted),
+        ProgramCommand::RootKey(command) => root_key::run(&command),
+        ProgramCommand::Backup(BackupCommand::Verify { from, wanted, keys }) => {
+            backup::verify(&from, &wanted, &keys)
+        }
         ProgramCommand::Backup(BackupCommand::NewKey) => backup::new_key(),
         ProgramCommand::Restore(args) => backup::restore(&args),
         ProgramCommand::Migrate(args) => database::migrate(&args),

@@ -8,13 +8,14 @@ use adapter_raft::{NodeStats, RaftNode, StoredBytes};
 use adapter_schema::JsonSchemaEngine;
 use adapter_system::SystemClock;
 use adapter_telemetry::{
-    BackupGauges, DiskGauges, FileSizes, FleetGauges, JobGauges, Metrics, RaftGauges, RaftState, ReviewGauges,
+    BackupGauges, DiskGauges, FileSizes, FleetGauges, JobGauges, Metrics, RaftGauges, RaftState,
+    ReviewGauges, SecretGauges,
 };
-use application::Configs;
 use application::backups::ScheduledBackups;
 use application::fleet::{Fleet, InstanceState};
 use application::jobs::JobPhase;
-use application::ports::Clock as _;
+use application::ports::{Clock as _, KeyReport};
+use application::{Configs, Secrets};
 use domain::{AlertKind, AuditEntry, ReviewCounts, Revision, Timestamp};
 use share::ShareList;
 use std::path::PathBuf;
@@ -34,6 +35,7 @@ pub(crate) struct MetricSources {
     pub(crate) schemas: JsonSchemaEngine,
     pub(crate) configs: Configs,
     pub(crate) fleet: Fleet,
+    pub(crate) secrets: Box<Secrets>,
     pub(crate) identity: Option<Arc<IdentityRuntime>>,
     pub(crate) tls: Option<ClientTls>,
     pub(crate) backups: Option<Arc<ScheduledBackups>>,
@@ -73,6 +75,7 @@ impl MetricsPage {
         metrics.audit_chain(header.audit_entries(), header.audit_retention_ms.map_or(0, seconds));
         metrics.reviews(review_gauges(&self.of.node.review_counts()));
         self.report_fleet();
+        self.report_secrets();
         metrics.checkpoint_backlog(stats.checkpoint_backlog_bytes);
         metrics.disk(DiskGauges {
             free_bytes: stats.space.free,
@@ -115,6 +118,16 @@ impl MetricsPage {
             };
             metrics.open_alerts(label, count);
         }
+    }
+
+    fn report_secrets(&self) {
+        let report = KeyReport::among(&self.of.node.jobs().statuses()).unwrap_or_default();
+        let counts = self.of.secrets.counts();
+        self.of.metrics.secrets(SecretGauges {
+            root_keys: [report.keys.usable.len() as u64, report.keys.faults.len() as u64],
+            seeds: [report.open, report.pending, report.memory_only, report.unavailable],
+            reveals: [counts.revealed, counts.failed],
+        });
     }
 
     fn report_jobs(&self, leads: bool) {

@@ -1,4 +1,4 @@
-//! Requests to endpoints that users name, such as webhooks, and to the Prometheus servers of the operator.
+//! Requests to endpoints that users name, such as webhooks, and to the operator's Prometheus and transit engine.
 //!
 //! A URL is hostile input. The guard judges the IP address to which a connection is opened, so neither the spelling of
 //! a URL nor a name server can lead a request into the operator's network. This crate knows no events and never retries.
@@ -13,7 +13,9 @@ mod prometheus;
 mod signature;
 #[cfg(test)]
 mod tests;
+mod transit;
 
 pub use guarded_egress::GuardedEgress;
 pub use ip_range::IpRange;
 pub use prometheus::{PrometheusServer, PrometheusSource};
+pub use transit::{TransitEngine, TransitKey};

@@ -3,6 +3,7 @@
 mod exchange;
 mod guard;
 mod reading;
+mod transit;
 
 use crate::dialer::{DialedStream, Dialer};
 use crate::{GuardedEgress, IpRange};

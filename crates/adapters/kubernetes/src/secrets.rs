@@ -29,6 +29,11 @@ impl std::fmt::Debug for StoredSecret {
 }
 
 impl StoredSecret {
+    /// The names of the entries.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        self.data.keys().map(String::as_str)
+    }
+
     /// The text of an entry.
     pub fn text(&self, key: &str) -> Result<&str> {
         let text = self.data.get(key).map(String::as_str);

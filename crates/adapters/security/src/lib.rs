@@ -4,6 +4,7 @@
 mod access;
 mod api_key;
 mod base62;
+mod keyring;
 mod opaque;
 mod pass;
 mod password;
@@ -15,6 +16,7 @@ mod webauthn;
 
 pub use access::{Jwt, JwtRules, TOKEN_BYTES_MAX};
 pub use api_key::ApiKeyMint;
+pub use keyring::{NodeKeyring, RootKeyFiles, RootKeySources};
 pub use opaque::OpaqueTokenMint;
 pub use pass::{ClusterPassMint, ServerRoot};
 pub use password::{
@@ -24,7 +26,7 @@ pub use password::{
 pub use sealed::SealedTexts;
 pub use secrets::{
     ClusterKeys, Peppers, SecretFault, SecretFrom, SecretRule, SecretSource, SecretSources, Secrets,
-    SigningKey, SigningKeys, create_secrets, new_secrets,
+    SigningKey, SigningKeys, create_secrets, new_secrets, new_symmetric_key,
 };
 pub use totp::SealedTotp;
 pub use webauthn::WebauthnParty;

@@ -19,6 +19,7 @@ mod recent;
 mod reference;
 mod register;
 mod reviews;
+mod secrets;
 mod storage;
 mod traces;
 mod tracing_lines;
@@ -37,6 +38,7 @@ pub use recent::recent_log_lines;
 pub use reference::metrics_reference;
 pub use register::{MetricInfo, MetricLabel, MetricsError};
 pub use reviews::ReviewGauges;
+pub use secrets::SecretGauges;
 pub use storage::FileSizes;
 pub use traces::{
     SPANS, Traces, exports_traces, forwarded_span, proposal_step, request_answered, request_span, traceparent,

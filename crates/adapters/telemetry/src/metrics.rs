@@ -14,6 +14,7 @@ use crate::peers::PeerMetrics;
 use crate::raft::{Raft, RaftGauges};
 use crate::register::{MetricInfo, MetricsError, Registry, gauges};
 use crate::reviews::{ReviewGauges, ReviewMetrics};
+use crate::secrets::{SecretGauges, SecretMetrics};
 use crate::storage::{FileSizes, Storage};
 use crate::watch::WatchMetrics;
 use prometheus::IntGaugeVec;
@@ -37,6 +38,7 @@ pub struct Metrics {
     jobs: JobMetrics,
     reviews: ReviewMetrics,
     fleet: FleetMetrics,
+    secrets: SecretMetrics,
 }
 
 impl Metrics {
@@ -72,6 +74,7 @@ impl Metrics {
             jobs: JobMetrics::new(&registry)?,
             reviews: ReviewMetrics::new(&registry)?,
             fleet: FleetMetrics::new(&registry)?,
+            secrets: SecretMetrics::new(&registry)?,
             registry,
         })
     }
@@ -330,6 +333,11 @@ impl Metrics {
     /// Sets the metrics of instances, rollouts and contracts.
     pub fn fleet(&self, gauges: FleetGauges) {
         self.fleet.report(gauges);
+    }
+
+    /// Sets the metrics of secret values.
+    pub fn secrets(&self, gauges: SecretGauges) {
+        self.secrets.report(gauges);
     }
 
     /// Records an attempt to deliver a message to a webhook. Both labels are fixed words, such as `test` and `refused`.

@@ -5,8 +5,8 @@ use super::{dev_file, ports, tls};
 use crate::cli::DevArgs;
 use crate::cluster_files::{self, ClusterPlan, MemberPlan, SETTINGS_FILE};
 use crate::console::random_text;
-use crate::private_file;
 use crate::settings::{IdentitySection, PrometheusEntry, load};
+use crate::{private_file, root_key};
 use anyhow::{Context as _, bail};
 use domain::Digest;
 use serde::{Deserialize, Serialize};
@@ -41,6 +41,8 @@ pub(super) struct DevNode {
     overrides: Vec<(String, String)>,
     pub(super) http: SocketAddr,
     pub(super) peer: SocketAddr,
+    /// The folder of its root keys; `None` if it uses a transit engine.
+    key_dir: Option<PathBuf>,
 }
 
 impl DevNode {
@@ -106,6 +108,8 @@ impl DevFolder {
             bail!("{} has nodes without TLS: omit --tls, or use another --data-dir", dir.display());
         }
         ports::require_free(nodes.iter().flat_map(|node| [node.http, node.peer]))?;
+        // An older release made the folder without a root key.
+        root_key::complete(&nodes.iter().filter_map(|node| node.key_dir.clone()).collect::<Vec<_>>())?;
         let program = std::env::current_exe().context("cannot find the path of the guardian executable")?;
         Ok(Self { dir, program, admin_key, admin, nodes, ca_file, _lock: lock })
     }
@@ -203,6 +207,7 @@ fn read_nodes(dir: &Path, prometheus: &[PrometheusEntry]) -> anyhow::Result<Vec<
             url: own.api_url,
             http: settings.values.http.listen,
             peer: settings.values.peer.listen,
+            key_dir: settings.root_keys.transit.is_none().then_some(settings.root_keys.folder),
         });
     }
     if nodes.is_empty() {
@@ -275,6 +280,25 @@ mod tests {
         assert!(other.to_string().contains("has 2 nodes, not 3"), "{other}");
         let other = DevFolder::open(&args(&dir, None, Some(9_000))).expect_err("another port");
         assert!(other.to_string().contains("23480, not 9000"), "{other}");
+    }
+
+    #[test]
+    fn a_folder_without_a_root_key_gets_one_and_keeps_it() {
+        let outer = tempfile::tempdir().expect("a folder");
+        let dir = outer.path().join("dev");
+        let files = ["node1", "node2"].map(|name| dir.join(name).join("secrets/root-1.key"));
+        let key_after_removing = |count: usize| {
+            for file in &files[..count] {
+                fs::remove_file(file).expect("removed");
+            }
+            DevFolder::open(&args(&dir, Some(2), Some(23_484))).expect("a folder");
+            let [one, other] = files.each_ref().map(|file| fs::read(file).expect("a key"));
+            assert_eq!(one, other);
+            one
+        };
+        let first = key_after_removing(0);
+        assert_eq!([key_after_removing(0), key_after_removing(1)], [first.clone(), first.clone()]);
+        assert_ne!(key_after_removing(2), first);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use adapter_kubernetes::{SecretsApi, ServiceAccount, StoredSecret};
 use adapter_pki::certificate::{self, Certificate};
 use adapter_pki::rotation::{self, RotationStep};
 use adapter_pki::{ClusterCa, Credentials};
-use adapter_security::{ApiKeyMint, new_secrets};
+use adapter_security::{ApiKeyMint, RootKeyFiles, new_secrets, new_symmetric_key};
 use adapter_system::SystemClock;
 use anyhow::Context as _;
 use application::ports::{Clock as _, KeyMint as _};
@@ -43,6 +43,10 @@ pub struct KubernetesArgs {
     /// Leaves the certificates to another tool, such as cert-manager.
     #[arg(long)]
     no_certificates: bool,
+    /// Adds a root key for secret values to `NAME-secrets`, unless it has one. Not for a Secret that another tool
+    /// manages, which would remove the key again.
+    #[arg(long, env = "GUARDIAN_ADD_ROOT_KEY")]
+    add_root_key: bool,
 }
 
 /// Runs the command in a pod.
@@ -56,7 +60,7 @@ pub(crate) fn run(args: &KubernetesArgs) -> anyhow::Result<()> {
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
-        secrets.create_missing().await?;
+        secrets.create_missing(args.add_root_key).await?;
         if !args.no_certificates {
             secrets.renew_certificates().await?;
         }
@@ -75,8 +79,16 @@ struct ClusterSecrets<'a> {
 impl ClusterSecrets<'_> {
     /// Creates the administrator key in `NAME-admin`. Stores the key's digest and the members' secrets in
     /// `NAME-secrets`.
-    async fn create_missing(&self) -> anyhow::Result<()> {
-        if self.api.get(&self.of("secrets")).await?.is_some() {
+    async fn create_missing(&self, with_root_key: bool) -> anyhow::Result<()> {
+        let (file_name, key) = (RootKeyFiles::file_name(1), new_symmetric_key()?);
+        let root_key = with_root_key.then_some((file_name.as_str(), key.as_str()));
+        if let Some(secret) = self.api.get(&self.of("secrets")).await? {
+            if let Some(entry) = root_key
+                && secret.keys().all(|name| RootKeyFiles::number(name).is_none())
+            {
+                self.api.change(&secret, &[entry]).await?;
+                terminal::print(format_args!("Added {file_name} to the Secret {}", self.of("secrets")));
+            }
             return Ok(());
         }
         // An earlier run may have been interrupted after it created the key.
@@ -92,6 +104,7 @@ impl ClusterSecrets<'_> {
         let mut entries: Vec<(&str, &str)> =
             secrets.iter().map(|(name, text)| (*name, text.as_str())).collect();
         entries.push(("admin-key-sha256", &digest));
+        entries.extend(root_key);
         self.create("secrets", OPAQUE, &entries).await
     }
 

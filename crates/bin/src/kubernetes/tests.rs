@@ -59,6 +59,7 @@ fn with_entries(mut secret: Value, body: &Value) -> Value {
 struct Namespace {
     all: Secrets,
     api: SecretsApi,
+    with_root_key: bool,
 }
 
 impl Namespace {
@@ -71,7 +72,7 @@ impl Namespace {
         tokio::spawn(async move { axum::serve(listener, router).await });
         let http = reqwest::Client::builder().no_proxy().build().expect("a client");
         let account = ServiceAccount::new(http, url, "test".to_owned(), "token".to_owned());
-        Self { all, api: SecretsApi(account) }
+        Self { all, api: SecretsApi(account), with_root_key: true }
     }
 
     /// Runs the command after this number of days. Returns all Secrets.
@@ -82,7 +83,7 @@ impl Namespace {
             cluster_id: ClusterId::parse("test").expect("an id"),
             now: Timestamp(START.0 + day * DAY_MS),
         };
-        secrets.create_missing().await.expect("secrets");
+        secrets.create_missing(self.with_root_key).await.expect("secrets");
         secrets.renew_certificates().await.expect("certificates");
         self.all.lock().expect("no panic").clone()
     }
@@ -107,6 +108,22 @@ async fn missing_secrets_are_created_and_existing_ones_are_kept() {
     // The operator may store the administrator key elsewhere and delete the Secret.
     namespace.all.lock().expect("no panic").remove("g-admin");
     assert_eq!(namespace.run(2).await.len(), 3);
+}
+
+#[tokio::test]
+async fn an_upgrade_adds_a_root_key_only_on_request_and_only_if_there_is_none() {
+    let entries = async |namespace: &Namespace| namespace.run(0).await["g-secrets"]["data"].clone();
+    assert!(entries(&Namespace::new().await).await["root-1.key"].is_string(), "a new cluster");
+    let mut namespace = Namespace { with_root_key: false, ..Namespace::new().await };
+    let before = entries(&namespace).await;
+    assert_eq!(entries(&namespace).await, before);
+    namespace.with_root_key = true;
+    let mut after = entries(&namespace).await;
+    let key = after.as_object_mut().and_then(|all| all.remove("root-1.key")).expect("a root key");
+    assert_eq!(after, before);
+    after["root-2.key"] = key;
+    namespace.all.lock().expect("no panic").get_mut("g-secrets").expect("the Secret")["data"] = after.clone();
+    assert_eq!(entries(&namespace).await, after, "after a rotation");
 }
 
 #[tokio::test]

@@ -22,6 +22,8 @@ pub(super) const PATH: &str = "path";
 pub(super) const PROJECT: &str = "project";
 pub(super) const PUBLIC_URL: &str = "public-url";
 pub(super) const SCOPE: &str = "scope";
+pub(super) const SEGMENT: &str = "segment";
+pub(super) const SEGMENTS: &str = "segments";
 pub(super) const PLACE: &str = "place";
 pub(super) const SHA256: &str = "sha256";
 
@@ -54,6 +56,8 @@ pub(super) const FORMATS: &[SettingFormat] = &[
     ),
     format(GROUP_MAPPING, is_group_mapping, "a pair such as their-group=our-group"),
     format(SCOPE, is_scope, "one scope without spaces, such as groups"),
+    format(SEGMENT, is_segment, "1 to 128 letters, digits, -, _ and inner dots"),
+    format(SEGMENTS, |text| text.split('/').all(is_segment), "a name, or several with / between them"),
     format(HOST_AND_PORT, is_host_and_port, "host:port, with a port from 1 to 65535"),
     format(HTTP_URL, is_http_url, "an http or https URL without a user, query or fragment"),
     format(HTTPS_URL, |_| true, "an https URL"),
@@ -83,6 +87,12 @@ pub(super) const FORMATS: &[SettingFormat] = &[
     format(PLACE, |_| true, "a path, or a bucket such as s3://backups/prod"),
     format(SHA256, is_sha256, "64 hexadecimal digits: the SHA-256 of the secret, never the secret itself"),
 ];
+
+/// Whether a name can be a part of the path of a URL as it is.
+fn is_segment(text: &str) -> bool {
+    let is_word = |word: &str| word.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    text.len() <= 128 && text.split('.').all(|word| !word.is_empty() && is_word(word))
+}
 
 /// Looks up a format by its name.
 pub(super) fn find(name: &str) -> Option<&'static SettingFormat> {

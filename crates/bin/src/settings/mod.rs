@@ -18,6 +18,7 @@ mod prometheus;
 mod provider;
 mod redact;
 mod reference;
+mod secrets;
 mod sections;
 #[cfg(test)]
 mod tests;
@@ -34,6 +35,7 @@ pub use load::{ENV_PREFIX, load, load_with};
 pub use prometheus::PrometheusEntry;
 pub use provider::ProviderEntry;
 pub use reference::reference;
+pub use secrets::{RootKeySettings, SecretsSection, TransitSection};
 pub use sections::{
     BootstrapSection, ClusterSection, HttpSection, IdentitySection, LogSection, MemberEntry, NodeSection,
     PeerSection, RaftSection, Settings, ShutdownSection, StorageSection, TlsSection,

@@ -14,6 +14,7 @@ use super::formats::{
 };
 use super::limits::LimitsSection;
 use super::provider::ProviderEntry;
+use super::secrets::SecretsSection;
 use super::upgrade::UpgradeSection;
 use domain::limits::MEMBERS_MAX;
 use schemars::JsonSchema;
@@ -38,6 +39,10 @@ pub struct Settings {
     pub identity: IdentitySection,
     pub backup: BackupSection,
     pub egress: EgressSection,
+    // Left out of generated files while it is the default, so that an operator can append the section.
+    #[serde(skip_serializing_if = "SecretsSection::is_default")]
+    #[schemars(extend("default" = {}))]
+    pub secrets: SecretsSection,
     pub upgrade: UpgradeSection,
 }
 

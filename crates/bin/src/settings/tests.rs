@@ -81,6 +81,19 @@ fn a_joining_node_needs_another_member() {
 }
 
 #[test]
+fn wrong_transit_settings_are_errors_and_unreadable_keys_are_warnings() {
+    let load = |lines: &str| {
+        load_with(&case("[node]", &format!("[secrets]\n{lines}\n[node]")).file, Some(BTreeMap::new()), &[])
+    };
+    assert_eq!(fault_keys(load("transit.token_file = 't'")), ["secrets.transit.url"]);
+    let wrong = load("transit = { url = 'http://vault.test', mount = 'a/../b', key = 'a@b' }");
+    assert_eq!(fault_keys(wrong), ["key", "mount", "token_file"].map(|key| format!("secrets.transit.{key}")));
+    let valid = load("key_dir = 'none'\ntransit = { url = 'http://vault.test', token_file = 'none' }");
+    let warned: Vec<String> = valid.expect("valid").warnings().into_iter().map(|one| one.key).collect();
+    assert_eq!(warned, ["secrets.key_dir", "secrets.transit", "secrets.transit.url"]);
+}
+
+#[test]
 fn backups_are_outside_the_data_folder() {
     let case = case("[node]", "[node]");
     let bucket = [

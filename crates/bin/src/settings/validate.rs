@@ -6,7 +6,7 @@ use super::formats::client_key;
 use super::identity::{IdentitySettings, cluster_keys, identity};
 use super::members::members;
 use super::prometheus::servers;
-use super::{Fault, Settings, TlsSection};
+use super::{Fault, RootKeySettings, Settings, TlsSection};
 use crate::peer_certificate::PeerFiles;
 use adapter_egress::{PrometheusServer, PrometheusSource};
 use adapter_pki::{ClientTls, ClientTlsRules};
@@ -64,6 +64,8 @@ pub struct ServerSettings {
     pub backup_keys: Option<Arc<Keys>>,
     /// `egress.prometheus`.
     pub prometheus: Vec<PrometheusServer>,
+    /// `[secrets]`.
+    pub root_keys: RootKeySettings,
 }
 
 impl ServerSettings {
@@ -109,6 +111,7 @@ impl Settings {
             None => cluster_keys(self, folder, environment),
         };
         let prometheus = servers(&mut faults, &self.egress.prometheus, folder);
+        let root_keys = self.secrets.validate(&mut faults, folder, &self.identity.secrets_dir);
         let client_tls = client_tls(&mut faults, &self.http.tls, folder);
         let redirect_listen = self.http.redirect_listen.parse().ok();
         if redirect_listen.is_some() && self.http.tls.cert_file.is_empty() {
@@ -145,6 +148,7 @@ impl Settings {
                     identity,
                     cluster_keys,
                     prometheus,
+                    root_keys,
                 })
             }
             _ => Err(faults.0),

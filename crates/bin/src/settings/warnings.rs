@@ -55,6 +55,7 @@ impl ServerSettings {
                 warn(&format!("identity.providers[{at}].client_secret_file"), rule.to_string());
             }
         }
+        warnings.extend(self.values.secrets.warnings(&self.root_keys));
         warnings.extend(self.log_filter_warning());
         warnings
     }

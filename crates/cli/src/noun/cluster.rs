@@ -3,6 +3,7 @@
 use super::audit_retention::{self, AuditRetentionArgs};
 use super::backup::{self, BackupArgs};
 use super::bundle;
+use super::secret_key::{self, SecretKeyCommand};
 use crate::document;
 use crate::exit;
 use crate::failure::{Failure, Result};
@@ -93,6 +94,9 @@ pub enum ClusterCommand {
     /// `identity.audit_kept_days`.
     #[command(after_help = "Example: guardian cluster audit-retention --keep-days 90")]
     AuditRetention(AuditRetentionArgs),
+    /// Show and rotate the root key of secret values
+    #[command(subcommand)]
+    SecretKey(SecretKeyCommand),
     /// Activate the newest format version after an upgrade. Afterwards, no member can return to an older release
     #[command(after_help = "Example: guardian cluster activate")]
     Activate,
@@ -144,6 +148,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         }
         ClusterCommand::Members => out.list(&members(invocation).await?, &table()),
         ClusterCommand::Jobs { all } => super::jobs::list(invocation, all).await,
+        ClusterCommand::SecretKey(command) => secret_key::run(invocation, command).await,
         ClusterCommand::Add { member, learner } => {
             let mut body = new_member(&member)?;
             body.learner |= learner;

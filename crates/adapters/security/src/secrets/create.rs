@@ -38,8 +38,8 @@ pub fn create_secrets(folder: &Path) -> io::Result<()> {
 pub fn new_secrets() -> io::Result<[(&'static str, Zeroizing<String>); 3]> {
     Ok([
         ("signing-1.pem", signing_key()?),
-        ("pepper-1.key", symmetric_key()?),
-        ("cluster-1.key", symmetric_key()?),
+        ("pepper-1.key", new_symmetric_key()?),
+        ("cluster-1.key", new_symmetric_key()?),
     ])
 }
 
@@ -49,7 +49,8 @@ fn create(path: &Path, content: &str) -> io::Result<()> {
     file.sync_all()
 }
 
-fn symmetric_key() -> io::Result<Zeroizing<String>> {
+/// The content of a file with a new random key.
+pub fn new_symmetric_key() -> io::Result<Zeroizing<String>> {
     let mut bytes = Zeroizing::new([0; KEY_BYTES_MIN]);
     getrandom::fill(&mut *bytes).map_err(|error| io::Error::other(error.to_string()))?;
     Ok(Zeroizing::new(STANDARD.encode(*bytes) + "\n"))

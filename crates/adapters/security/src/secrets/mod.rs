@@ -10,12 +10,13 @@ mod signing;
 mod source;
 mod strength;
 
-pub use create::{create_secrets, new_secrets};
+pub use create::{create_secrets, new_secrets, new_symmetric_key};
 pub use keys::{ClusterKeys, Peppers};
 pub use signing::{SigningKey, SigningKeys};
 pub use source::{SecretFrom, SecretSource, SecretSources};
 
 pub(crate) use keys::{ClusterKey, Pepper, hmac_sha256};
+pub(crate) use strength::decode as decode_key;
 
 /// Maximum number of keys of one kind.
 pub const KEYS_MAX: usize = 16;

@@ -56,7 +56,7 @@ impl SecretSource {
 
     /// Reads the secret and parses it. If `parse` refuses a text with a wrong encoding, the encoding is the cause. The
     /// encoding alone is no fault: a PEM file may have any text before its first line.
-    pub(super) fn parse<T>(
+    pub(crate) fn parse<T>(
         &self,
         parse: impl FnOnce(&str) -> Result<T, SecretRule>,
     ) -> Result<T, SecretFault> {

@@ -19,7 +19,7 @@ const STANDARD: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIEN
 const URL_SAFE: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, LENIENT);
 
 /// Decodes a key from hexadecimal digits or base64 and checks that it looks random.
-pub(super) fn decode(text: &str) -> Result<Zeroizing<Vec<u8>>, SecretRule> {
+pub(crate) fn decode(text: &str) -> Result<Zeroizing<Vec<u8>>, SecretRule> {
     if text.is_empty() {
         return Err(SecretRule::Missing);
     }

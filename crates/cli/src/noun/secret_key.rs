@@ -1,0 +1,128 @@
+//! `guardian cluster secret-key`: the root keys and seeds that protect secret values.
+
+use crate::failure::{Failure, Result};
+use crate::invocation::Invocation;
+use crate::output::{ListTable, counted};
+use crate::{exit, prompt};
+use clap::{Args, Subcommand};
+use guardian_client::Method;
+use guardian_client::api::{
+    Code, DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
+};
+use std::time::Duration;
+
+/// Maximum number of requests of a rotation that may wrap no seed.
+const IDLE_REQUESTS_MAX: usize = 6;
+/// Pause after a refusal, because the members may not have noticed a new key yet.
+const REFUSAL_PAUSE: Duration = Duration::from_millis(500);
+
+/// `guardian cluster secret-key`.
+#[derive(Debug, Subcommand)]
+pub enum SecretKeyCommand {
+    /// Show the root keys of the members, and which one each project needs
+    #[command(after_help = "Example: guardian cluster secret-key status")]
+    Status,
+    /// Wrap the seeds of all projects with the newest root key
+    ///
+    /// First give every member the new key, from `guardian root-key new`. Keep the old key for older backups.
+    #[command(after_help = "Example: guardian cluster secret-key rotate")]
+    Rotate(UnreportedArg),
+    /// Give up the secrets of a project whose root key is lost, so that they can be set again
+    #[command(after_help = "Example: guardian cluster secret-key discard shop")]
+    Discard {
+        /// Name of the project
+        name: String,
+        /// Do not ask for confirmation
+        #[arg(short, long)]
+        yes: bool,
+        #[command(flatten)]
+        members: UnreportedArg,
+    },
+}
+
+#[derive(Args, Debug)]
+pub struct UnreportedArg {
+    /// Go on although some members do not report their keys, for example because they are down
+    #[arg(long)]
+    skip_unreported: bool,
+}
+
+pub async fn run(invocation: &Invocation, command: SecretKeyCommand) -> Result {
+    let out = &invocation.out;
+    match command {
+        SecretKeyCommand::Status => {
+            let body: SecretKeyBody =
+                invocation.call(Method::GET, &["cluster", "secret-key"])?.json().await?;
+            out.value(&body, body.current_root_key.as_deref().unwrap_or_default(), || {
+                status(&body, out.width())
+            })
+        }
+        SecretKeyCommand::Rotate(members) => rotate(invocation, members.skip_unreported).await,
+        SecretKeyCommand::Discard { name, yes, members } => {
+            let loss = "Its secret values can never be read again, even if the root key is found.";
+            prompt::confirm(&format!("Discard the seed of {name}? {loss}"), yes)?;
+            let body = DiscardSeedBody { project: name, skip_unreported: members.skip_unreported };
+            invocation.call(Method::POST, &["cluster", "secret-key", "discard"])?.body(&body).send().await?;
+            out.text(&format!("{} has a new seed. Set each of its secret values again.", body.project))
+        }
+    }
+}
+
+/// Rotates in as many requests as it takes.
+async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
+    let (mut rewrapped, mut idle) = (0, 0);
+    let total = loop {
+        let call = invocation.call(Method::POST, &["cluster", "secret-key", "rotate"])?;
+        let done: KeyRotationBody = match call.body(&RotateSecretKeyBody { skip_unreported }).json().await {
+            Err(error) if error.code() == Some(Code::SeedChangeRefused) && idle < IDLE_REQUESTS_MAX => {
+                idle += 1;
+                tokio::time::sleep(REFUSAL_PAUSE).await;
+                continue;
+            }
+            done => done?,
+        };
+        rewrapped += done.rewrapped;
+        idle += usize::from(done.rewrapped == 0);
+        if !done.more || idle > IDLE_REQUESTS_MAX {
+            break KeyRotationBody { rewrapped, ..done };
+        }
+    };
+    let (key, is_complete) = (&total.root_key, !total.more && total.unavailable.is_empty());
+    invocation.out.value(&total, key, || match rewrapped {
+        0 if is_complete => {
+            format!("Nothing to rotate: no seed has another root key than the newest, {key}.")
+        }
+        _ => {
+            format!("Wrapped {} with {key}. Keep the old key for older backups.", counted(&rewrapped, "seed"))
+        }
+    })?;
+    if is_complete {
+        return Ok(());
+    }
+    let why = if total.more {
+        "seeds are left, so repeat the command".to_owned()
+    } else {
+        format!("the node cannot unwrap the seeds of {}", total.unavailable.join(", "))
+    };
+    let failure = Failure::new(exit::FAILED, format!("the rotation is not complete: {why}"));
+    Err(failure.advise("remove no key; see guardian cluster secret-key status"))
+}
+
+fn status(body: &SecretKeyBody, width: Option<usize>) -> String {
+    let members = ListTable::new("members", "MEMBER", |member: &MemberKeysBody| member.name.clone())
+        .column("STATE", |member| member.state.clone())
+        .column("ROOT KEYS", |member| member.root_keys.join(", "));
+    let mut lines = vec![members.render(&body.members, width).trim_end().to_owned()];
+    lines
+        .extend(body.members.iter().filter_map(|one| Some(format!("{}: {}", one.name, one.cause.as_ref()?))));
+    lines.extend(body.unreported.iter().map(|name| format!("{name}: no response, or an older release")));
+    if body.seeds.is_empty() {
+        lines.push("\nNo project has secrets.".to_owned());
+    } else {
+        let seeds = ListTable::new("seeds", "PROJECT", |seed: &SeedBody| seed.project.clone())
+            .column("STATE", |seed| seed.state.clone())
+            .column("ROOT KEY", |seed| seed.root_key.clone());
+        lines.push(format!("\nSeeds on {}:\n{}", body.member, seeds.render(&body.seeds, width).trim_end()));
+    }
+    lines.join("\n")
+}
