@@ -389,7 +389,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-5b89faa9
+  name: guardian-pki-e84b5126
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
@@ -423,6 +423,9 @@ spec:
             - kubernetes
             - --name=guardian
             - --cluster-id=guardian-guardian
+          env:
+            - name: GUARDIAN_ADD_ROOT_KEY
+              value: "true"
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -479,6 +482,9 @@ spec:
                 - kubernetes
                 - --name=guardian
                 - --cluster-id=guardian-guardian
+              env:
+                - name: GUARDIAN_ADD_ROOT_KEY
+                  value: "true"
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true

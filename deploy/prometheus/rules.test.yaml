@@ -587,3 +587,34 @@ tests:
               summary: guardian refused a join token that was already spent
               runbook: docs/alerts.md#guardianjointokenreused
       - {eval_time: 61m, alertname: GuardianJoinTokenReused, exp_alerts: []}
+
+  - name: one node starts without its root key, one loses it, and one cannot reach it
+    interval: 1m
+    input_series:
+      - {series: 'guardian_secret_seeds{job="guardian", instance="a", state="unavailable"}', values: 2x9 0x5}
+      - {series: 'guardian_secret_seeds{job="guardian", instance="b", state="memory_only"}', values: 2x9 0x5}
+      - {series: 'guardian_secret_seeds{job="guardian", instance="c", state="open"}', values: 2x15}
+      - {series: 'guardian_secret_root_keys{job="guardian", instance="c", state="unusable"}', values: 1x9 0x5}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: GuardianSecretsUnavailable, exp_alerts: []}
+      - eval_time: 3m
+        alertname: GuardianSecretsUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: guardian, instance: a}
+            exp_annotations:
+              summary: a cannot serve the secret values of some projects
+              runbook: docs/alerts.md#guardiansecretsunavailable
+      - {eval_time: 3m, alertname: GuardianRootKeyUnusable, exp_alerts: []}
+      - eval_time: 6m
+        alertname: GuardianRootKeyUnusable
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian, instance: b}
+            exp_annotations:
+              summary: b cannot use a root key, and may serve no secret values after a restart
+              runbook: docs/alerts.md#guardianrootkeyunusable
+          - exp_labels: {severity: warning, job: guardian, instance: c}
+            exp_annotations:
+              summary: c cannot use a root key, and may serve no secret values after a restart
+              runbook: docs/alerts.md#guardianrootkeyunusable
+      - {eval_time: 11m, alertname: GuardianSecretsUnavailable, exp_alerts: []}
+      - {eval_time: 11m, alertname: GuardianRootKeyUnusable, exp_alerts: []}

@@ -341,3 +341,22 @@ groups:
         annotations:
           summary: "{{ $labels.job }} refused a join token that was already spent"
           runbook: docs/alerts.md#guardianjointokenreused
+
+  - name: guardian-secrets
+    rules:
+      - alert: GuardianSecretsUnavailable
+        expr: max by (job, instance) (guardian_secret_seeds{state="unavailable"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve the secret values of some projects"
+          runbook: docs/alerts.md#guardiansecretsunavailable
+      - alert: GuardianRootKeyUnusable
+        expr: >-
+          max by (job, instance) (guardian_secret_seeds{state="memory_only"}) > 0
+          or max by (job, instance) (guardian_secret_root_keys{state="unusable"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a root key, and may serve no secret values after a restart"
+          runbook: docs/alerts.md#guardianrootkeyunusable

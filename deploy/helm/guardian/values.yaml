@@ -36,9 +36,10 @@ serviceAccount:
   # For the role of a cloud provider, such as {eks.amazonaws.com/role-arn: …}.
   annotations: {}
 
-# The administrator key, its digest, and the secrets of users' sessions.
+# The administrator key, its digest, the secrets of users' sessions, and the root key of secret values.
 secrets:
-  # A Secret with signing-1.pem, pepper-1.key, cluster-1.key and admin-key-sha256. Default: a Job creates it once.
+  # A Secret with signing-1.pem, pepper-1.key, cluster-1.key, admin-key-sha256 and, for secret values, root-1.key.
+  # Default: a Job creates it once, and adds root-1.key if it has no root key.
   existingSecret: ""
 
 # The certificates of the members.
@@ -96,6 +97,8 @@ backup:
   restoreFrom: ""
   # The incarnation of that cluster, if several have written backups. The log of the container `restore` lists them.
   restoreIncarnation: ""
+  # Restores although the root key of the backup is lost. See docs/secret-keys.md.
+  restoreWithoutRootKey: false
 
 persistence:
   # An upgrade cannot change the size. Resize the PersistentVolumeClaims instead.

@@ -62,6 +62,12 @@ scheme: {{ include "guardian.scheme" (first .) | upper }}
 {{- .Values.secrets.existingSecret | default (printf "%s-secrets" (include "guardian.name" .)) -}}
 {{- end }}
 
+{{/* Not empty if the Job creates the root key of secret values. */}}
+{{- define "guardian.addsRootKey" -}}
+{{- $hasTransit := or (hasKey .Values.settings "secrets.transit") (contains "[secrets.transit]" .Values.extraSettings) -}}
+{{- if not (or .Values.secrets.existingSecret $hasTransit) }}true{{ end -}}
+{{- end }}
+
 {{- define "guardian.peerTlsName" -}}
 {{- if eq .Values.peerTls.source "secret" -}}
 {{- required "peerTls.existingSecret is required with the source \"secret\"" .Values.peerTls.existingSecret -}}
@@ -284,6 +290,12 @@ spec:
       image: {{ include "guardian.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args: {{- toYaml $arguments | nindent 8 }}
+      {{- /* A variable instead of the flag, which an older image would refuse. */}}
+      {{- if and (eq $component "pki") (include "guardian.addsRootKey" .) }}
+      env:
+        - name: GUARDIAN_ADD_ROOT_KEY
+          value: "true"
+      {{- end }}
       securityContext: {{- include "guardian.containerSecurity" . | nindent 8 }}
       resources:
         requests:

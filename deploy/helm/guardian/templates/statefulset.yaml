@@ -88,6 +88,9 @@ spec:
             - --incarnation={{ . }}
             {{- end }}
             {{- end }}
+            {{- if $.Values.backup.restoreWithoutRootKey }}
+            - --without-root-key
+            {{- end }}
             - --only-on={{ include "guardian.name" $ }}-0
           env: {{- include "guardian.env" $ | nindent 12 }}
           {{- with $.Values.extraEnvFrom }}
