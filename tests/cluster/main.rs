@@ -3,6 +3,7 @@
 
 mod audit_retention;
 mod backup;
+mod canary;
 mod certificates;
 mod changes;
 mod chaos;
@@ -27,6 +28,7 @@ mod retention;
 mod rolling_restart;
 mod rollouts;
 mod schema_race;
+mod secret_keys;
 mod snapshot;
 mod starvation;
 mod stopping;
