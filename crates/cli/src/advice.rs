@@ -34,6 +34,12 @@ pub fn of(error: &Error) -> Option<String> {
         {
             "ciphertext is valid only where it was sealed; to move secrets, write the file with `guardian export --reveal`"
         }
+        Error::Refused(problem)
+            if error.code() == Some(Code::InvalidSecret) && problem.detail.contains("cannot be unsealed") =>
+        {
+            "unseal a whole secret, in the environment that stores it (`guardian blame KEY`), once no schema marks it \
+             with x-secret. To only read it: guardian get KEY --reveal"
+        }
         Error::Refused(problem) => {
             let code = error.code()?;
             return of_rollout(code, problem).or_else(|| of_code(code).map(str::to_owned));

@@ -7,7 +7,8 @@ use std::fmt::Display;
 /// Prints each warning on standard error. `source` names the schema or its file.
 pub fn print(source: &dyn Display, found: &SchemaWarningsBody) {
     for warning in &found.warnings {
-        note(&format!("warning: {source}: {}: {}", warning.pointer, warning.message));
+        let colon = if warning.pointer.is_empty() { "" } else { ": " };
+        note(&format!("warning: {source}: {}{colon}{}", warning.pointer, warning.message));
     }
     let unlisted = found.warnings_total.unwrap_or_default().saturating_sub(found.warnings.len() as u64);
     if unlisted > 0 {

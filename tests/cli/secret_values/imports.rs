@@ -38,6 +38,9 @@ async fn a_sealing_import_leaves_no_plaintext_in_the_history() {
     for config in ["web", "web -e prod", "c/password", "e/pwd"] {
         assert!(revealed(&shell, &format!("{config} --version 1")).contains("hunter"), "{config}");
     }
+    shell.run_with("hunter3", &["set", "web", "--secret", "/key"]).ok();
+    check(&shell, "import --from spring s --seal --yes", 0, &["keeps its stored secret for /key"]);
+    assert!(revealed(&shell, "web").contains("hunter3"));
 }
 
 #[tokio::test]

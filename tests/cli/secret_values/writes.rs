@@ -38,6 +38,9 @@ async fn standard_input_is_one_string() {
     enter(r#"{"pin":"hunter"}"#, "set db - --secret /pin", 0);
     assert!(enter("hunter2", "set db --secret /pin --dry-run", 0).contains("(secret changed)"));
     assert_eq!(revealed(&shell, "db"), r#"{"pin":"hunter"}"#);
+    assert!(enter("hunter", "set db --secret /pim", 0).contains("adds a new secret /pim"));
+    assert!(!enter("hunter2", "set db --secret /pim", 0).contains("new secret"));
+    check(&shell, "set db --secret=", 2, &["would replace all values"]);
     enter("hunter", "set whole --secret=", 0);
     assert_eq!(revealed(&shell, "whole"), r#""hunter""#);
 }
@@ -49,6 +52,8 @@ async fn a_refusal_quotes_no_secret() {
     shell.run_line(r#"schema set s {"properties":{"pin":{"enum":[1]}}}"#).ok();
     for (line, status, cause) in [
         ("set db --secret hunter", 2, "JSON Pointer"),
+        ("set db --secret /pin hunter", 2, "shell's history"),
+        ("set db --secret /pin hunter --string", 2, "shell's history"),
         ("set db @tag.yaml --secret /pin", 2, "line 1"),
         ("set db --secret /a --secret /b", 2, "needs a document"),
         ("set db --secret /a --schema s", 2, "needs a document"),
@@ -75,6 +80,21 @@ async fn sealing_a_stored_value_warns_of_the_history() {
     shell.run_line("set db --unseal /a").ok();
     shell.run_line(r#"patch db --merge {"b":1} --unseal /b"#).ok();
     assert_eq!(shell.run_line("get db").ok(), r#"{"a":"hunter3","b":1}"#);
+}
+
+#[tokio::test]
+async fn plaintext_in_overrides_and_restored_versions_is_named() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    shell.run_line(r#"set db {"pin":"hunter1"}"#).ok();
+    shell.run_line(r#"set db {"pin":"hunter2"} --merge -e prod"#).ok();
+    let warned = check(&shell, "set db --seal /pin", 0, &["prod/db still has its own plaintext for /pin"]);
+    follow(&shell, &warned, "To seal it now: ");
+    assert!(revealed(&shell, "db -e prod").contains("hunter2"));
+    check(&shell, "rollback db 1", 0, &["version 1 has /pin in plaintext"]);
+    shell.run_line(r#"schema set s {"properties":{"pin":{"x-secret":true}}}"#).ok();
+    shell.run_line(r#"set marked {"pin":"hunter3"} --schema s"#).ok();
+    check(&shell, "set marked --unseal /pin", 2, &["once no schema marks it"]);
 }
 
 #[tokio::test]

@@ -80,6 +80,7 @@ async fn a_running_cluster_gets_a_key_and_a_node_with_another_makes_no_seed() {
     add_key(&cluster, &[0, 1]);
     add_key(&cluster, &[2]);
     states(&cluster, &["ready"; 3]).await;
+    says(&run(&cluster, "cluster secret-key status").expect("a status"), "different current keys");
     let odd = project.through(cluster.client(2));
     seal(&odd, "db", 7).await.refused(503, "secret_key_unavailable");
     seal(&project, "db", 7).await.is(201);
@@ -133,6 +134,7 @@ async fn a_running_node_saves_the_seeds_of_a_lost_key() {
     new_key_everywhere(&cluster, &old).await;
     let discard = json!({ "project": project.name, "skip_unreported": true });
     refused(settled(async || post(&cluster, 0, "discard", discard.clone()).await).await, "is not lost");
+    says(&run(&cluster, "cluster secret-key status").expect("a status"), "Restart no node");
     refused(post(&cluster, 1, "discard", discard).await, "n1 may still open");
     refused(post(&cluster, 0, "rotate", json!({})).await, "n3 are not known");
     says(&run(&cluster, "cluster secret-key rotate --skip-unreported").expect("rotated"), "Wrapped 1 seed ");

@@ -37,6 +37,7 @@ pub use list::{ListArgs, layers};
 pub use log::LogArgs;
 pub use matrix::MatrixArgs;
 pub use patch::PatchArgs;
+pub use pointer::PartPointer;
 pub use promote::PromoteArgs;
 pub use rollback::RollbackArgs;
 pub use search::SearchArgs;

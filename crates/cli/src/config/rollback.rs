@@ -11,6 +11,7 @@ use crate::complete;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
+use crate::secret::exposure;
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{Code, ConfigBody, HistoryItem, RollbackBody};
@@ -165,6 +166,8 @@ impl ConfigRollback<'_> {
                 }
             }
         };
-        self.invocation.change_config(self.key, call, &self.args.change, done).await
+        self.invocation.change_config(self.key, call, &self.args.change, done).await?;
+        Box::pin(exposure::check_restored(self.environment, self.key, to_version)).await;
+        Ok(())
     }
 }

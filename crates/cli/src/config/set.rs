@@ -83,6 +83,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
         (None, Some(pointer)) => {
             let part = (!pointer.is_empty()).then(|| PartPointer::parse(pointer));
             args.pointer = part.transpose().map_err(Failure::usage)?;
+            Box::pin(secret::input::check_place(&environment, &args.key, pointer)).await?;
             Some(secret::input::read(&args.key, pointer, args.string)?)
         }
         (None, None) => None,
@@ -113,10 +114,27 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
 }
 
 impl SetArgs {
+    /// Whether the argument is a bare value that `--secret` cannot seal.
+    fn has_misplaced_secret(&self) -> bool {
+        let Some(value) = &self.value else { return false };
+        if self.marks.secret.is_empty() || self.syntax.is_some() || value == "-" || value.starts_with('@') {
+            return false;
+        }
+        let is_bare = self.string || !value.trim_start().starts_with(['{', '[']);
+        let needs_object = self.pointer.is_none() && self.marks.secret != [""];
+        is_bare && (needs_object || !self.string && document::argument(value).is_err())
+    }
+
     /// Refuses invalid pointers, and options that would have no effect without a value.
     fn check(&self) -> Result {
         self.marks.check()?;
         self.seal.iter().try_for_each(|pointer| check_pointer("--seal", pointer))?;
+        if self.has_misplaced_secret() {
+            return Err(Failure::usage("the argument seems to be the secret itself, so nothing was changed").advise(
+                "leave it out: `guardian set KEY --secret POINTER` reads it from a hidden prompt or from standard \
+                 input. An argument stays in the shell's history, so remove it there",
+            ));
+        }
         let is_whole = self.marks.secret == [""];
         let options = [
             (self.marks.secret.len() > 1, "more than one --secret"),

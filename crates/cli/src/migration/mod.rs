@@ -2,6 +2,7 @@
 //! be changed to become a valid config key. An interrupted import can be repeated; the second run makes only the
 //! remaining changes.
 
+mod ciphers;
 mod consul;
 mod directory;
 mod etcd;

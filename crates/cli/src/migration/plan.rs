@@ -1,5 +1,6 @@
 //! Compares the configs of another system with those of the project.
 
+use super::ciphers::keep_entered;
 use crate::exit;
 use crate::failure::{Failure, Result};
 use crate::folder::server::{self, ServerConfigs};
@@ -23,7 +24,7 @@ pub struct Layers {
 impl Layers {
     /// Plans the changes that the project still needs. `base` is the environment of the command.
     pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
-        let Self { common, profiles, empty_files } = self;
+        let Self { mut common, profiles, empty_files } = self;
         let mut plan = Plan::new(Vec::new());
         let below = server::configs(project, base, false).await?;
         if below.is_none() {
@@ -32,6 +33,7 @@ impl Layers {
         let below = below.unwrap_or_default();
         plan.trace(&below);
         refuse_emptying(&empty_files, base, &below)?;
+        keep_entered(base, &mut common, &below)?;
         plan.configs.extend(changes(base, &common, &below));
         for (profile, mut files) in profiles {
             for (key, file) in &mut files {
@@ -48,6 +50,7 @@ impl Layers {
             {
                 note(&format!("warning: {profile}/{key} keeps its layer, which the source does not have"));
             }
+            keep_entered(&profile, &mut files, &present)?;
             plan.configs.extend(changes(&profile, &files, &present));
         }
         // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.

@@ -113,9 +113,9 @@ fn status(body: &SecretKeyBody, width: Option<usize>) -> String {
         .column("STATE", |member| member.state.clone())
         .column("ROOT KEYS", |member| member.root_keys.join(", "));
     let mut lines = vec![members.render(&body.members, width).trim_end().to_owned()];
-    lines
-        .extend(body.members.iter().filter_map(|one| Some(format!("{}: {}", one.name, one.cause.as_ref()?))));
+    lines.extend(body.members.iter().flat_map(|member| faults(body, member)));
     lines.extend(body.unreported.iter().map(|name| format!("{name}: no response, or an older release")));
+    lines.extend(remarks(&body.members).map(str::to_owned));
     if body.seeds.is_empty() {
         lines.push("\nNo project has secrets.".to_owned());
     } else {
@@ -125,4 +125,42 @@ fn status(body: &SecretKeyBody, width: Option<usize>) -> String {
         lines.push(format!("\nSeeds on {}:\n{}", body.member, seeds.render(&body.seeds, width).trim_end()));
     }
     lines.join("\n")
+}
+
+/// The cause of a member's state. It names one project at most, so a second line names the others.
+fn faults(body: &SecretKeyBody, member: &MemberKeysBody) -> Vec<String> {
+    let MemberKeysBody { name, cause: Some(cause), .. } = member else { return Vec::new() };
+    // Of another member, only the keys are known. The name of a transit key changes with its version.
+    let is_affected = |seed: &&SeedBody| {
+        if *name == body.member {
+            return seed.cause.is_some();
+        }
+        cause.contains(&seed.root_key)
+            || seed.root_key.starts_with("file:") && !member.root_keys.contains(&seed.root_key)
+    };
+    let projects: Vec<&str> =
+        body.seeds.iter().filter(is_affected).map(|seed| seed.project.as_str()).collect();
+    let mut lines = vec![format!("{name}: {cause}")];
+    if projects.len() > 1 {
+        lines.push(format!("{name}: affected projects: {}", projects.join(", ")));
+    }
+    lines
+}
+
+/// What the operator should do about the members' keys.
+fn remarks(members: &[MemberKeysBody]) -> impl Iterator<Item = &'static str> {
+    let differ = members
+        .iter()
+        .zip(members.iter().skip(1))
+        .any(|(one, next)| one.current_root_key != next.current_root_key);
+    let differing = differ.then_some(
+        "The members have different current keys. Copy one key file to all of them, under the highest number, and \
+         overwrite no key.",
+    );
+    let at_risk = members.iter().any(|member| member.state == "at_risk").then_some(
+        "Restart no node: a member that is at_risk may have seeds only in memory. Put the key back. If it is lost, give \
+         all members a new one and rotate: the secrets in backups from before that rotation cannot be opened \
+         (docs/secret-keys.md).",
+    );
+    differing.into_iter().chain(at_risk)
 }

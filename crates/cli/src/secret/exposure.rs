@@ -27,6 +27,23 @@ pub async fn check_planned(environment: &EnvironmentClient, key: &str, pointers:
     }
 }
 
+/// Checks whether the version of a rollback is from before its values were sealed.
+pub async fn check_restored(environment: &EnvironmentClient, key: &str, version: u64) {
+    let Ok(config) = environment.config(key).await else { return };
+    let secrets = config.content.secrets();
+    if !secrets.is_empty()
+        && let Some(layer) = layer(environment, key, version).await
+    {
+        let exposed = places(secrets.iter().filter(|pointer| has_plaintext(&layer, pointer)));
+        if !exposed.is_empty() {
+            note(&format!(
+                "warning: {key}: version {version} has {exposed} in plaintext, so every reader can find this value \
+                 in the history. Rotate it."
+            ));
+        }
+    }
+}
+
 /// Goes back from `newest`, until each pointer was seen sealed or in plaintext.
 async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut pointers: Vec<String>) {
     let mut exposed = Vec::new();
@@ -41,7 +58,8 @@ async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut poin
     warn(key, &exposed);
 }
 
-async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
+/// The own layer of a version; `None` if it cannot be read.
+pub(super) async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
     call.json::<HistoryVersion>().await.ok()?.content
 }

@@ -1,15 +1,39 @@
 //! Reads a secret value from a hidden prompt or from standard input, so that it is never an argument.
 
-use super::place;
+use super::{is_within, place, places};
 use crate::document;
 use crate::failure::{Failure, Result};
-use guardian_client::api::Document;
+use crate::output::note;
+use guardian_client::EnvironmentClient;
+use guardian_client::api::{Code, Document};
 use nix::sys::termios::{LocalFlags, SetArg, SpecialCharacterIndices, tcgetattr, tcsetattr};
 use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use user_files::Syntax;
 
 /// A terminal cuts a line off at this length, without a sign.
 const LINE_BYTES_MAX: usize = if cfg!(target_os = "linux") { 4095 } else { 1023 };
+
+/// Guards against a mistaken pointer: refuses to replace a whole object or list, and points out a further secret.
+pub async fn check_place(environment: &EnvironmentClient, key: &str, pointer: &str) -> Result {
+    let stored = match environment.config(key).await {
+        // A writer need not be allowed to read.
+        Err(error) if matches!(error.code(), Some(Code::ConfigNotFound | Code::Forbidden)) => return Ok(()),
+        config => config?.content,
+    };
+    if pointer.is_empty() && stored.as_str().starts_with(['{', '[']) {
+        return Err(Failure::usage(format!("--secret '' would replace all values of {key} with one string"))
+            .advise("name one value, as in --secret /password; to seal the stored document, use --seal ''"));
+    }
+    let secrets = stored.secrets();
+    if !secrets.is_empty() && !secrets.iter().any(|old| is_within(pointer, old) || is_within(old, pointer)) {
+        note(&format!(
+            "note: this adds a new secret {} to {key}. Its existing secrets stay as they are: {}",
+            place(pointer),
+            places(secrets)
+        ));
+    }
+    Ok(())
+}
 
 /// The string for a pointer of a config. Unless `is_string`, refuses input that seems to be the whole document.
 pub fn read(key: &str, pointer: &str, is_string: bool) -> Result<Document> {

@@ -5,6 +5,7 @@ pub mod exposure;
 pub mod input;
 mod marks;
 pub mod mask;
+mod overrides;
 mod report;
 pub mod suspect;
 pub mod withheld;
@@ -51,5 +52,6 @@ pub async fn after_write(invocation: &Invocation, config: &ConfigBody) {
     }
     let (Ok(project), meta) = (invocation.project(), &config.meta) else { return };
     exposure::check_written(&project.environment(&meta.environment), &meta.key, meta.version).await;
+    overrides::check(invocation, &project, config).await;
     withheld::check(invocation, &project, &[meta.environment.as_str()].into()).await;
 }

@@ -27,6 +27,8 @@ const ENDINGS: &[&str] = &[
 ];
 /// Names with such an ending whose value only refers to a secret.
 const REFERENCES: &[&str] = &["existingsecret", "pullsecret", "tlssecret", "pagetoken"];
+/// In `${env:NAME}` and the like, the colon is followed by a name, not by a default.
+const LOOKUPS: &[&str] = &["env", "ENV", "oc.env", "sys", "file", "vault", "ssm", "secret", "self"];
 /// Values that switch something, and so are no password.
 const SWITCHES: &[&str] = &[
     "true",
@@ -184,6 +186,7 @@ fn is_secret_name(name: &str) -> bool {
 
 /// Whether a value with the name of a secret is not a switch, a count, a location or a text for users.
 fn may_be_password(value: &str) -> bool {
+    let value = without_variables(value);
     let lower = value.to_lowercase();
     let is_count = value.parse::<f64>().is_ok() && (value.len() < 5 || value.contains('.'));
     // Base64 may begin with a slash too, but it has capitals.
@@ -196,9 +199,24 @@ fn may_be_password(value: &str) -> bool {
     !(is_placeholder(value) || SWITCHES.contains(&lower.as_str()) || is_count || is_location || is_label)
 }
 
+/// The innermost default of `${NAME:default}` or `${NAME:-default}`. Any other text is returned as it is.
+fn without_variables(mut text: &str) -> &str {
+    while let Some((name, default)) =
+        text.strip_prefix("${").and_then(|rest| rest.strip_suffix('}')?.split_once(':'))
+        && !LOOKUPS.contains(&name)
+        && !name.contains('}')
+        && !default.starts_with('?')
+        && !default.starts_with("//")
+        && default.split("${").next().is_some_and(|start| !start.contains('}'))
+    {
+        text = default.strip_prefix('-').unwrap_or(default);
+    }
+    text
+}
+
 /// Whether a text is empty, or stands for a value that is kept elsewhere.
 pub fn is_placeholder(text: &str) -> bool {
-    let text = text.trim();
+    let text = without_variables(text.trim());
     let brackets =
         [("{", "}"), ("<", ">"), ("$(", ")"), ("#{", "}"), ("%", "%"), ("ENC(", ")"), ("ENC[", "]")];
     let is_variable = |name: &str| name.chars().all(|letter| letter.is_ascii_uppercase() || letter == '_');
@@ -229,6 +247,10 @@ mod tests {
             ("tls", &pem, Some(Suspicion::PrivateKey)),
             ("bot", &token, Some(Suspicion::Token)),
             ("password", "{cipher}AQ", Some(Suspicion::Cipher)),
+            ("password", "${REDIS_PW:hunter2}", Some(Suspicion::Name)),
+            ("password", "${A:${B:-hunter2}}", Some(Suspicion::Name)),
+            ("password", "${A:${B}}", None),
+            ("password", "${env:PW}", None),
             ("password", "", None),
             ("password", "${DB_PASSWORD:}", None),
             ("password", "{{ vault_password }}", None),
