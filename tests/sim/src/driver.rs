@@ -160,6 +160,7 @@ impl Driver<'_> {
                 return false;
             }
             self.trace.now_ms = u64::try_from(self.sim.elapsed().as_millis()).unwrap_or(u64::MAX);
+            self.rollouts.observe_machines(&self.nemesis.machines);
             self.nemesis.step(&mut self.sim, &mut self.trace, inject);
             if self.trace.now_ms.is_multiple_of(COMPARE_INTERVAL_MS) {
                 self.invariants.check(&self.nemesis.machines, &mut self.trace);
@@ -204,6 +205,7 @@ impl Driver<'_> {
             {
                 self.trace.violation(format_args!("{violation}"));
             }
+            self.judge_secrets(stage);
             self.reviews.finish(&self.audit, &mut self.trace);
             let members = self.nemesis.member_machines();
             self.compare_hashes(&members);
@@ -229,6 +231,8 @@ impl Driver<'_> {
             "pruned_versions": truth.as_ref().map_or(0, gone),
             "pruned_audit_entries": self.audit.pruned(),
             "purged_configs": stage.purges.purged.get(),
+            "resealed_versions": stage.secrets.borrow().resealed,
+            "revealed_reads": stage.secrets.borrow().revealed,
             "backup_files": self.backups.written.load(Ordering::Relaxed),
             "reviews": self.reviews.model.borrow().cases(),
             "rollouts": self.rollouts.cases.named(),
@@ -251,6 +255,12 @@ impl Driver<'_> {
         }
         for violation in check_rollouts(&self.rollouts, self.audit.entries()) {
             self.trace.violation(format_args!("rollouts: {violation}"));
+        }
+    }
+
+    fn judge_secrets(&mut self, stage: &Stage) {
+        for violation in stage.secrets.borrow_mut().check(&self.audit_records()) {
+            self.trace.violation(format_args!("secrets: {violation}"));
         }
     }
 

@@ -22,6 +22,7 @@ mod purges;
 mod reviews;
 mod rollouts;
 mod run;
+mod secrets;
 mod stage;
 mod trace;
 mod watch;

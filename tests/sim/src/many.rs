@@ -149,12 +149,17 @@ impl Sums {
         }
     }
 
-    /// The cases of protected environments and rollouts that never occurred, although the runs were long enough for all.
+    /// The cases of protected environments, rollouts and secrets that never occurred, although the runs were long enough.
     fn missed(&self, seconds: u64) -> Vec<&str> {
         let never = self
             .reviews
             .iter()
             .chain(&self.rollouts)
+            .chain(
+                self.numbers
+                    .iter()
+                    .filter(|(name, _)| matches!(name.as_str(), "resealed_versions" | "revealed_reads")),
+            )
             .filter(|(_, count)| **count == 0)
             .map(|(name, _)| name.as_str());
         let never = never.chain(STEP_KILLS.into_iter().filter(|name| !self.faults.contains_key(*name)));

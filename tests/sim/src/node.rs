@@ -19,6 +19,7 @@ use adapter_security::ApiKeyMint;
 use adapter_system::{JobRunner, RandomIds};
 use anyhow::Context as _;
 use application::ports::KeyMint as _;
+use application::testing::FakeKeyring;
 use application::{Application, Env, Ports};
 use axum::Router;
 use domain::{ApiKeyId, ClusterId, KeyLabel, NewApiKey, Permission, Timestamp};
@@ -289,6 +290,7 @@ impl Machine {
             env: Env { clock: Arc::new(self.clock.clone()), ids: Arc::new(RandomIds) },
         })
         .with_metrics(self.plan.metrics.clone())
+        .with_keyring(Arc::new(FakeKeyring::default()))
     }
 
     fn router(node: &Arc<RaftNode>, app: Application) -> Router {

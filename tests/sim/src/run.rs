@@ -11,6 +11,7 @@ use crate::node::{Machine, Plan, host};
 use crate::operator::{OperatorLog, operate};
 use crate::reviews::play_reviews;
 use crate::rollouts::{RolloutBoard, play_rollouts};
+use crate::secrets::play_secrets;
 use crate::stage::{READ_RACERS, Stage, WATCHED, play, stage_hand, watch_all};
 use crate::trace::Trace;
 use futures::future::{FutureExt as _, TryFutureExt as _, try_join, try_join_all, try_join3};
@@ -108,7 +109,9 @@ pub fn run(options: &Options, dir: &Path) -> anyhow::Result<Report> {
     let purging =
         crate::purges::play_purges(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
     let reviewing = play_reviews(stage.clone(), callers.clone(), StdRng::seed_from_u64(random.random()));
-    let operator = futures::future::join3(operator, purging, Box::pin(reviewing)).map(Ok);
+    let sealing =
+        play_secrets(stage.clone(), callers.clone(), StdRng::seed_from_u64(options.seed.swap_bytes()));
+    let operator = futures::future::join4(operator, purging, Box::pin(reviewing), Box::pin(sealing)).map(Ok);
     let racing = READ_RACERS.map(|number| {
         let own = StdRng::seed_from_u64(random.random());
         play(number, stage.clone(), recorder.clone(), callers.clone(), own)

@@ -3,6 +3,7 @@
 use super::cases::CaseCounts;
 use super::metrics::SimMetrics;
 use super::scene::{PROJECT, RolloutIntent, ServedConfigs, SimReader};
+use crate::node::Machine;
 use adapter_raft::RaftNode;
 use application::ports::{Freshness, StateReader as _};
 use domain::{AuditEntry, ChangeRequest, NumberedId, ProjectName, StageStart, State};
@@ -31,6 +32,8 @@ pub struct RolloutBoard {
     pub is_done: Cell<bool>,
     /// The newest state of any node.
     state: RefCell<Option<Arc<State>>>,
+    /// The highest revision that each machine has applied, by its number.
+    applied: RefCell<Vec<u64>>,
     pub(super) log: RefCell<FleetLog>,
 }
 
@@ -72,7 +75,12 @@ pub(super) struct Sight {
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(super) enum SightSource {
+    /// The snapshot of a watch.
     Watch,
+    /// A later event of a watch, and the revision that its node had applied when the event arrived.
+    WatchEvent {
+        applied: u64,
+    },
     List,
     Get(&'static str),
 }
@@ -102,6 +110,19 @@ impl RolloutBoard {
                 self.state.replace(Some(view.state));
             }
         }
+    }
+
+    /// Notes how far each machine is. Must be called after each step, before a node can be killed.
+    pub fn observe_machines(&self, machines: &[Arc<Machine>]) {
+        let mut applied = self.applied.borrow_mut();
+        applied.resize(machines.len(), 0);
+        for (highest, machine) in applied.iter_mut().zip(machines) {
+            *highest = machine.node().map_or(0, |node| node.applied().revision.0).max(*highest);
+        }
+    }
+
+    pub(super) fn applied_by(&self, machine: usize) -> u64 {
+        self.applied.borrow()[machine]
     }
 
     /// The requests that are rolling.

@@ -64,16 +64,29 @@ impl RolloutJudge<'_> {
 
     /// What the reader must get at a revision.
     fn due(&self, reader: &SimReader, source: SightSource, revision: u64) -> ServedConfigs {
+        self.due_with_cohorts(reader, source, revision, revision)
+    }
+
+    /// The stable configs of `revision`, with the candidates that the reader has at `cohorts_at`.
+    fn due_with_cohorts(
+        &self,
+        reader: &SimReader,
+        source: SightSource,
+        revision: u64,
+        cohorts_at: u64,
+    ) -> ServedConfigs {
         let (epoch, stable, mut due) = (self.model.at(revision), LayerEdits::new(), ServedConfigs::default());
         let is_read = |key: &&str| match source {
             SightSource::Get(only) => only == *key,
-            SightSource::Watch | SightSource::List => key.starts_with(reader.prefix),
+            SightSource::Watch | SightSource::WatchEvent { .. } | SightSource::List => {
+                key.starts_with(reader.prefix)
+            }
         };
         for key in keys().filter(is_read) {
-            let candidate = epoch.rolling.keys().find_map(|number| {
+            let candidate = self.model.at(cohorts_at).rolling.keys().find_map(|number| {
                 let edits = &self.model.requests[number].intent.edits;
-                let is_served =
-                    edits.keys().any(|slot| slot.key == key) && self.is_in_cohort(*number, revision, reader);
+                let is_served = edits.keys().any(|slot| slot.key == key)
+                    && self.is_in_cohort(*number, cohorts_at, reader);
                 is_served.then_some((*number, edits))
             });
             let number = candidate.map(|(number, _)| number);
@@ -85,9 +98,20 @@ impl RolloutJudge<'_> {
         due
     }
 
+    /// The revision whose cohorts a sight must show. A watch compares the candidates of its snapshot with those in its
+    /// node's newest state. If they are the same, it sends the stable changes up to there, and so never sends a candidate
+    /// that came and went in between. Reads and snapshots show the cohorts of their own revision.
+    fn cohorts_at(&self, sight: &Sight) -> u64 {
+        let Sight { reader, source, revision, served, .. } = sight;
+        let SightSource::WatchEvent { applied } = *source else { return *revision };
+        let needs_no_snapshot = |newest: &u64| self.due(reader, *source, *newest).requests == served.requests;
+        (*revision..=applied).find(needs_no_snapshot).unwrap_or(*revision)
+    }
+
     fn check_sight(&self, sight: &Sight) -> Result<(), String> {
         let Sight { reader, source, revision, served, .. } = sight;
-        let (due, epoch) = (self.due(reader, *source, *revision), self.model.at(*revision));
+        let due = self.due_with_cohorts(reader, *source, *revision, self.cohorts_at(sight));
+        let epoch = self.model.at(*revision);
         if *served != due {
             let marks = served.documents.values().filter_map(|(_, number)| number.as_ref());
             let what = match served.requests.iter().chain(marks).find(|number| !due.requests.contains(number))
@@ -230,10 +254,10 @@ impl RolloutJudge<'_> {
     }
 
     fn watched<'a>(&'a self, reader: &'a SimReader) -> impl Iterator<Item = &'a Sight> {
-        self.log
-            .sights
-            .iter()
-            .filter(move |sight| sight.source == SightSource::Watch && *sight.reader == *reader)
+        self.log.sights.iter().filter(move |sight| {
+            matches!(sight.source, SightSource::Watch | SightSource::WatchEvent { .. })
+                && *sight.reader == *reader
+        })
     }
 
     fn time_of(&self, revision: u64) -> u64 {

@@ -80,6 +80,11 @@ impl FleetClient {
         &self.callers[self.node.get()]
     }
 
+    /// The number of the machine that [`Self::caller`] last returned.
+    pub(super) fn machine(&self) -> usize {
+        self.node.get()
+    }
+
     /// Sends a request once. After a failure, the client turns to a random node.
     pub(super) async fn attempt(&self, request: Request) -> Option<Response> {
         let answer = timeout(PATIENCE, self.caller().call(request)).await.ok().and_then(Result::ok);
@@ -190,7 +195,9 @@ impl FleetClient {
         ]);
         let resource = match source {
             SightSource::Get(key) => format!("/{key}?"),
-            SightSource::List | SightSource::Watch => format!("?include=content&prefix={}&", reader.prefix),
+            SightSource::List | SightSource::Watch | SightSource::WatchEvent { .. } => {
+                format!("?include=content&prefix={}&", reader.prefix)
+            }
         };
         let consistency = self.pick(&["stale", "stale", "linearizable"]);
         let configs =

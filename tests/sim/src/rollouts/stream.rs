@@ -58,12 +58,15 @@ impl<'a> WatchedCopy<'a> {
         }
         let (end, mut next) = (Instant::now() + stay, self.served.clone());
         while board.is_settled() == was_settled && !self.is_complete() {
-            let Some(revision) = hear(&timeout_at(end, stream.next()).await.ok()??, &mut next) else {
-                continue;
+            let event = timeout_at(end, stream.next()).await.ok()??;
+            let Some(revision) = hear(&event, &mut next) else { continue };
+            let source = match field(&event, "event") {
+                Some("reset" | "synced") => SightSource::Watch,
+                _ => SightSource::WatchEvent { applied: board.applied_by(client.machine()) },
             };
             if self.revision != Some(revision) || self.served != next {
                 (self.revision, self.served) = (Some(revision), next.clone());
-                board.saw(self.reader, SightSource::Watch, revision, next.clone());
+                board.saw(self.reader, source, revision, next.clone());
                 on_revision(revision, &next);
             }
         }
@@ -83,12 +86,15 @@ impl<'a> WatchedCopy<'a> {
     }
 }
 
+fn field<'a>(event: &'a str, name: &str) -> Option<&'a str> {
+    event.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
+}
+
 /// Applies an event; returns its id.
 fn hear(event: &str, served: &mut ServedConfigs) -> Option<u64> {
-    let field = |name: &str| event.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-    let data: Value = serde_json::from_str(field("data")?).expect("the data of an event is JSON");
+    let data: Value = serde_json::from_str(field(event, "data")?).expect("the data of an event is JSON");
     let list = |name: &str| data[name].as_array().into_iter().flatten();
-    match field("event")? {
+    match field(event, "event")? {
         "reset" => {
             served.documents.clear();
             served.requests = list("change_requests").filter_map(Value::as_u64).collect();
@@ -100,5 +106,5 @@ fn hear(event: &str, served: &mut ServedConfigs) -> Option<u64> {
         "delete" => drop(served.documents.remove(data["key"].as_str()?)),
         _ => {}
     }
-    field("id")?.parse().ok()
+    field(event, "id")?.parse().ok()
 }
