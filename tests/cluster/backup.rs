@@ -9,7 +9,7 @@ use testkit::{Metrics, Options, Project, TestCluster, guardian, until};
 use tokio::time::sleep;
 
 /// Whether the state at a revision can be restored from a folder with backups.
-fn has_revision(folder: &Path, revision: u64) -> bool {
+pub fn has_revision(folder: &Path, revision: u64) -> bool {
     let mut verify = Command::new(guardian());
     verify.args(["backup", "verify"]).arg(folder).args(["--to-revision", &revision.to_string()]);
     verify.output().expect("guardian can be run").status.success()
