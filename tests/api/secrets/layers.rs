@@ -109,3 +109,19 @@ async fn a_promotion_leaves_secrets_out_and_says_so() {
         owner.read("prod/whole", "").await.is(404);
     }
 }
+
+#[tokio::test]
+async fn an_older_override_is_sealed_by_its_next_write_unless_it_is_unsealed() {
+    let (owner, editor) = desks().await;
+    owner.environment(&json!({ "name": "prod", "base": "default" })).await;
+    editor.store("prod/db", json!({ "content": { "pw": "own" }, "mode": "merge" })).await.is(201);
+    editor.seal(DB, "base").send().await.is(201);
+    editor.merge("prod/db", json!({ "host": "a" }), "").await.is(200);
+    owner.assert_sealed("prod/db", "own").await;
+    owner.merge("prod/db", json!({}), "?unseal=/pw").await.is(200);
+    editor.merge("prod/db", json!({ "host": "h" }), "").await.is(200);
+    assert_eq!(editor.content("prod/db").await, database("own"));
+    editor.merge("prod/db", json!({ "pw": null }), "").await.is(200);
+    editor.merge("prod/db", json!({ "pw": "again" }), "").await.is(200);
+    owner.assert_sealed("prod/db", "again").await;
+}

@@ -1,7 +1,7 @@
 //! The two forms of a read, in watches and exports too, and the audit of reveals.
 
 use super::{DB, MAY_REVEAL, PREFIX, database, desks};
-use crate::change_fixture::{Desk, READ, each, in_turn};
+use crate::change_fixture::{Desk, READ, WRITE, each, in_turn};
 use crate::import_export::NDJSON;
 use serde_json::json;
 use testkit::{EVENTUALLY, until};
@@ -36,17 +36,26 @@ async fn plaintext_needs_the_parameter_and_the_permission() {
 }
 
 #[tokio::test]
-async fn a_reveal_is_audited() {
-    let (owner, _) = desks().await;
-    owner.seal(DB, "hidden").send().await.is(201);
-    let (id, reader) = owner.key(&[READ, MAY_REVEAL]).await;
-    reader.revealed(DB).await;
-    let records = until("the audit has the reveal", EVENTUALLY, async || {
-        Some(owner.list("/audit?action=secret.reveal").await).filter(|all| *all != json!([]))
-    })
-    .await;
-    assert_eq!(each(&records, "actor"), json!([format!("api-key:{id}")]));
-    assert!(records[0]["resource"].as_str().is_some_and(|name| name.ends_with("/default/db")), "{records}");
+async fn a_reveal_is_audited_and_so_is_the_dry_run_of_an_unseal() {
+    for is_unseal in [false, true] {
+        let (owner, _) = desks().await;
+        owner.seal(DB, "hidden").send().await.is(201);
+        let (id, reader) = owner.key(&[READ, WRITE, MAY_REVEAL]).await;
+        if is_unseal {
+            reader.merge(DB, json!({}), "?unseal=/pw&dry_run=true").await.is(200);
+        } else {
+            reader.revealed(DB).await;
+        }
+        let records = until("the audit has the reveal", EVENTUALLY, async || {
+            Some(owner.list("/audit?action=secret.reveal").await).filter(|all| *all != json!([]))
+        })
+        .await;
+        assert_eq!(each(&records, "actor"), json!([format!("api-key:{id}")]));
+        assert!(
+            records[0]["resource"].as_str().is_some_and(|name| name.ends_with("/default/db")),
+            "{records}"
+        );
+    }
 }
 
 #[tokio::test]

@@ -10,6 +10,8 @@ async fn a_pointer_stays_sealed_until_it_is_unsealed() {
     editor.put(DB, &database("plain"), "").send().await.is(201);
     assert_eq!(editor.merge(DB, json!({}), "?secret=/pw").await.is(200).json()["secrets"], json!(["/pw"]));
     owner.assert_sealed(DB, "plain").await;
+    assert!(!editor.read(DB, "/diff").await.is(200).json()["text"].to_string().contains("plain"));
+    editor.put(DB, &database("(secret)"), "").send().await.refused(422, "invalid_secret");
     editor.put(DB, &database("second"), "").send().await.is(200);
     owner.assert_sealed(DB, "second").await;
 

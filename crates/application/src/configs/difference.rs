@@ -5,6 +5,9 @@ use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{Content, Version};
 use exact_json::{DiffSide, JsonChange, JsonNode, changes, parse, replacement, unified};
 
+/// What the text of a diff shows for a secret, for a changed one, and for the value that a secret replaces.
+pub(crate) const MASKS: [&str; 3] = [r#""(secret)""#, r#""(secret changed)""#, r#""(hidden)""#];
+
 /// Two versions of a config to compare.
 #[derive(Clone, Debug)]
 pub struct Versions {
@@ -68,22 +71,25 @@ pub fn difference_between(
 fn masked<'a>(
     [(mut from, first), (mut to, second)]: [(Option<JsonNode<'a>>, Option<&Content>); 2],
 ) -> (Option<JsonNode<'a>>, Option<JsonNode<'a>>) {
-    const SECRET: &str = r#""(secret)""#;
+    let [secret, changed, hidden] = MASKS;
     let (before, after) = (first.map_or(&[][..], Content::secrets), second.map_or(&[][..], Content::secrets));
     if let Some(to) = &mut to {
         for place in after {
             let text = |document: &JsonNode<'_>| document.place(&place.pointer).ok().map(JsonNode::text);
             let is_changed = before.iter().any(|old| old.pointer == place.pointer)
                 && from.as_ref().and_then(text) != text(to);
-            to.set_place(
-                &place.pointer,
-                JsonNode::Scalar(if is_changed { r#""(secret changed)""# } else { SECRET }),
-            );
+            to.set_place(&place.pointer, JsonNode::Scalar(if is_changed { changed } else { secret }));
         }
     }
     if let Some(from) = &mut from {
         for place in before {
-            from.set_place(&place.pointer, JsonNode::Scalar(SECRET));
+            from.set_place(&place.pointer, JsonNode::Scalar(secret));
+        }
+        // Reviews and logs of pipelines should not spread a password while it is being sealed.
+        for place in after.iter().filter(|new| before.iter().all(|old| old.pointer != new.pointer)) {
+            if from.place(&place.pointer).is_ok() {
+                from.set_place(&place.pointer, JsonNode::Scalar(hidden));
+            }
         }
     }
     (from, to)

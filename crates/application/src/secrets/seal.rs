@@ -71,6 +71,10 @@ impl WriteSealer<'_> {
         if !pointers.is_empty() && core.sow(ctx, view, &id.project).await? {
             return Err(Error::Rejected(Rejection::CheckOutdated(id.clone())));
         }
+        if !write.sealing.unsealed.is_empty() {
+            // The response has the plaintext, also that of a dry run.
+            core.secrets.reveals.note(ctx, id, core.env.clock.now());
+        }
         let may_compare = allowed.is_ok();
         write.content = ctx.work(bytes, move || values.sealed(pointers, may_compare)).await??;
         Ok(())
@@ -82,6 +86,13 @@ impl WriteSealer<'_> {
         let before = before.and_then(|found| found.config.content);
         let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
         implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
+        let (mut settled, written) = (BTreeSet::new(), view.state.config(id).map(|layer| layer.revision));
+        for below in view.state.chain(&id.environment_id()).iter().skip(1) {
+            if let Some(marks) = view.state.marks(&below.config(&id.key)) {
+                let pointers = if written > Some(marks.revision) { &mut settled } else { &mut implied };
+                pointers.extend(marks.pointers.iter().cloned());
+            }
+        }
         let named = write.content.secrets().iter().filter(|place| place.form != SecretForm::Unsealing);
         let named: BTreeSet<String> = named.map(|place| place.pointer.clone()).collect();
         Ok(WrittenValues {
@@ -92,6 +103,7 @@ impl WriteSealer<'_> {
             before,
             named,
             implied,
+            settled,
             unsealed: write.sealing.unsealed.iter().cloned().collect(),
             carried: BTreeMap::new(),
         })

@@ -2,6 +2,7 @@
 
 use super::error::SecretError;
 use super::opener::{Opener, ciphertext_at};
+use crate::configs::difference::MASKS;
 use crate::{DocumentFault, Error};
 use domain::limits::{DOCUMENT_BYTES_MAX, SECRET_POINTER_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{CIPHERTEXT_PREFIX, ConfigId, Content, LayerMode, SecretForm, SecretPlace, is_within};
@@ -28,6 +29,9 @@ pub(super) struct WrittenValues {
     pub(super) named: BTreeSet<String>,
     /// The pointers that are secret if they have a value.
     pub(super) implied: BTreeSet<String>,
+    /// The pointers that a base had marked when the layer was last written. They are implied too, unless that write has
+    /// unsealed them.
+    pub(super) settled: BTreeSet<String>,
     pub(super) unsealed: BTreeSet<String>,
     /// By pointer, the ciphertext that the write has, and the environment that it was made for.
     pub(super) carried: BTreeMap<String, (String, domain::EnvironmentName)>,
@@ -58,6 +62,10 @@ impl WrittenValues {
     pub(super) fn open(mut self, is_stored: bool) -> Result<Self, Error> {
         let (mut carried, mut values) = (BTreeMap::new(), Vec::new());
         let (mut document, before) = (tree(&self.content)?, self.before.as_ref().map(tree).transpose()?);
+        let is_absent = |pointer: &String| {
+            before.as_ref().is_none_or(|before| before.place(pointer).ok().is_none_or(JsonNode::is_null))
+        };
+        self.implied.extend(std::mem::take(&mut self.settled).into_iter().filter(is_absent));
         let mut suspects = 0;
         document.try_strings(&mut |pointer, text| {
             let is_secret = self.named.contains(pointer) || (!is_stored && self.implied.contains(pointer));
@@ -185,6 +193,13 @@ impl WrittenValues {
         for pointer in &pointers {
             let json =
                 document.place(pointer).map_err(|_| Error::Internal("a secret has no value".into()))?.text();
+            if MASKS.contains(&json.as_str()) {
+                return Err(SecretError::invalid(
+                    pointer,
+                    "has the mask from a diff; write its ciphertext, or a new value",
+                )
+                .into());
+            }
             let earlier = before.as_ref().filter(|_| may_compare && self.owner_before(pointer) == Some(own));
             let ciphertext =
                 match (self.carried.get(pointer), earlier.and_then(|all| ciphertext_at(all, pointer))) {
