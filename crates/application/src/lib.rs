@@ -77,8 +77,8 @@ pub use rollouts::progress::RolloutProgress;
 pub use schemas::followers::{FAILURES_LISTED_MAX, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 pub use schemas::{CreateSchema, FailuresPage, SchemaDetail, Schemas, UpdateSchema, UpdatedSchema};
 pub use secrets::error::SecretError;
-pub use secrets::keys::{KeyRotation, KeyStatus, MemberKeys, SecretKeys};
-pub use secrets::{SecretCounts, Secrets};
+pub use secrets::keys::{KeyStatus, MemberKeys, RootKeyRotation, SecretKeys};
+pub use secrets::{SecretCounts, SecretValues};
 pub use transactions::plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
 pub use transactions::{
     BindConfigs, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind, StepResult,
@@ -113,7 +113,7 @@ pub struct Application {
     pub plans: Plans,
     pub changes: Box<ChangeRequests>,
     pub policies: Policies,
-    pub secrets: Box<Secrets>,
+    pub secrets: Box<SecretValues>,
     /// The root keys of secret values.
     pub secret_keys: Box<SecretKeys>,
     pub alerts: Alerts,
@@ -201,7 +201,7 @@ impl Application {
             policies: Policies { core: core.clone(), users: None },
             alerts: Alerts { core: core.clone() },
             webhooks: None,
-            secrets: Box::new(Secrets { core: core.clone() }),
+            secrets: Box::new(SecretValues { core: core.clone() }),
             secret_keys: Box::new(SecretKeys {
                 core: core.clone(),
                 members: ports.cluster.clone(),

@@ -3,6 +3,7 @@
 use crate::backup_keys::{self, BackupRootKeys};
 use crate::backup_source::prepare;
 use crate::cli::{RestoreArgs, WantedState};
+use crate::root_key::RootKeyArgs;
 use crate::settings::ServerSettings;
 use crate::{composition, identity_check, settings, terminal};
 use adapter_pki::certificate::format_time;
@@ -17,9 +18,8 @@ use anyhow::{Context as _, bail};
 use application::ports::Clock as _;
 use application::{BackupCheck, DocumentFailure};
 use backup_files::Keys;
-use clap::Args;
 use domain::Restore;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -32,26 +32,21 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before members that did not respond are asked again.
 const ASK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The root keys for `guardian backup verify`.
-#[derive(Args, Debug)]
-pub struct RootKeyArgs {
-    /// Folder with files `root-N.key`. Also checks the documents with secret values, and fails if a key is missing.
-    #[arg(long, value_name = "DIR", conflicts_with = "config")]
-    root_keys: Option<PathBuf>,
-    /// As --root-keys, with the key files and the transit engine in the settings of a member.
-    #[arg(long, value_name = "FILE")]
-    config: Option<PathBuf>,
-}
-
 /// Fully verifies a backup, or the requested state in a backup folder, and prints a summary.
 pub fn verify(from: &str, wanted: &WantedState, root_keys: &RootKeyArgs) -> anyhow::Result<()> {
+    if let Some(folder) = root_keys.root_keys.as_ref().filter(|folder| !folder.is_dir()) {
+        let exists = folder.try_exists().with_context(|| format!("--root-keys: {}", folder.display()))?;
+        let fault = if exists { "is not a folder" } else { "does not exist" };
+        bail!("--root-keys: {} {fault}; name the folder with the files root-N.key", folder.display());
+    }
     let sources = match &root_keys.config {
         Some(file) => {
             Some(settings::load(file, &[]).with_context(|| file.display().to_string())?.root_keys.sources())
         }
         None => root_keys.root_keys.clone().map(RootKeySources::in_folder),
     };
-    let root_keys = BackupRootKeys { are_required: sources.is_some(), sources };
+    let are_required = sources.is_some();
+    let root_keys = BackupRootKeys { sources, are_required };
     let work = work_folder(&std::env::temp_dir(), "guardian-verify-")?;
     let (backup, invalid) = read(from, wanted, keys(wanted)?, root_keys, work.path())?;
     if !invalid.is_empty() {
@@ -66,6 +61,9 @@ pub fn verify(from: &str, wanted: &WantedState, root_keys: &RootKeyArgs) -> anyh
         state.config_count()
     ));
     print_details(&backup);
+    if are_required && state.seeds().next().is_some() {
+        terminal::print(format_args!("The given root keys are the right ones for this backup."));
+    }
     Ok(())
 }
 

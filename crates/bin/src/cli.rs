@@ -1,11 +1,10 @@
 //! The command line.
 
-use crate::backup::RootKeyArgs;
 use crate::http_certificate::HttpCertificateArgs;
 use crate::init_options::InitOptions;
 use crate::pki_command::PkiCommand;
 use crate::rollout::RolloutArgs;
-use crate::root_key::RootKeyCommand;
+use crate::root_key::{RootKeyArgs, RootKeyCommand};
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use domain::ClusterId;
 use guardian_cli::{ClientCommand, GivenTime};

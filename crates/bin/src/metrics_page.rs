@@ -15,7 +15,7 @@ use application::backups::ScheduledBackups;
 use application::fleet::{Fleet, InstanceState};
 use application::jobs::JobPhase;
 use application::ports::{Clock as _, KeyReport};
-use application::{Configs, Secrets};
+use application::{Configs, SecretValues};
 use domain::{AlertKind, AuditEntry, ReviewCounts, Revision, Timestamp};
 use share::ShareList;
 use std::path::PathBuf;
@@ -35,7 +35,7 @@ pub(crate) struct MetricSources {
     pub(crate) schemas: JsonSchemaEngine,
     pub(crate) configs: Configs,
     pub(crate) fleet: Fleet,
-    pub(crate) secrets: Box<Secrets>,
+    pub(crate) secrets: Box<SecretValues>,
     pub(crate) identity: Option<Arc<IdentityRuntime>>,
     pub(crate) tls: Option<ClientTls>,
     pub(crate) backups: Option<Arc<ScheduledBackups>>,

@@ -3,10 +3,21 @@
 use crate::{private_file, terminal};
 use adapter_security::{RootKeyFiles, new_symmetric_key};
 use anyhow::{Context as _, bail, ensure};
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use std::fs::{self, DirBuilder, File};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, chown};
 use std::path::{Path, PathBuf};
+
+/// The root keys for `guardian backup verify`.
+#[derive(Args, Debug)]
+pub struct RootKeyArgs {
+    /// Folder with files `root-N.key`. Also checks the documents with secret values, and fails if a key is missing.
+    #[arg(long, value_name = "DIR", conflicts_with = "config")]
+    pub root_keys: Option<PathBuf>,
+    /// As --root-keys, with the key files and the transit engine in the settings of a member.
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
+}
 
 /// `guardian root-key`.
 #[derive(Debug, Subcommand)]

@@ -34,6 +34,13 @@ async fn a_backup_names_its_key_and_needs_it_after_a_rotation() {
     says(&verified, "stay sealed: 2");
     let verified = run(&old, "backup verify b.backup --root-keys cluster/n1/secrets").expect("valid");
     assert!(!verified.contains("warning"), "{verified}");
+    says(&verified, "are the right ones");
+    for (folder, fault) in [("nowhere", "does not exist"), ("b.backup", "is not a folder")] {
+        says(
+            &run(&old, &format!("backup verify b.backup --root-keys {folder}")).expect_err("no keys"),
+            fault,
+        );
+    }
 
     let init = |out: &str| {
         let member = "--member a=127.0.0.1:9080=http://127.0.0.1:8080";

@@ -12,7 +12,7 @@ pub(crate) struct KeySet(Vec<Jwk>);
 
 /// Why no key was found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum KeyFault {
+pub(crate) enum ProviderKeyFault {
     /// No key has the id and fits the algorithm.
     Unknown,
     /// Several keys have the id and fit the algorithm, or the token has no id and several keys fit.
@@ -38,13 +38,17 @@ impl KeySet {
 
     /// Finds the only key that fits the algorithm. If `kid` is given, the key must also have this id. The token's
     /// algorithm is untrusted, so it is accepted only if it fits the type of the key.
-    pub(crate) fn find(&self, kid: Option<&str>, algorithm: Algorithm) -> Result<DecodingKey, KeyFault> {
+    pub(crate) fn find(
+        &self,
+        kid: Option<&str>,
+        algorithm: Algorithm,
+    ) -> Result<DecodingKey, ProviderKeyFault> {
         let named = |key: &&Jwk| kid.is_none() || key.common.key_id.as_deref() == kid;
         let mut fitting = self.0.iter().filter(named).filter(|key| fits(key, algorithm));
         match (fitting.next(), fitting.next()) {
-            (Some(key), None) => DecodingKey::from_jwk(key).map_err(|_| KeyFault::Malformed),
-            (Some(_), Some(_)) => Err(KeyFault::Ambiguous),
-            (None, _) => Err(KeyFault::Unknown),
+            (Some(key), None) => DecodingKey::from_jwk(key).map_err(|_| ProviderKeyFault::Malformed),
+            (Some(_), Some(_)) => Err(ProviderKeyFault::Ambiguous),
+            (None, _) => Err(ProviderKeyFault::Unknown),
         }
     }
 }
@@ -92,7 +96,7 @@ mod tests {
         keys: &[Value],
         kid: Option<&str>,
         algorithm: Algorithm,
-        expected: Result<AlgorithmFamily, KeyFault>,
+        expected: Result<AlgorithmFamily, ProviderKeyFault>,
     ) {
         let set = KeySet::parse(json!({ "keys": keys }).to_string().as_bytes()).expect("a key set");
         let found = set.find(kid, algorithm).map(|key| key.family());
@@ -103,11 +107,16 @@ mod tests {
     fn keys_are_selected_by_id() {
         let keys = [ec("a", "P-256"), ec("b", "P-256")];
         check(&keys, Some("a"), Algorithm::ES256, Ok(AlgorithmFamily::Ec));
-        check(&keys, Some("c"), Algorithm::ES256, Err(KeyFault::Unknown));
-        check(&keys, None, Algorithm::ES256, Err(KeyFault::Ambiguous));
+        check(&keys, Some("c"), Algorithm::ES256, Err(ProviderKeyFault::Unknown));
+        check(&keys, None, Algorithm::ES256, Err(ProviderKeyFault::Ambiguous));
         check(&keys[..1], None, Algorithm::ES256, Ok(AlgorithmFamily::Ec));
-        check(&[ec("a", "P-256"), ec("a", "P-256")], Some("a"), Algorithm::ES256, Err(KeyFault::Ambiguous));
-        check(&[], None, Algorithm::ES256, Err(KeyFault::Unknown));
+        check(
+            &[ec("a", "P-256"), ec("a", "P-256")],
+            Some("a"),
+            Algorithm::ES256,
+            Err(ProviderKeyFault::Ambiguous),
+        );
+        check(&[], None, Algorithm::ES256, Err(ProviderKeyFault::Unknown));
     }
 
     #[test]
@@ -117,12 +126,12 @@ mod tests {
         check(&keys, Some("a"), Algorithm::PS512, Ok(AlgorithmFamily::Rsa));
         check(&keys, Some("a"), Algorithm::ES256, Ok(AlgorithmFamily::Ec));
         check(&keys, Some("a"), Algorithm::ES384, Ok(AlgorithmFamily::Ec));
-        check(&keys, Some("a"), Algorithm::EdDSA, Err(KeyFault::Unknown));
+        check(&keys, Some("a"), Algorithm::EdDSA, Err(ProviderKeyFault::Unknown));
     }
 
     #[test]
     fn keys_are_used_only_for_their_purpose() {
-        let unknown = Err(KeyFault::Unknown);
+        let unknown = Err(ProviderKeyFault::Unknown);
         check(&[with(rsa("a"), "use", "enc")], None, Algorithm::RS256, unknown);
         check(&[with(rsa("a"), "use", "sig")], None, Algorithm::RS256, Ok(AlgorithmFamily::Rsa));
         check(&[with(rsa("a"), "alg", "RS512")], None, Algorithm::RS256, unknown);
@@ -146,7 +155,7 @@ mod tests {
         ];
         check(&keys, Some("a"), Algorithm::RS256, Ok(AlgorithmFamily::Rsa));
         let spoilt = json!({ "kty": "RSA", "kid": "a", "n": "!", "e": "AQAB" });
-        check(&[spoilt], Some("a"), Algorithm::RS256, Err(KeyFault::Malformed));
+        check(&[spoilt], Some("a"), Algorithm::RS256, Err(ProviderKeyFault::Malformed));
         assert!(KeySet::parse(b"[]").is_err() && KeySet::parse(b"{}").is_err());
     }
 }

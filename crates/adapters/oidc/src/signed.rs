@@ -1,6 +1,6 @@
 //! Verification of signed tokens (JWS in compact form, RFC 7515).
 
-use crate::keys::{KeyFault, KeySet};
+use crate::keys::{KeySet, ProviderKeyFault};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{Algorithm, crypto};
@@ -81,9 +81,9 @@ pub(crate) fn verify(token: &str, keys: &KeySet) -> Result<VerifiedPayload, Sign
         return Err(SignedFault::Algorithm);
     }
     let key = keys.find(header.kid.as_deref(), algorithm).map_err(|fault| match fault {
-        KeyFault::Unknown => SignedFault::UnknownKey,
-        KeyFault::Ambiguous => SignedFault::AmbiguousKey,
-        KeyFault::Malformed => SignedFault::Signature,
+        ProviderKeyFault::Unknown => SignedFault::UnknownKey,
+        ProviderKeyFault::Ambiguous => SignedFault::AmbiguousKey,
+        ProviderKeyFault::Malformed => SignedFault::Signature,
     })?;
     match crypto::verify(signature, message.as_bytes(), &key, algorithm) {
         Ok(true) => Ok(VerifiedPayload { payload, algorithm }),

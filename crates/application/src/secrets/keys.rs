@@ -45,7 +45,7 @@ pub struct KeyStatus {
 }
 
 #[derive(Clone, Debug)]
-pub struct KeyRotation {
+pub struct RootKeyRotation {
     pub root_key: String,
     pub rewrapped: u64,
     /// Whether another request has seeds left to wrap.
@@ -78,7 +78,7 @@ impl SecretKeys {
         &self,
         ctx: &RequestContext,
         skip_unreported: bool,
-    ) -> Result<AtRevision<KeyRotation>, Error> {
+    ) -> Result<AtRevision<RootKeyRotation>, Error> {
         let (view, roots) = self.begin(ctx).await?;
         let root_key = self.member_keys(&view.state).await.agreed_key(skip_unreported)?;
         let is_due = |row: &&ProjectSeed| match roots.state(row) {
@@ -110,7 +110,7 @@ impl SecretKeys {
             self.core.commit(ctx, Command::Seed(SeedCommand::Rewrap(change))).await?;
         }
         let state = self.core.state.view(Freshness::LINEARIZABLE).await?.state;
-        let item = KeyRotation {
+        let item = RootKeyRotation {
             rewrapped: state.seeds().filter(|row| proposed.get(&row.project) == Some(&row.seed)).count()
                 as u64,
             more: is_cut || state.seeds().any(|row| is_due(&row)),

@@ -22,7 +22,7 @@ use std::sync::{Arc, OnceLock};
 
 /// Use cases for secret values.
 #[derive(Clone, Debug)]
-pub struct Secrets {
+pub struct SecretValues {
     pub(crate) core: Core,
 }
 
@@ -44,7 +44,7 @@ pub(crate) struct NodeSecrets {
     failed: AtomicU64,
 }
 
-impl Secrets {
+impl SecretValues {
     pub fn counts(&self) -> SecretCounts {
         let NodeSecrets { revealed, failed, .. } = &*self.core.secrets;
         SecretCounts { revealed: revealed.load(Ordering::Relaxed), failed: failed.load(Ordering::Relaxed) }

@@ -1,6 +1,6 @@
 //! The one way by which plaintext leaves a node.
 
-use super::Secrets;
+use super::SecretValues;
 use super::error::SecretError;
 use crate::layers::present;
 use crate::ports::{Freshness, View};
@@ -10,7 +10,7 @@ use domain::{ConfigId, ConfigRevision, Content, EnvironmentId, Permission, Resou
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-impl Secrets {
+impl SecretValues {
     /// Puts the plaintext into a config that the caller has just read. Needs the permission even if it has no secret.
     pub async fn reveal(&self, ctx: &RequestContext, config: &mut ConfigRevision) -> Result<(), Error> {
         let view = self.core.state.view(Freshness::STALE).await?;

@@ -6,7 +6,7 @@ use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
 use application::ports::{Freshness, KeyReport, SeedState};
-use application::{KeyRotation, KeyStatus};
+use application::{KeyStatus, RootKeyRotation};
 use axum::extract::State;
 use axum::response::Response;
 use domain::{ProjectName, ProjectSeed};
@@ -68,7 +68,7 @@ async fn rotate_secret_key(
 ) -> Result<Response, Problem> {
     let RotateSecretKeyBody { skip_unreported } = body.parse().await?;
     let done = api.app.secret_keys.rotate(&ctx, skip_unreported).await?;
-    let KeyRotation { root_key, rewrapped, more, unavailable } = done.item;
+    let RootKeyRotation { root_key, rewrapped, more, unavailable } = done.item;
     let unavailable = unavailable.iter().map(ToString::to_string).collect();
     let body = KeyRotationBody { root_key, rewrapped, more, unavailable };
     Ok(Reply::json(StatusCode::OK, &body)?.revision(done.revision).done())

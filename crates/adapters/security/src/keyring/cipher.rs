@@ -78,12 +78,12 @@ impl ValueCipher for SeedCipher {
 }
 
 /// A root key from a file.
-pub(super) struct FileKey {
+pub(super) struct FileRootKey {
     pub(super) name: String,
     bytes: Zeroizing<Vec<u8>>,
 }
 
-impl FileKey {
+impl FileRootKey {
     pub(super) fn new(bytes: Zeroizing<Vec<u8>>) -> Self {
         Self { name: format!("file:{}", &Digest(*derive(&[], &bytes, NAME_INFO)).to_string()[..16]), bytes }
     }
@@ -185,7 +185,7 @@ mod tests {
     /// The vectors were made from the module's description with `hkdfSync`, `createCipheriv` and `createHmac` of Node.js.
     #[test]
     fn the_results_of_another_implementation_are_understood() {
-        let root = FileKey::new(Zeroizing::new((0..32).collect()));
+        let root = FileRootKey::new(Zeroizing::new((0..32).collect()));
         assert_eq!(root.name, "file:164cb6371c00bffa");
         let wrapped = "G4n-zjRhESn4TBcJquIzR9JP3g9vV2LOTO4j7dDHIwa3c5rp9d_MZTJ8Lm9P2ut-wnYJW74EWzN\
                       HFNcsiJ--hkVZnuVMIJLIlVNS0Sn71CY";

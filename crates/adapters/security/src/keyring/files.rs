@@ -1,6 +1,6 @@
 //! Root keys in a folder: the files `root-N.key`. The highest number is the newest key.
 
-use super::cipher::FileKey;
+use super::cipher::FileRootKey;
 use crate::SecretSource;
 use crate::secrets::{KEYS_MAX, decode_key};
 use application::jobs::with_causes;
@@ -12,7 +12,7 @@ use std::{fmt, fs, io};
 #[derive(Default)]
 pub struct RootKeyFiles {
     /// The newest first.
-    pub(super) keys: Vec<(PathBuf, Arc<FileKey>)>,
+    pub(super) keys: Vec<(PathBuf, Arc<FileRootKey>)>,
     /// Why files, or the folder, cannot be used.
     pub faults: Vec<String>,
 }
@@ -39,7 +39,7 @@ impl RootKeyFiles {
         }
         for (_, path) in paths.into_iter().take(KEYS_MAX) {
             match SecretSource::file("the root key", &path).parse(decode_key) {
-                Ok(bytes) => found.keys.push((path, Arc::new(FileKey::new(bytes)))),
+                Ok(bytes) => found.keys.push((path, Arc::new(FileRootKey::new(bytes)))),
                 Err(fault) => found.faults.push(with_causes(&fault)),
             }
         }

@@ -1,6 +1,6 @@
 //! The root keys of a node, in files and in a key service: finds them by name, and wraps seeds. Remembers no seed.
 
-use super::cipher::{FileKey, KeyBytes, random};
+use super::cipher::{FileRootKey, KeyBytes, random};
 use super::files::RootKeyFiles;
 use super::{RootKeySources, locked};
 use application::ports::{KeyService, RootKeyFault, RootKeyNames};
@@ -20,7 +20,7 @@ const TEST_INTERVAL: Duration = Duration::from_mins(1);
 pub(super) const OUTAGE_PAUSE: Duration = Duration::from_secs(2);
 
 pub(super) enum RootKey {
-    File(Arc<FileKey>),
+    File(Arc<FileRootKey>),
     Service(Arc<dyn KeyService>),
 }
 
