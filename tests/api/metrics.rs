@@ -75,7 +75,10 @@ async fn metrics_change_with_the_work_of_the_cluster() {
     put(json!([])).if_any().send().await.refused(422, "validation_failed");
     put(json!({ "n": 1 })).if_match(9).send().await.refused(412, "version_conflict");
     project.client.delete(&format!("{}?dry_run=true", project.config("live"))).if_any().send().await.is(200);
-    let mut watch = project.client.get(&project.watched("")).watch().await;
+    let secret = json!({ "content": "s", "secrets": [""] });
+    project.client.put(&project.config("sealed")).json(&secret).if_absent().send().await.is(201);
+    project.client.get(&format!("{}?reveal=true", project.config("sealed"))).send().await.is(200);
+    let mut watch = project.client.get(&project.watched("?reveal=false")).watch().await;
     watch.next().await;
     project.client.post("/api/v1/cluster/snapshot").send().await.is(202);
     let stranger = json!({ "email": "nobody@example.org", "password": "seven quiet otters by the river" });

@@ -180,7 +180,7 @@ async fn concurrent_changes_of_an_environment_are_combined() {
             base,
             is_abstract: false,
             description: description.clone(),
-            inherits_secrets: false,
+            inherits_secrets: true,
         };
         let rival = world.test.ports.env.proposal(&world.test.admin, Command::DefineEnvironment(rival));
         world.test.node.inject_before_next_proposal(rival);
