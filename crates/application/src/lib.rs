@@ -133,7 +133,7 @@ pub struct Application {
     /// Reads across the environments of a project.
     pub overview: overview::Overview,
     /// Exports and imports.
-    pub transfer: Transfer,
+    pub transfer: Box<Transfer>,
     /// API keys and authentication.
     pub access: Access,
     /// The cluster and its members.
@@ -214,7 +214,12 @@ impl Application {
             watches: Watches::new(core.clone()),
             drop_in: Box::new(drop_in::DropInReads::new(core.clone())),
             overview: overview::Overview::new(core.clone()),
-            transfer: Transfer::new(core.clone(), projects.clone(), transactions.clone(), engine.clone()),
+            transfer: Box::new(Transfer::new(
+                core.clone(),
+                projects.clone(),
+                transactions.clone(),
+                engine.clone(),
+            )),
             projects,
             schemas,
             configs,

@@ -59,11 +59,11 @@ pub use entities::change::{
     ChangeWindow, Ending, Passage, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
-pub use entities::config::secrets::{SealTerms, SecretMarks};
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
+    SealTerms,
 };
-pub use entities::config::{Binding, Config, DeletedConfig, LayerForm};
+pub use entities::config::{Binding, Config, DeletedConfig, LayerForm, SecretMarks};
 pub use entities::contract::commands::{ContractCommand, ContractRegistration};
 pub use entities::contract::events::ContractEvent;
 pub use entities::contract::row::{Contract, ContractId, ContractVerdicts};

@@ -114,6 +114,10 @@ async fn no_schema_of_an_editor_meets_a_stored_secret() {
         editor.back_to(DB, 1).if_any().send().await.refused(403, "forbidden");
     }
     editor.delete(&config_path(DB)).if_any().send().await.is(204);
+    let prepared =
+        editor.set("/schemas/db?propose=true", &json!({ "schema": guess("w") })).send().await.is(202).json();
     editor.back_to(DB, 1).if_absent().send().await.is(201);
+    let review = editor.change(&prepared).await;
+    assert!(review["stale"] == true && !review.to_string().contains("fails `"), "{review}");
     owner.assert_sealed("prod/db", "right").await;
 }

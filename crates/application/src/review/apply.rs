@@ -123,7 +123,12 @@ impl ChangeRequests {
         let (state, now) = (&view.state, self.core.env.clock.now());
         let request = state.visible_change(ctx.principal(), id, now)?;
         if matches!(ctx.route, ChangeRoute::Review(_)) {
-            return Ok(());
+            // A stale request may meet secrets that its author had no permission for.
+            return if state.is_stale(request) {
+                Err(ReviewRefusal::Stale(id.number).into())
+            } else {
+                Ok(())
+            };
         }
         state.may_apply(ctx.principal(), request, now)?;
         state.require_applicable(request, now)?;

@@ -2,7 +2,9 @@
 
 use super::target::{ChangeSubject, ChangeTarget};
 use crate::entities::policy::PolicyCommand;
-use crate::{Command, Environment, EnvironmentId, LayerMode, Operation, Permission, Revision, State};
+use crate::{
+    Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, Revision, State,
+};
 
 impl Command {
     /// The command without the wrapper [`Self::Layered`].
@@ -93,7 +95,13 @@ impl State {
                 let is_new = self.environment(id).is_none_or(|found| found.revision > since);
                 is_new.then(|| ChangeSubject::Environment(id.clone()))
             }
-            ChangeSubject::Environment(_) | ChangeSubject::Schema(_) | ChangeSubject::Project(_) => None,
+            // The author needed no permission for these secrets, and the review of a schema can test guesses.
+            ChangeSubject::Schema(id) => {
+                let is_new =
+                    |layer: &&ConfigId| self.marks(layer).is_some_and(|marks| marks.revision > since);
+                self.secrets_checked_by(id).into_iter().find(is_new).cloned().map(ChangeSubject::Config)
+            }
+            ChangeSubject::Environment(_) | ChangeSubject::Project(_) => None,
         }
     }
 }

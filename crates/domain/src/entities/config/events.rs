@@ -161,7 +161,7 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
     }
     state.note_near(committed, &id.project, &new.near);
     state.insert_config(config, before.as_deref());
-    state.mark(new, committed.revision);
+    state.mark(new, committed.revision, before.is_none());
 }
 
 fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: Version) {

@@ -4,7 +4,7 @@ mod commands;
 mod events;
 pub(crate) mod inherited_bindings;
 mod layers;
-pub(crate) mod secrets;
+mod secrets;
 mod series;
 mod share;
 mod table;
@@ -16,6 +16,7 @@ use crate::{
     Timestamp, Version,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// The schema that a config must satisfy.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -119,4 +120,12 @@ impl DeletedConfig {
     pub fn history(&self) -> HistorySize {
         HistorySize::of(self.gaps.count(self.oldest.0.max(1), self.version.0 + 1), self.past_bytes)
     }
+}
+
+/// The pointers of a layer at which every write is sealed. Its document need not have a value there.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SecretMarks {
+    pub pointers: BTreeSet<String>,
+    /// The revision that last changed the pointers, or created the layer again.
+    pub revision: Revision,
 }

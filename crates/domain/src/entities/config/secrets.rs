@@ -7,34 +7,10 @@ use crate::limits::SECRETS_PER_CONFIG_MAX;
 use crate::planted::planted;
 use crate::{
     Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Environment, EnvironmentId,
-    EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId, State,
+    EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId,
+    SecretMarks, State,
 };
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-
-/// The pointers of a layer at which every write is sealed. Its document need not have a value there.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct SecretMarks {
-    pub pointers: BTreeSet<String>,
-    /// The revision that last changed the pointers.
-    pub revision: Revision,
-}
-
-/// What a write says about secrets, beside the places in its document.
-#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-pub struct SealTerms {
-    /// The [stamp](State::seal_stamp) of the state in which the proposer chose what to seal.
-    pub stamp: u64,
-    /// The pointers that stop being secret.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub unsealed: Vec<String>,
-}
-
-impl SealTerms {
-    pub fn is_empty(&self) -> bool {
-        self.stamp == 0 && self.unsealed.is_empty()
-    }
-}
 
 impl State {
     pub fn marks(&self, id: &ConfigId) -> Option<&SecretMarks> {
@@ -159,8 +135,8 @@ impl State {
     }
 
     /// Updates the marks of a layer. Beyond the limit, only the pointers that have a value stay.
-    pub(super) fn mark(&mut self, new: &NewConfigVersion, revision: Revision) {
-        if !new.content.has_secrets() && new.unsealed.is_empty() {
+    pub(super) fn mark(&mut self, new: &NewConfigVersion, revision: Revision, is_created: bool) {
+        if !new.content.has_secrets() && new.unsealed.is_empty() && !is_created {
             return;
         }
         let before = self.marks(&new.id).map(|marks| marks.pointers.clone()).unwrap_or_default();
@@ -172,7 +148,7 @@ impl State {
         }
         if pointers.is_empty() {
             self.unmark(&new.id);
-        } else if pointers != before {
+        } else if pointers != before || is_created {
             self.secret_marks.insert(new.id.clone(), SecretMarks { pointers, revision });
         }
     }

@@ -93,8 +93,8 @@ pub struct ConfigWrite {
     /// write. Older releases ignore this field and get the same result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub digest: Option<Digest>,
-    #[serde(default, skip_serializing_if = "crate::SealTerms::is_empty")]
-    pub sealing: crate::SealTerms,
+    #[serde(default, skip_serializing_if = "SealTerms::is_empty")]
+    pub sealing: SealTerms,
 }
 
 impl ConfigWrite {
@@ -105,6 +105,22 @@ impl ConfigWrite {
         let pointers =
             self.content.secrets().iter().map(|place| &place.pointer).chain(&self.sealing.unsealed);
         self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
+    }
+}
+
+/// What a write says about secrets, beside the places in its document.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SealTerms {
+    /// The [stamp](crate::State::seal_stamp) of the state in which the proposer chose what to seal.
+    pub stamp: u64,
+    /// The pointers that stop being secret.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unsealed: Vec<String>,
+}
+
+impl SealTerms {
+    pub fn is_empty(&self) -> bool {
+        self.stamp == 0 && self.unsealed.is_empty()
     }
 }
 
