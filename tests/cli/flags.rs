@@ -1,7 +1,9 @@
 //! `guardian flag`, and the other commands with the built-in schema.
 
+use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use std::fs;
+use testkit::{EVENTUALLY, until};
 
 const RULE: &str = r#"{"if":[{"==":[{"var":"plan"},"pro"]},"on","off"]}"#;
 
@@ -92,8 +94,13 @@ async fn an_inherited_flag_gets_a_layer_with_only_the_named_members() {
     let reader = reader.with("GUARDIAN_PROJECT", shell.variable("GUARDIAN_PROJECT"));
     assert_eq!(reader.run_line("flag list -e prod -o name").ok(), "cart\ntheme");
     assert_eq!(value(&reader, "cart -e prod"), "true");
-    assert!(shell.run_line("instance list").fails(0).contains("through ofrep"));
-    assert!(shell.run_line("instance list --drop-in -o raw").ok().contains(r#""dialect":"ofrep""#));
+    // Each command picks a node at random, and a node learns of the readers of the others up to a second later.
+    let list = format!("instance list --server {}", cluster().await.url(0));
+    until("the node lists a reader", EVENTUALLY, async || {
+        shell.run_line(&list).fails(0).contains("through ofrep").then_some(())
+    })
+    .await;
+    assert!(shell.run_line(&format!("{list} --drop-in -o raw")).ok().contains(r#""dialect":"ofrep""#));
 
     shell.run_line("policy set prod --approvals 1").ok();
     shell.run_line("flag on theme").fails(4);
