@@ -1,6 +1,6 @@
 """The speed of an abort, the cost of 10,000 instances, and the rate limit of a cluster.
 
-The instances are HTTP clients in this script. Each part has a new cluster of three nodes.
+The instances are HTTP clients in this script. Each part has a new cluster.
 
 abort  1,000 instances, each with a watch, run a candidate. One rejects it, at a follower. Prints the time from just
        before that report until the last watch has the stable document. Target: 2 s.
@@ -42,6 +42,7 @@ def add_options(parser: ArgumentParser) -> None:
     add_number(parser, "--watchers", 1000, "the instances of the part `abort`")
     add_number(parser, "--turns", 5, "the aborts")
     add_number(parser, "--instances", 10_000, "the instances of the part `table`")
+    parser.add_argument("--nodes", type=int, choices=range(2, 8), default=3, help="the members; default: 3")
     add_program(parser, 24000)
 
 
@@ -91,7 +92,8 @@ class Instances:
     def watch(self, number: int) -> socket.socket:
         """With HTTP/1.0, the events arrive without the framing of chunks."""
         labels = "".join(f';{name}="{value}"' for name, value in self.labels(number).items())
-        stream = socket.create_connection(("127.0.0.1", self.cluster.nodes[number % 3].port), changes.WITHIN_S)
+        node = self.cluster.nodes[number % len(self.cluster.nodes)]
+        stream = socket.create_connection(("127.0.0.1", node.port), changes.WITHIN_S)
         stream.sendall(f"GET /api/v1/projects/demo{ENVIRONMENT}/watch?key=app&snapshot=one HTTP/1.0\r\n"
                        f"Host: localhost\r\nAuthorization: Bearer {self.keys[number // INSTANCES_PER_KEY]}\r\n"
                        f'Guardian-Instance: "checkout-{number}"{labels}\r\n\r\n'.encode())
@@ -185,6 +187,6 @@ def measure(harness: Harness, options: Namespace) -> None:
     for number, (name, part) in enumerate(PARTS.items()):
         if options.only in (None, name):
             limits = {"GUARDIAN__LIMITS__READ_PER_SECOND": str(LIMIT_PER_SECOND)} if part is limit else {}
-            cluster = harness.dev(options.port + 20 * number, variables=MANY_CLIENTS | limits)
+            cluster = harness.dev(options.port + 20 * number, options.nodes, MANY_CLIENTS | limits)
             part(cluster, options)
             stop(cluster.process)

@@ -40,13 +40,17 @@ def start_guardian(harness: Harness) -> DevCluster:
     return harness.dev(24000, variables=MANY_CLIENTS | {"GUARDIAN__HTTP__WATCHERS_MAX": "40000"})
 
 
+def version(guardian: Path) -> str:
+    output = subprocess.check_output([guardian, "--version"], text=True, timeout=60)
+    return output.splitlines()[0].removeprefix("guardian ")
+
+
 def header(harness: Harness, guardian: bool = True) -> list[str]:
     """The arguments from which the load generator makes the header of its report."""
     arguments = ["--data-dir", str(harness.folder), "--command", shlex.join(["scripts/bench", *sys.argv[1:]])]
     if guardian:
-        version = subprocess.check_output([harness.program, "--version"], text=True, timeout=60).splitlines()[0]
         commit = subprocess.getoutput(f"git -C {shlex.quote(str(ROOT))} describe --always --dirty 2>/dev/null")
-        arguments += ["--guardian-version", f"{version.removeprefix('guardian ')} ({commit or 'no commit'})"]
+        arguments += ["--guardian-version", f"{version(harness.program)} ({commit or 'no commit'})"]
     return arguments
 
 

@@ -20,6 +20,8 @@ from nodes import Node, create, free_port, free_ports, wait_until
 ROOT = Path(__file__).resolve().parents[2]
 STOPPED_WITHIN_S = 10
 LOG_LINES = 20
+# An access log can have gigabytes.
+LOG_BYTES = 64 * 1024
 # `guardian dev` uses this distance between the HTTP port and the peer port of a node.
 PEER_PORT_OFFSET = 1000
 # For many clients, which all share one address.
@@ -120,7 +122,9 @@ class Harness(contextlib.ExitStack[None]):
         if not error or isinstance(error, OverLimit) or isinstance(getattr(error, "code", None), int):
             return
         for log in sorted(log for name in ("*.log", "*/*.log", "**/log.txt") for log in self.folder.glob(name)):
-            lines = log.read_text(errors="replace").splitlines()[-LOG_LINES:]
+            with log.open("rb") as file:
+                file.seek(max(0, log.stat().st_size - LOG_BYTES))
+                lines = file.read().decode(errors="replace").splitlines()[-LOG_LINES:]
             print(f"--- {log}", *lines, sep="\n", file=sys.stderr)
 
     def spawn(self, command: Command, log: str | None = None,
@@ -161,20 +165,6 @@ class Harness(contextlib.ExitStack[None]):
         node = Node(home, "a", *free_ports(port, 2))
         self.callback(node.kill)
         return node, create(program or self.program, home, [node], "--cluster-id", name)
-
-    def etcd(self, port: int) -> dict[str, int]:
-        """Starts three nodes of etcd. Returns the process id for each client URL."""
-        urls = [f"http://127.0.0.1:{port}" for port in free_ports(port, 6)]
-        members = ",".join(f"n{number}={peer}" for number, peer in enumerate(urls[3:]))
-        return {
-            client: self.spawn([
-                "etcd", "--name", f"n{number}", "--data-dir", self.folder / f"etcd{number}", "--logger", "zap",
-                "--log-level", "error", "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", members,
-                "--initial-cluster-state", "new", "--initial-cluster-token", "bench",
-            ], f"etcd{number}").pid
-            for number, (client, peer) in enumerate(zip(urls[:3], urls[3:], strict=True))
-        }
 
 
 def forget_variables() -> None:

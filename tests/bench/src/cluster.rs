@@ -1,5 +1,5 @@
 //! The interface of a system under test: a cluster of three nodes, and a client that sends one request at a time and
-//! checks the response. The interface is the same for Guardian and etcd.
+//! checks the response. The interface is the same for all systems.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::settings::Endpoints;
 /// Time limit for every node to serve a linearizable read.
 const READY_WITHIN: Duration = Duration::from_mins(1);
 
-/// The systems that are compared.
+/// The systems that `--only` selects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub enum System {
@@ -37,6 +37,10 @@ pub enum Operation {
 impl Operation {
     /// The rows of the report.
     pub const MEASURED: [Self; 3] = [Self::Write, Self::LinearizableRead, Self::StaleRead];
+
+    pub fn is_read(self) -> bool {
+        matches!(self, Self::LinearizableRead | Self::StaleRead)
+    }
 
     /// The operation's name in the report.
     pub fn name(self) -> &'static str {
@@ -65,12 +69,11 @@ pub trait Client: Send + 'static {
 pub trait Cluster {
     type Client: Client;
 
-    fn system(&self) -> System;
     /// Process ids of the nodes.
     fn pids(&self) -> &[u32];
     fn nodes(&self) -> usize;
     /// Opens a new connection to node number `node`.
-    fn connect(&self, node: usize) -> impl Future<Output = Result<Self::Client>>;
+    fn load_client(&self, node: usize) -> impl Future<Output = Result<Self::Client>>;
     /// Whether node number `node` can take load now.
     fn check_ready(&self, node: usize) -> impl Future<Output = Result<()>>;
     /// Whether node number `node` reports that it is the leader.
@@ -84,13 +87,13 @@ pub trait Cluster {
                 response.context("no response within 2 s").flatten()
             };
             let ready = testkit::until_ok(READY_WITHIN, Duration::from_millis(100), check).await;
-            ready.with_context(|| format!("{:?} node {node} is not ready", self.system()))?;
+            ready.with_context(|| format!("node {node} is not ready"))?;
         }
         Ok(())
     }
 
-    /// Opens `count` connections to the nodes that `endpoints` selects.
-    async fn connect_clients(&self, endpoints: Endpoints, count: usize) -> Result<Vec<Self::Client>> {
+    /// The nodes that `endpoints` selects, the leader first.
+    async fn select_nodes(&self, endpoints: Endpoints) -> Result<Vec<usize>> {
         let mut nodes = Vec::new();
         for node in 0..self.nodes() {
             if self.leads(node).await? {
@@ -99,10 +102,16 @@ pub trait Cluster {
                 nodes.push(node);
             }
         }
-        anyhow::ensure!(!nodes.is_empty(), "{:?} has no leader", self.system());
+        anyhow::ensure!(!nodes.is_empty(), "no node is the leader");
+        Ok(nodes)
+    }
+
+    /// Opens `count` connections to the nodes that `endpoints` selects.
+    async fn connect_clients(&self, endpoints: Endpoints, count: usize) -> Result<Vec<Self::Client>> {
+        let nodes = self.select_nodes(endpoints).await?;
         let mut clients = Vec::with_capacity(count);
         for client in 0..count {
-            clients.push(self.connect(nodes[client % nodes.len()]).await?);
+            clients.push(self.load_client(nodes[client % nodes.len()]).await?);
         }
         Ok(clients)
     }
@@ -113,6 +122,11 @@ pub fn authority(url: &str) -> Result<&str> {
     url.trim_end_matches('/')
         .strip_prefix("http://")
         .with_context(|| format!("{url}: expected http://host:port"))
+}
+
+/// The `host:port` of each URL.
+pub fn authorities(urls: &[String]) -> Result<Vec<String>> {
+    urls.iter().map(|url| authority(url).map(str::to_owned)).collect()
 }
 
 /// Opens a TCP connection with `TCP_NODELAY`.

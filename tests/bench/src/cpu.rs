@@ -1,4 +1,4 @@
-//! CPU time and disk writes of processes, from `/proc`.
+//! CPU time, memory, open files and disk writes of processes, from `/proc`.
 
 use std::fs;
 
@@ -7,11 +7,6 @@ use anyhow::{Context, Result};
 /// `USER_HZ`: the kernel reports process times to user space in hundredths of a second on every common
 /// architecture.
 const TICKS_PER_SECOND: f64 = 100.0;
-
-/// User and system seconds that this process has used so far.
-pub fn own_seconds() -> Result<f64> {
-    seconds("self")
-}
 
 /// User and system seconds that all of `pids` have used so far.
 pub fn total_seconds(pids: &[u32]) -> Result<f64> {
@@ -26,6 +21,21 @@ pub fn written_bytes(pids: &[u32]) -> Result<u64> {
         parse_written(&io).with_context(|| format!("{path}: {io}"))
     };
     pids.iter().map(written).sum()
+}
+
+/// The resident memory of all of `pids`, in KB.
+pub fn resident_kb(pids: &[u32]) -> Result<u64> {
+    let resident = |pid: &u32| {
+        let status = fs::read_to_string(format!("/proc/{pid}/status"))?;
+        let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).context("no VmRSS")?;
+        Ok(line.trim().trim_end_matches(" kB").parse::<u64>()?)
+    };
+    pids.iter().map(resident).sum()
+}
+
+/// The open files and connections of all of `pids`.
+pub fn descriptors(pids: &[u32]) -> Result<usize> {
+    pids.iter().map(|pid| Ok(fs::read_dir(format!("/proc/{pid}/fd"))?.count())).sum()
 }
 
 /// The line `write_bytes` (`proc_pid_io(5)`).

@@ -1,16 +1,19 @@
-//! The 256-byte JSON document that both systems store, and the JSON Schema that Guardian checks it against.
+//! The 256-byte JSON document that all systems store, and the JSON Schema that Guardian checks it against.
 //!
 //! Member names are in alphabetical order and there is no white space, so that a server that parses and serialises the
 //! document again yields the same bytes.
 
 use std::ops::Range;
 
+use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 /// Size of every stored value.
 pub const BYTES: usize = 256;
-/// Number of keys.
+/// Default number of keys.
 pub const KEYS: usize = 1_000;
+/// The number of keys that [`KEY_DIGITS`] can name.
+pub const KEYS_MAX: usize = 1_000_000;
 /// Name of the schema in Guardian.
 pub const SCHEMA: &str = "bench";
 
@@ -20,7 +23,7 @@ const BEFORE_SEQUENCE: &str = r#"","owner":"team-payments","replicas":3,"sequenc
 const BEFORE_KEY: &str = r#"","service":"bench-"#;
 const END: &str = r#"","timeout_ms":2500}"#;
 const SEQUENCE_DIGITS: usize = 16;
-const KEY_DIGITS: usize = 4;
+const KEY_DIGITS: usize = 6;
 
 /// A reusable document, in which only the changing digits are rewritten.
 #[derive(Debug, Clone)]
@@ -55,8 +58,14 @@ impl Document {
         &self.bytes
     }
 
+    /// Fails unless `stored` is a document of `key`.
+    pub fn check(&mut self, key: usize, stored: &[u8]) -> Result<()> {
+        ensure!(self.matches(key, stored), "not the document that was written: {}", stored.escape_ascii());
+        Ok(())
+    }
+
     /// Whether `stored` is a document of `key`. The sequence number is ignored.
-    pub fn matches(&mut self, key: usize, stored: &[u8]) -> bool {
+    fn matches(&mut self, key: usize, stored: &[u8]) -> bool {
         self.fill(key, 0);
         let (start, sequence) = (self.content.start, self.sequence.clone());
         stored.len() == BYTES
@@ -74,7 +83,13 @@ fn write_digits(place: &mut [u8], mut number: u64, base: u64) {
 
 /// The last part of the name of key number `key`.
 pub fn key_name(key: usize) -> String {
-    format!("bench-{key:04}")
+    format!("bench-{key:0KEY_DIGITS$}")
+}
+
+/// Turns the [`key_name`] at the end of `text` into that of `key`.
+pub fn rename_key(text: &mut [u8], key: usize) {
+    let start = text.len() - KEY_DIGITS;
+    write_digits(&mut text[start..], key as u64, 10);
 }
 
 /// The schema that the documents are bound to in Guardian.
@@ -111,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_document_is_256_bytes_and_survives_a_round_trip() -> anyhow::Result<()> {
+    fn a_document_is_256_bytes_and_survives_a_round_trip() -> Result<()> {
         let mut document = Document::new("", "");
         let bytes = document.fill(37, 0xabc).to_vec();
         assert_eq!(bytes.len(), BYTES);
@@ -123,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_body_wraps_the_document() -> anyhow::Result<()> {
+    fn a_request_body_wraps_the_document() -> Result<()> {
         let mut document = Document::new(r#"{"content":"#, "}");
         let body: Value = serde_json::from_slice(document.fill(999, u64::MAX))?;
         assert_eq!(serde_json::to_vec(&body["content"])?.len(), BYTES);

@@ -1,11 +1,10 @@
 //! etcd through its v3 gRPC API: `Put` and `Range` on one HTTP/2 connection for each client.
 //!
 //! The messages are those of etcd 3.4's `rpc.proto` and `kv.proto`, cut down to the fields in use (unknown
-//! fields are skipped). The client uses a hyper connection directly instead of tonic's `Channel`. A single connection
-//! does not need the channel's queue, and the generator must save CPU because it shares its cores with the servers.
+//! fields are skipped). [`EtcdLoadClient`] sends the requests of the comparison. [`EtcdClient`] is tonic's
+//! client, for messages of any size.
 
 use std::pin::Pin;
-use std::sync::Arc;
 use std::task::{Context as TaskContext, Poll};
 
 use anyhow::{Context, Result, ensure};
@@ -19,8 +18,9 @@ use tonic::client::Grpc;
 use tonic::codegen::Service;
 use tonic_prost::ProstCodec;
 
-use crate::cluster::{Client, Cluster, Operation, System, authority, dial};
-use crate::document::{Document, KEYS, key_name};
+use crate::cluster::{Client, Cluster, Operation, authorities, dial};
+use crate::document::{Document, key_name, rename_key};
+use crate::wire::GrpcConnection;
 
 pub const PUT: &str = "/etcdserverpb.KV/Put";
 pub const RANGE: &str = "/etcdserverpb.KV/Range";
@@ -86,15 +86,26 @@ struct StatusResponse {
 pub struct Etcd {
     authorities: Vec<String>,
     pids: Vec<u32>,
-    keys: Arc<[Bytes]>,
 }
 
 impl Etcd {
     pub fn new(urls: &[String], pids: Vec<u32>) -> Result<Self> {
         ensure!(!urls.is_empty(), "--etcd needs the URLs of the nodes");
-        let authorities = urls.iter().map(|url| authority(url).map(str::to_owned)).collect::<Result<_>>()?;
-        let keys = (0..KEYS).map(|key| Bytes::from(format!("bench/{}", key_name(key)))).collect();
-        Ok(Self { authorities, pids, keys })
+        Ok(Self { authorities: authorities(urls)?, pids })
+    }
+
+    /// The `host:port` of a node.
+    pub fn authority(&self, node: usize) -> &str {
+        &self.authorities[node]
+    }
+
+    pub async fn connect(&self, node: usize) -> Result<EtcdClient> {
+        let authority = self.authority(node);
+        let io = TokioIo::new(dial(authority).await?);
+        let (send, connection) = handshake(TokioExecutor::new(), io).await?;
+        tokio::spawn(connection);
+        let origin = format!("http://{authority}").parse()?;
+        Ok(EtcdClient { grpc: Grpc::with_origin(Connection(send), origin) })
     }
 
     /// The version of the first node.
@@ -108,11 +119,7 @@ impl Etcd {
 }
 
 impl Cluster for Etcd {
-    type Client = EtcdClient;
-
-    fn system(&self) -> System {
-        System::Etcd
-    }
+    type Client = EtcdLoadClient;
 
     fn pids(&self) -> &[u32] {
         &self.pids
@@ -122,15 +129,10 @@ impl Cluster for Etcd {
         self.authorities.len()
     }
 
-    async fn connect(&self, node: usize) -> Result<EtcdClient> {
-        let authority = &self.authorities[node];
-        let io = TokioIo::new(dial(authority).await?);
-        let (send, connection) = handshake(TokioExecutor::new(), io).await?;
-        tokio::spawn(connection);
-        let origin = format!("http://{authority}").parse()?;
-        Ok(EtcdClient {
-            grpc: Grpc::with_origin(Connection(send), origin),
-            keys: Arc::clone(&self.keys),
+    async fn load_client(&self, node: usize) -> Result<EtcdLoadClient> {
+        Ok(EtcdLoadClient {
+            connection: GrpcConnection::new(dial(self.authority(node)).await?)?,
+            key: format!("bench/{}", key_name(0)).into_bytes(),
             document: Document::new("", ""),
             revision: 0,
         })
@@ -151,10 +153,6 @@ impl Cluster for Etcd {
 /// One connection to one etcd node.
 pub struct EtcdClient {
     pub grpc: Grpc<Connection>,
-    keys: Arc<[Bytes]>,
-    document: Document,
-    /// The revision of this client's last write: the next must be higher.
-    revision: i64,
 }
 
 impl EtcdClient {
@@ -170,10 +168,33 @@ impl EtcdClient {
         Ok(answer.into_inner())
     }
 
+    /// Puts a value under any key.
+    pub async fn put_any(&mut self, key: &'static str, value: String) -> Result<()> {
+        let request = PutRequest { key: Bytes::from_static(key.as_bytes()), value: value.into() };
+        let _: PutResponse = self.unary(PUT, request).await?;
+        Ok(())
+    }
+}
+
+/// One connection for the measured requests.
+pub struct EtcdLoadClient {
+    connection: GrpcConnection,
+    key: Vec<u8>,
+    document: Document,
+    /// The revision of this client's last write: the next must be higher.
+    revision: i64,
+}
+
+impl EtcdLoadClient {
+    fn key(&mut self, key: usize) -> Bytes {
+        rename_key(&mut self.key, key);
+        Bytes::copy_from_slice(&self.key)
+    }
+
     async fn put(&mut self, key: usize, sequence: u64) -> Result<()> {
         let value = Bytes::copy_from_slice(self.document.fill(key, sequence));
-        let request = PutRequest { key: self.keys[key].clone(), value };
-        let answer: PutResponse = self.unary(PUT, request).await?;
+        let request = PutRequest { key: self.key(key), value };
+        let answer: PutResponse = self.connection.unary(PUT, &request).await?;
         let revision = answer.header.context("a Put response without a header")?.revision;
         ensure!(
             revision > self.revision,
@@ -184,23 +205,15 @@ impl EtcdClient {
         Ok(())
     }
 
-    /// Puts a value under any key.
-    pub async fn put_any(&mut self, key: &'static str, value: String) -> Result<()> {
-        let request = PutRequest { key: Bytes::from_static(key.as_bytes()), value: value.into() };
-        let _: PutResponse = self.unary(PUT, request).await?;
-        Ok(())
-    }
-
     async fn range(&mut self, key: usize, serializable: bool) -> Result<()> {
-        let request = RangeRequest { key: self.keys[key].clone(), serializable };
-        let answer: RangeResponse = self.unary(RANGE, request).await?;
+        let request = RangeRequest { key: self.key(key), serializable };
+        let answer: RangeResponse = self.connection.unary(RANGE, &request).await?;
         let [found] = &answer.kvs[..] else { anyhow::bail!("{} values", answer.kvs.len()) };
-        ensure!(self.document.matches(key, &found.value), "the value is not a document of this key");
-        Ok(())
+        self.document.check(key, &found.value)
     }
 }
 
-impl Client for EtcdClient {
+impl Client for EtcdLoadClient {
     async fn call(&mut self, operation: Operation, key: usize, sequence: u64) -> Result<()> {
         match operation {
             Operation::Create | Operation::Write => self.put(key, sequence).await,

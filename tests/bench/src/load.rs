@@ -11,7 +11,7 @@ use tokio::time::{sleep, sleep_until, timeout_at};
 
 use crate::cluster::{Client, Operation};
 use crate::cpu;
-use crate::document::KEYS;
+use crate::stopwatch::CpuStopwatch;
 
 /// Maximum latency of the histogram, in microseconds. A client that waits longer counts as stuck.
 const LONGEST_US: u64 = 60_000_000;
@@ -116,9 +116,11 @@ pub async fn measure<C: Client>(
     }
 
     sleep_until(from.into()).await;
+    let client = CpuStopwatch::start(&[std::process::id()])?;
     let before = CpuReading::so_far(pids)?;
     sleep_until(until.into()).await;
     let after = CpuReading::so_far(pids)?;
+    let client_seconds = client.seconds()?;
 
     let mut total = Outcome::new()?;
     let give_up = until + Duration::from_micros(LONGEST_US);
@@ -132,7 +134,7 @@ pub async fn measure<C: Client>(
     // The counters may cover slightly more than the window, so scale them to its length.
     let scale = window.measured.as_secs_f64() / (after.at - before.at).as_secs_f64();
     total.seconds = window.measured.as_secs_f64();
-    total.client_cpu_seconds = (after.client - before.client) * scale;
+    total.client_cpu_seconds = client_seconds * scale;
     total.server_cpu_seconds = (after.servers - before.servers) * scale;
     let all = (after.machine - before.machine) * scale;
     total.other_cpu_seconds = (all - total.client_cpu_seconds - total.server_cpu_seconds).max(0.0);
@@ -142,19 +144,13 @@ pub async fn measure<C: Client>(
 /// CPU seconds used so far.
 struct CpuReading {
     at: Instant,
-    client: f64,
     servers: f64,
     machine: f64,
 }
 
 impl CpuReading {
     fn so_far(pids: &[u32]) -> Result<Self> {
-        Ok(Self {
-            at: Instant::now(),
-            client: cpu::own_seconds()?,
-            servers: cpu::total_seconds(pids)?,
-            machine: cpu::machine_seconds()?,
-        })
+        Ok(Self { at: Instant::now(), servers: cpu::total_seconds(pids)?, machine: cpu::machine_seconds()? })
     }
 }
 
@@ -191,12 +187,12 @@ async fn drive<C: Client>(
 }
 
 /// Creates every key; `clients` share the work.
-pub async fn create_keys<C: Client>(clients: Vec<C>) -> Result<()> {
+pub async fn create_keys<C: Client>(clients: Vec<C>, keys: usize) -> Result<()> {
     let step = clients.len();
     let mut tasks = JoinSet::new();
     for (first, mut client) in clients.into_iter().enumerate() {
         tasks.spawn(async move {
-            for key in (first..KEYS).step_by(step) {
+            for key in (first..keys).step_by(step) {
                 client.call(Operation::Create, key, 0).await.with_context(|| format!("create key {key}"))?;
             }
             anyhow::Ok(())
@@ -208,7 +204,7 @@ pub async fn create_keys<C: Client>(clients: Vec<C>) -> Result<()> {
     Ok(())
 }
 
-/// A random seed for each client, not zero; the same in every run and for both systems.
+/// A random seed for each client, not zero; the same in every run and for all systems.
 fn seed(client: usize) -> u64 {
     next((client as u64 + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15))
 }
@@ -240,7 +236,7 @@ mod tests {
         warm_up: Duration::from_millis(50),
         measured: Duration::from_millis(200),
         settling: Duration::ZERO,
-        keys: KEYS,
+        keys: 10,
     };
 
     #[tokio::test]

@@ -1,26 +1,32 @@
 //! The load generator of the benchmarks. `scripts/bench etcd` and `scripts/bench scale` use it to compare Guardian with
-//! etcd. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench agents`,
+//! its peers. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench agents`,
 //! `scripts/bench overload` and `scripts/bench snapshot` run them.
 //!
-//! Without a subcommand, the program compares two running clusters. It puts load on the clusters in turn with the same
+//! Without a subcommand, the program compares running clusters. It puts load on the clusters in turn with the same
 //! kind of client, checks every response, and prints one table. A wrong response fails the run.
 #![expect(clippy::print_stdout, reason = "a command-line report")]
 
 mod agents;
 mod cluster;
+mod consul;
+mod contender;
 mod cpu;
 mod document;
 mod etcd;
 mod guardian;
 mod load;
 mod machine;
+mod nginx;
 mod overload;
 mod report;
 mod run;
 mod scale;
 mod settings;
 mod snapshots;
+mod stopwatch;
+mod turns;
 mod watch;
+mod wire;
 
 use anyhow::Result;
 use clap::Parser;
@@ -40,7 +46,7 @@ fn main() -> Result<()> {
         Some(settings::Command::Agents(settings)) => runtime.block_on(agents::run(settings)),
         Some(settings::Command::Snapshots(settings)) => runtime.block_on(snapshots::run(settings)),
         Some(settings::Command::Overload(settings)) => runtime.block_on(overload::run(settings)),
-        None if settings.watchers.is_empty() => runtime.block_on(run::run(&settings)),
-        None => runtime.block_on(watch::run(&settings)),
+        Some(settings::Command::Listen) => runtime.block_on(watch::listen()),
+        None => runtime.block_on(run::run(&settings)),
     }
 }

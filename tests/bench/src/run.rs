@@ -1,65 +1,37 @@
-//! One run: prepares both systems, then measures each cell on one system after the other. A cell is one operation with
-//! one number of clients.
+//! One comparison: prepares the systems, then measures each load on one system after the other.
 
-use std::time::SystemTime;
+use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
+use tokio::time::sleep;
 
-use crate::cluster::{Cluster, Operation, System};
-use crate::document::KEYS;
-use crate::etcd::Etcd;
-use crate::guardian::Guardian;
-use crate::load::{Outcome, Window, create_keys, measure};
+use crate::cluster::Operation;
+use crate::contender::Contender;
 use crate::machine::Machine;
 use crate::report::{Cell, Report, Row};
-use crate::settings::Settings;
+use crate::settings::{Load, Settings};
+use crate::stopwatch::CpuStopwatch;
+use crate::turns::{Spread, order};
+use crate::{cpu, watch};
 
-/// Connections that create the keys.
-const CREATORS: usize = 16;
-
-/// Runs every cell, prints each row, and fails if any response was wrong.
+/// Runs every load, prints each result, and fails if any response was wrong.
 pub async fn run(settings: &Settings) -> Result<()> {
-    ensure!(settings.clients.iter().all(|&clients| clients > 0), "--clients: at least 1");
-    ensure!(settings.seconds > 0.0 && settings.rounds > 0, "--seconds and --rounds: more than 0");
+    settings.check()?;
     let machine = Machine::look(&settings.data_dir).context("examine the machine")?;
     ensure!(
         machine.filesystem != "tmpfs",
         "{} is on tmpfs, where nothing is flushed",
         settings.data_dir.display()
     );
-    let etcd = settings
-        .wants(System::Etcd)
-        .then(|| Etcd::new(&settings.etcd, settings.etcd_pids.clone()))
-        .transpose()?;
-    let guardian = settings
-        .wants(System::Guardian)
-        .then(|| {
-            Guardian::open(settings.guardian.as_deref().context("--guardian needs the path of dev.json")?)
-        })
-        .transpose()?;
-
-    let mut versions = Vec::new();
-    if let Some(etcd) = &etcd {
-        etcd.wait_ready().await?;
-        versions.push(format!("etcd {}", etcd.version().await?));
-        create_keys(etcd.connect_clients(settings.endpoints, CREATORS).await?).await.context("etcd")?;
-    }
-    if let Some(guardian) = &guardian {
-        guardian.wait_ready().await?;
-        versions.push(format!("guardian {}", settings.guardian_version));
-        guardian.register_schema().await?;
-        let creators = guardian.connect_clients(settings.endpoints, CREATORS).await?;
-        create_keys(creators).await.context("guardian")?;
-    }
-
-    let started = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?.as_secs();
-    let mut report = Report::new(settings, machine, versions, started);
+    let systems = Contender::all(settings).await?;
+    let versions = systems.iter().map(|system| format!("{} {}", system.name, system.version)).collect();
+    let mut report = Report::new(settings, machine, versions)?;
     report.print_header();
-    for operation in Operation::MEASURED.into_iter().filter(|operation| settings.measures(*operation)) {
-        for &clients in &settings.clients {
-            let row = row(settings, etcd.as_ref(), guardian.as_ref(), operation, clients).await?;
-            report.add(row);
-        }
+    fill(settings, &systems).await?;
+    if settings.watchers.is_empty() {
+        loads(settings, &systems, &mut report).await?;
+    } else {
+        report.watches = watch::compare(settings, &systems).await?;
     }
     report.print_footer();
     if let Some(path) = &settings.json {
@@ -70,38 +42,54 @@ pub async fn run(settings: &Settings) -> Result<()> {
     Ok(())
 }
 
-/// Measures one operation with one number of clients. The systems take turns, so that noise affects both.
-async fn row(
-    settings: &Settings,
-    etcd: Option<&Etcd>,
-    guardian: Option<&Guardian>,
-    operation: Operation,
-    clients: usize,
-) -> Result<Row> {
-    let (mut of_etcd, mut of_guardian) = (Cell::new()?, Cell::new()?);
-    for _ in 0..settings.rounds {
-        if let Some(etcd) = etcd {
-            of_etcd.add(cell(settings, etcd, operation, clients).await.context("etcd")?)?;
-        }
-        if let Some(guardian) = guardian {
-            of_guardian.add(cell(settings, guardian, operation, clients).await.context("guardian")?)?;
-        }
+async fn fill(settings: &Settings, systems: &[Contender]) -> Result<()> {
+    for system in systems.iter().filter(|system| system.supports(Operation::Create)) {
+        let started = Instant::now();
+        system.fill(settings.keys).await.context(system.name)?;
+        println!(
+            "filled     {} in {:.1} s; its {} nodes have {} MiB of resident memory",
+            system.name,
+            started.elapsed().as_secs_f64(),
+            system.pids().len(),
+            cpu::resident_kb(system.pids())? / 1024
+        );
     }
-    Ok(Row::new(operation, clients, etcd.map(|_| of_etcd), guardian.map(|_| of_guardian)))
+    sleep(settings.settling(Operation::Write)).await;
+    Ok(())
 }
 
-async fn cell<C: Cluster>(
-    settings: &Settings,
-    cluster: &C,
-    operation: Operation,
-    clients: usize,
-) -> Result<Outcome> {
-    let window = Window {
-        warm_up: settings.warm_up(),
-        measured: settings.measured(),
-        settling: settings.settling(operation),
-        keys: KEYS,
-    };
-    let clients = cluster.connect_clients(settings.endpoints, clients).await?;
-    measure(clients, operation, window, cluster.pids()).await
+async fn loads(settings: &Settings, systems: &[Contender], report: &mut Report) -> Result<()> {
+    if settings.measures(Load::Idle) {
+        idle(settings, systems, report).await?;
+    }
+    for operation in
+        Operation::MEASURED.into_iter().filter(|operation| settings.measures((*operation).into()))
+    {
+        let systems: Vec<_> = systems.iter().filter(|system| system.supports(operation)).collect();
+        for &clients in &settings.clients {
+            let cells = systems.iter().map(|system| Cell::new(system.name, system.pids().len()));
+            let mut cells = cells.collect::<Result<Vec<_>>>()?;
+            for at in order(systems.len(), settings.rounds) {
+                cells[at]
+                    .add(systems[at].turn(settings, operation, clients).await.context(systems[at].name)?)?;
+            }
+            report.add(Row::new(operation, clients, &cells));
+        }
+    }
+    Ok(())
+}
+
+/// Measures all systems in the same intervals.
+async fn idle(settings: &Settings, systems: &[Contender], report: &mut Report) -> Result<()> {
+    let mut rounds = Vec::new();
+    for _ in 0..settings.rounds {
+        let started =
+            systems.iter().map(|system| CpuStopwatch::start(system.pids())).collect::<Result<Vec<_>>>()?;
+        sleep(settings.measured()).await;
+        rounds.push(started.iter().map(CpuStopwatch::percent).collect::<Result<Vec<_>>>()?);
+    }
+    for (at, system) in systems.iter().enumerate() {
+        report.add_idle(system.name, Spread::new(rounds.iter().map(|round| round[at])));
+    }
+    Ok(())
 }

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::cluster::{Cluster as _, Operation};
 use crate::document::KEYS;
-use crate::guardian::{Guardian, GuardianClient, text};
+use crate::guardian::{Guardian, GuardianLoadClient, text};
 use crate::load::{Outcome, Window, create_keys, measure};
 use crate::report::count;
 use crate::settings::Endpoints;
@@ -64,7 +64,7 @@ pub async fn run(settings: &Settings) -> Result<()> {
     let cluster = Guardian::open(&settings.guardian)?;
     cluster.wait_ready().await?;
     cluster.register_schema().await?;
-    create_keys(cluster.connect_clients(Endpoints::All, CREATORS).await?).await?;
+    create_keys(cluster.connect_clients(Endpoints::All, CREATORS).await?, KEYS).await?;
     println!(
         "{} clients; p99 in microseconds; ratios of writes with and without snapshots",
         settings.clients
@@ -122,7 +122,7 @@ fn per_second(outcome: &Outcome) -> f64 {
     count(outcome.latency_us.len()) / outcome.seconds
 }
 
-async fn write(clients: Vec<GuardianClient>, measured: Duration) -> Result<Outcome> {
+async fn write(clients: Vec<GuardianLoadClient>, measured: Duration) -> Result<Outcome> {
     let window = Window { warm_up: Duration::ZERO, measured, settling: Duration::ZERO, keys: KEYS };
     let outcome = measure(clients, Operation::Write, window, &[]).await?;
     if let Some(error) = &outcome.first_error {
@@ -162,7 +162,7 @@ async fn catch_up(cluster: &Guardian, clients: usize, measured: Duration) -> Res
     let write_to_leader = async |measured: Duration| {
         let mut connected = Vec::new();
         for _ in 0..clients {
-            connected.push(cluster.connect(leader).await?);
+            connected.push(cluster.load_client(leader).await?);
         }
         write(connected, measured).await
     };

@@ -14,7 +14,6 @@ use tokio::time::sleep;
 use super::Settings;
 use super::file::{document, now_us, wait};
 use super::fleet::{file, write_settings};
-use crate::cluster::Cluster as _;
 use crate::guardian::{Guardian, text};
 use crate::scale::server::{End, Memory, Server};
 

@@ -4,12 +4,12 @@
 //! depends only on the contract in `openapi.yaml`.
 
 mod client;
+mod load_client;
 #[cfg(test)]
 mod tests;
 
 use std::fs;
 use std::path::Path;
-use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
@@ -21,9 +21,10 @@ use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::cluster::{Cluster, System, authority, dial};
-use crate::document::{KEYS, SCHEMA, key_name, schema};
+use crate::cluster::{Cluster, authority, dial};
+use crate::document::{SCHEMA, schema};
 pub use client::GuardianClient;
+pub use load_client::GuardianLoadClient;
 
 /// The file `dev.json` that `guardian dev` writes.
 #[derive(Debug, Deserialize)]
@@ -40,34 +41,11 @@ struct DevNode {
     pid: u32,
 }
 
-/// The paths of every key, shared by all clients.
-#[derive(Debug)]
-struct Paths {
-    configs: Vec<Uri>,
-    linearizable: Vec<Uri>,
-    stale: Vec<Uri>,
-}
-
-impl Paths {
-    fn new(dev: &Dev) -> Result<Self> {
-        let base = format!("/api/v1/projects/{}/environments/{}/configs", dev.project, dev.environment);
-        let all = |after: &str| -> Result<Vec<Uri>> {
-            (0..KEYS).map(|key| Ok(format!("{base}/{}{after}", key_name(key)).parse()?)).collect()
-        };
-        Ok(Self {
-            configs: all("")?,
-            linearizable: all("/content?consistency=linearizable")?,
-            stale: all("/content?consistency=stale")?,
-        })
-    }
-}
-
 /// Three Guardian nodes.
 #[derive(Debug)]
 pub struct Guardian {
     dev: Dev,
     pids: Vec<u32>,
-    paths: Arc<Paths>,
 }
 
 impl Guardian {
@@ -80,8 +58,15 @@ impl Guardian {
     fn new(dev: Dev) -> Result<Self> {
         ensure!(!dev.nodes.is_empty(), "dev.json names no nodes");
         let pids = dev.nodes.iter().map(|node| node.pid).collect();
-        let paths = Arc::new(Paths::new(&dev)?);
-        Ok(Self { dev, pids, paths })
+        Ok(Self { dev, pids })
+    }
+
+    pub async fn connect(&self, node: usize) -> Result<GuardianClient> {
+        let authority = authority(&self.dev.nodes[node].url)?;
+        let (send, connection) = handshake(TokioIo::new(dial(authority).await?)).await?;
+        tokio::spawn(connection);
+        let headers = Headers::new(authority, &self.dev.api_key)?;
+        Ok(GuardianClient::new(send, headers))
     }
 
     /// Registers the schema that every document is bound to.
@@ -164,11 +149,7 @@ impl Guardian {
 }
 
 impl Cluster for Guardian {
-    type Client = GuardianClient;
-
-    fn system(&self) -> System {
-        System::Guardian
-    }
+    type Client = GuardianLoadClient;
 
     fn pids(&self) -> &[u32] {
         &self.pids
@@ -178,12 +159,8 @@ impl Cluster for Guardian {
         self.dev.nodes.len()
     }
 
-    async fn connect(&self, node: usize) -> Result<GuardianClient> {
-        let authority = authority(&self.dev.nodes[node].url)?;
-        let (send, connection) = handshake(TokioIo::new(dial(authority).await?)).await?;
-        tokio::spawn(connection);
-        let headers = Headers::new(authority, &self.dev.api_key)?;
-        Ok(GuardianClient::new(send, Arc::clone(&self.paths), headers))
+    async fn load_client(&self, node: usize) -> Result<GuardianLoadClient> {
+        GuardianLoadClient::open(self.authority(node)?, &self.environment_path(), self.api_key()).await
     }
 
     async fn check_ready(&self, node: usize) -> Result<()> {

@@ -16,6 +16,7 @@ use tokio::net::TcpListener;
 
 use super::{Dev, DevNode, Guardian};
 use crate::cluster::{Client, Cluster, Operation};
+use crate::document::KEYS;
 use crate::load::create_keys;
 use crate::settings::Endpoints;
 
@@ -29,6 +30,7 @@ enum Fault {
     Unavailable,
     OtherDocument,
     SameRevision,
+    Unchanged,
 }
 
 #[derive(Debug)]
@@ -78,13 +80,16 @@ impl Fake {
         }
         self.documents.insert(key.to_owned(), body["content"].clone());
         self.revision += u64::from(self.fault != Fault::SameRevision || !exists);
+        if self.fault == Fault::Unchanged && exists {
+            return Ok((status, br#"{"unchanged":true}"#.to_vec()));
+        }
         Ok((status, serde_json::to_vec(&body["content"])?))
     }
 
     fn read(&self, path: &str, query: Option<&str>) -> Result<Answer> {
         let consistent = matches!(query, Some("consistency=linearizable" | "consistency=stale"));
         let key = path.strip_suffix("/content").filter(|_| consistent);
-        let key = if self.fault == Fault::OtherDocument { Some("bench-0001") } else { key };
+        let key = if self.fault == Fault::OtherDocument { Some("bench-000001") } else { key };
         match key.and_then(|key| self.documents.get(key)) {
             Some(document) => Ok((StatusCode::OK, serde_json::to_vec(document)?)),
             None => Ok((StatusCode::NOT_FOUND, Vec::new())),
@@ -126,8 +131,8 @@ async fn cluster(fault: Fault) -> Result<(Guardian, Arc<Mutex<Fake>>)> {
 /// Prepares a cluster, and returns the outcome of one operation on key 7.
 async fn one(fault: Fault, operation: Operation) -> Result<()> {
     let (guardian, _fake) = cluster(fault).await?;
-    create_keys(guardian.connect_clients(Endpoints::All, 4).await?).await?;
-    let mut client = guardian.connect(0).await?;
+    create_keys(guardian.connect_clients(Endpoints::All, 4).await?, KEYS).await?;
+    let mut client = guardian.load_client(0).await?;
     client.call(Operation::Write, 8, 1).await?;
     client.call(operation, 7, 2).await
 }
@@ -137,15 +142,15 @@ async fn prepares_writes_and_reads() -> Result<()> {
     let (guardian, fake) = cluster(Fault::None).await?;
     guardian.wait_ready().await?;
     guardian.register_schema().await?;
-    create_keys(guardian.connect_clients(Endpoints::All, 4).await?).await?;
-    let mut client = guardian.connect(2).await?;
+    create_keys(guardian.connect_clients(Endpoints::All, 4).await?, KEYS).await?;
+    let mut client = guardian.load_client(2).await?;
     for operation in Operation::MEASURED {
         client.call(operation, 7, 0xbeef).await?;
     }
     let fake = fake.lock().unwrap_or_else(PoisonError::into_inner);
     assert!(fake.schema.as_ref().is_some_and(|schema| schema["required"].is_array()));
-    assert_eq!(fake.documents.len(), crate::document::KEYS);
-    assert_eq!(fake.documents["bench-0007"]["sequence"], "000000000000beef");
+    assert_eq!(fake.documents.len(), KEYS);
+    assert_eq!(fake.documents["bench-000007"]["sequence"], "000000000000beef");
     Ok(())
 }
 
@@ -165,4 +170,10 @@ async fn a_refusal_is_an_error() {
 async fn a_write_without_a_new_revision_is_an_error() {
     let error = one(Fault::SameRevision, Operation::Write).await.map_err(|error| error.to_string());
     assert!(error.is_err_and(|error| error.contains("revision")));
+}
+
+#[tokio::test]
+async fn a_write_that_changes_nothing_is_an_error() {
+    let error = one(Fault::Unchanged, Operation::Write).await.map_err(|error| error.to_string());
+    assert!(error.is_err_and(|error| error.contains("unchanged")));
 }

@@ -1,0 +1,132 @@
+//! One turn of one system: opens the watches, makes the changes, and closes the watches.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail, ensure};
+use tokio::time::sleep;
+
+use super::audience::Audience;
+use super::listener::{Protocol, Target, now_us};
+use super::value::{KEY, value};
+use crate::cluster::Cluster;
+use crate::contender::{Contender, Servers};
+use crate::cpu;
+use crate::etcd::Etcd;
+use crate::guardian::Guardian;
+use crate::report::{WatchTurn, count};
+use crate::settings::Settings;
+use crate::stopwatch::CpuStopwatch;
+
+/// The pause after all watchers have a change.
+const PACE: Duration = Duration::from_millis(100);
+/// The pause in which the nodes finish opening or closing connections.
+const CALM: Duration = Duration::from_secs(1);
+/// Time limit for the nodes to close the connections of the watchers.
+const CLOSED_WITHIN: Duration = Duration::from_mins(1);
+/// The descriptors that the nodes may open meanwhile for other purposes.
+const DESCRIPTORS_SPARE: usize = 100;
+
+/// A system that can be watched.
+trait Watchable: Cluster {
+    fn target(&self, node: usize) -> Result<Target>;
+
+    /// Connects to a node. The result writes a value to the watched key.
+    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>>;
+}
+
+impl Watchable for Etcd {
+    fn target(&self, node: usize) -> Result<Target> {
+        Ok(Target { address: self.authority(node).parse()?, protocol: Protocol::Etcd })
+    }
+
+    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>> {
+        let mut client = self.connect(node).await?;
+        Ok(async move |value| client.put_any(KEY, value).await)
+    }
+}
+
+impl Watchable for Guardian {
+    fn target(&self, node: usize) -> Result<Target> {
+        let (authority, request) = self.watch_request(node, KEY)?;
+        Ok(Target { address: authority.parse()?, protocol: Protocol::Guardian { request } })
+    }
+
+    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>> {
+        let mut client = self.connect(node).await?;
+        Ok(async move |value: String| self.put_unbound(&mut client, KEY, &value).await)
+    }
+}
+
+/// After the changes, the watchers stay connected for `idle`.
+pub async fn turn(
+    system: &Contender,
+    settings: &Settings,
+    watchers: usize,
+    idle: Duration,
+) -> Result<WatchTurn> {
+    match &system.servers {
+        Servers::Etcd(etcd) => measure(etcd, settings, watchers, idle).await,
+        Servers::Guardian(guardian) => measure(guardian, settings, watchers, idle).await,
+        Servers::Consul(_) | Servers::Nginx(_) => bail!("this system has no watch streams"),
+    }
+}
+
+async fn measure(
+    cluster: &impl Watchable,
+    settings: &Settings,
+    watchers: usize,
+    idle: Duration,
+) -> Result<WatchTurn> {
+    let (nodes, pids) = (cluster.select_nodes(settings.watch_endpoints).await?, cluster.pids());
+    let targets = nodes.iter().map(|node| cluster.target(*node)).collect::<Result<Vec<_>>>()?;
+    cluster.writer(nodes[0]).await?(value(0)).await?;
+    // An etcd follower that has not applied this write would send it as an event.
+    cluster.wait_ready().await?;
+    let mut turn = WatchTurn::new()?;
+
+    let (servers, started) = (CpuStopwatch::start(pids)?, Instant::now());
+    let per_process = settings.watchers_per_process.min(watchers.div_ceil(settings.threads));
+    let mut audience = Audience::open(&targets, watchers, per_process).await?;
+    turn.opening = started.elapsed();
+    turn.server_cpu_us_per_open = 1e6 * servers.seconds()? / count(watchers as u64);
+    sleep(CALM).await;
+    turn.resident_kb = cpu::resident_kb(pids)?;
+
+    let mut write = cluster.writer(nodes[0]).await?;
+    let (servers, clients) = (CpuStopwatch::start(pids)?, CpuStopwatch::start(&audience.pids())?);
+    for number in 1..=settings.changes {
+        let sent_us = now_us()?;
+        let since = |time_us: u64| time_us.checked_sub(sent_us).context("the clock was set back");
+        write(value(number)).await?;
+        turn.write_us.record(since(now_us()?)?)?;
+        let mut last_us = 0;
+        for arrival_us in audience.arrivals_us().await? {
+            turn.event_us.record(since(arrival_us)?)?;
+            last_us = last_us.max(arrival_us);
+        }
+        turn.all_us.record(since(last_us)?)?;
+        sleep(PACE).await;
+    }
+    turn.server_cpu_us_per_event = 1e6 * servers.seconds()? / count(turn.event_us.len());
+    turn.client_cpu_us_per_event = 1e6 * clients.seconds()? / count(turn.event_us.len());
+
+    if !idle.is_zero() {
+        // Heartbeats come in one wave, an interval after the last change. The pause puts all of it into the window.
+        sleep(idle / 3).await;
+        let servers = CpuStopwatch::start(pids)?;
+        sleep(idle).await;
+        turn.idle_cpu_percent = Some(servers.percent()?);
+    }
+    let descriptors_max = cpu::descriptors(pids)?.saturating_sub(watchers) + DESCRIPTORS_SPARE;
+    audience.close().await?;
+    let closed = || async move {
+        ensure!(
+            cpu::descriptors(pids)? <= descriptors_max,
+            "the nodes keep the connections of closed watches"
+        );
+        Ok(())
+    };
+    testkit::until_ok(CLOSED_WITHIN, PACE, closed).await?;
+    sleep(CALM).await;
+    Ok(turn)
+}

@@ -1,0 +1,58 @@
+//! A TCP stream whose input is read as slices of one buffer. It knows no protocol.
+
+use std::io::BufRead as _;
+
+use anyhow::{Result, ensure};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
+
+/// Minimum room for a read, in bytes. Every measured response fits.
+const READ_BYTES: usize = 4096;
+
+pub struct BufferedStream {
+    stream: TcpStream,
+    input: Vec<u8>,
+    /// The bytes of `input` that have been returned.
+    consumed: usize,
+}
+
+impl BufferedStream {
+    pub fn new(stream: TcpStream) -> Self {
+        Self { stream, input: Vec::new(), consumed: 0 }
+    }
+
+    pub async fn write(&mut self, bytes: &[u8]) -> Result<()> {
+        Ok(self.stream.write_all(bytes).await?)
+    }
+
+    /// The next line, without the white space at its end.
+    pub async fn line(&mut self) -> Result<&[u8]> {
+        loop {
+            let length = (&self.input[self.consumed..]).skip_until(b'\n')?;
+            if length > 0 && self.input[self.consumed + length - 1] == b'\n' {
+                return Ok(self.consume(length).trim_ascii_end());
+            }
+            self.fill().await?;
+        }
+    }
+
+    /// The next `length` bytes.
+    pub async fn take(&mut self, length: usize) -> Result<&[u8]> {
+        while self.input.len() - self.consumed < length {
+            self.fill().await?;
+        }
+        Ok(self.consume(length))
+    }
+
+    fn consume(&mut self, length: usize) -> &[u8] {
+        self.consumed += length;
+        &self.input[self.consumed - length..self.consumed]
+    }
+
+    async fn fill(&mut self) -> Result<()> {
+        self.input.drain(..std::mem::take(&mut self.consumed));
+        self.input.reserve(READ_BYTES);
+        ensure!(self.stream.read_buf(&mut self.input).await? > 0, "the server closed the connection");
+        Ok(())
+    }
+}
