@@ -2,7 +2,7 @@
 import http.client
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -20,6 +20,14 @@ def wait(what: str, done: Callable[[], bool], pause_s: float = 0.05) -> None:
         if time.monotonic() > until:
             raise SystemExit(f"{what}: not within {WAIT_S} s")
         time.sleep(pause_s)
+
+
+def omit(text: str, members: Sequence[str]) -> str:
+    value = json.loads(text)
+    for member in members:
+        parent, _, name = member.rpartition("/")
+        (value.get(parent, {}) if parent else value).pop(name, None)
+    return json.dumps(value)
 
 
 @dataclass
@@ -62,16 +70,21 @@ class Api:
     def status(self, path: str) -> int:
         return self.raw("GET", f"/api/v1{path}", None, self.authorised(None)).status
 
-    def record(self, path: str, *, lasting: bool = True, headers: Headers | None = None, put: str | None = None,
-               status: int = 200) -> str:
-        """Records a GET, or a PUT of this text. A `lasting` response is one that the test's writes do not change."""
-        method, path, headers = "GET" if put is None else "PUT", f"/api/v1{path}", self.authorised(headers)
-        response = self.raw(method, path, put, headers)
+    def record(self, path: str, *, lasting: bool = True, restored: bool = True, headers: Headers | None = None,
+               method: str = "GET", body: str | None = None, status: int = 200, without: Sequence[str] = ()) -> str:
+        """Records a request and its response.
+
+        The test's writes do not change a `lasting` response, and a restore does not change a `restored` one. `without`
+        names members that are not recorded, such as `rollout/detail`.
+        """
+        path, headers = f"/api/v1{path}", self.authorised(headers)
+        response = self.raw(method, path, body, headers)
         if response.status != status:
             raise SystemExit(f"{method} {path}: {response.status} {response.text}, expected {status}")
-        self.exchanges.append({"method": method, "path": path, "headers": headers, "body": put, "status": status,
-                               "response": response.text, "lasting": lasting})
-        return response.text
+        text = omit(response.text, without) if without else response.text
+        self.exchanges.append({"method": method, "path": path, "headers": headers, "body": body, "status": status,
+                               "response": text, "lasting": lasting, "changed_by_restore": not restored})
+        return text
 
     def record_list(self, path: str, *, lasting: bool = True) -> list[Any]:
         """Records every page of a list, and returns its items."""

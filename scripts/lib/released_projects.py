@@ -118,7 +118,8 @@ def record_project(api: Api, name: str, keys: Keys, format_version: int, *, last
     first = json.loads(api.record(f"{configs}/web?version=1"))
     api.record(f"{configs}/web?revision={first['revision']}")
     api.record(f"{configs}/gone", status=404)
-    api.record(f"{configs}/retried", headers={"Idempotency-Key": name, **CREATE}, put=RETRIED, status=201)
+    api.record(f"{configs}/retried", headers={"Idempotency-Key": name, **CREATE}, method="PUT", body=RETRIED,
+               status=201)
     # Since format 2, the previous secret of a key is valid for a day.
     for secret, key, status in ((keys.scoped, "web", 200), (keys.scoped, "text", 403), (keys.revoked, "web", 401),
                                 (keys.before_rotation, "web", 401 if format_version == 1 else 200),

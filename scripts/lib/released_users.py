@@ -25,6 +25,24 @@ def sign_in(api: Api, name: str, query: str = "") -> Response:
     return anonymous(api, f"/login{query}", {"email": f"{name}@example.org", "password": PASSWORD, "device": "desk"})
 
 
+def create_first_user(api: Api) -> None:
+    first = {"token": BOOTSTRAP_TOKEN, "email": "root@example.org", "name": "Root", "password": PASSWORD}
+    anonymous(api, "/bootstrap", first)
+
+
+def create_user(api: Api, email: str) -> str:
+    return str(api.send("POST", "/users", {"email": email, "name": "A User", "password": PASSWORD})["id"])
+
+
+class Administrator:
+    """A new user who is an administrator of the platform, and is signed in."""
+
+    def __init__(self, api: Api, name: str) -> None:
+        self.id = create_user(api, f"{name}@example.org")
+        api.send("PUT", f"/members/{self.id}", {"role": "platform-admin"})
+        self.headers = bearer(json.loads(sign_in(api, name).text)["access_token"])
+
+
 def one_time_code(secret: str) -> str:
     """The current code by RFC 6238."""
     mac = hmac.digest(base64.b32decode(secret), (int(time.time()) // 30).to_bytes(8, "big"), "sha1")
@@ -38,14 +56,10 @@ def group_members(format_version: int) -> str:
 
 def fill_users(api: Api, format_version: int) -> dict[str, Any]:
     """Needs the projects `shop` and `edited`. Returns the credentials with which the test continues."""
-    def create(email: str) -> str:
-        return str(api.send("POST", "/users", {"email": email, "name": "A User", "password": PASSWORD})["id"])
-
-    first = {"token": BOOTSTRAP_TOKEN, "email": "root@example.org", "name": "Root", "password": PASSWORD}
-    anonymous(api, "/bootstrap", first)
-    ann, bob, _, rita, left = (create(f"{name}@example.org") for name in ("ann", "bob", "tess", "rita", "left"))
+    names = "ann", "bob", "tess", "rita", "left"
+    ann, bob, _, rita, left = (create_user(api, f"{name}@example.org") for name in names)
     entered = ENTERED + (ENTERED_IN_FORMAT_1 if format_version == 1 else [])
-    sign_ins = {email: create(email) for email in entered}
+    sign_ins = {email: create_user(api, email) for email in entered}
     api.send("DELETE", f"/users/{left}")
 
     label = "label" if format_version == 1 else "display_name"
@@ -87,7 +101,7 @@ def fill_users(api: Api, format_version: int) -> dict[str, Any]:
 
 def record_users(api: Api, credentials: dict[str, Any], format_version: int) -> None:
     for user in api.record_list("/users", lasting=False):
-        api.record(f"/users/{user['id']}", lasting=user["email"] != "rita@example.org")
+        api.record(f"/users/{user['id']}", lasting=user["email"] not in ("rita@example.org", "lena@example.org"))
         api.record(f"/users/{user['id']}/sessions", lasting=False)
     for path in ("/invitations", "/projects/edited/members"):
         api.record_list(path, lasting=False)

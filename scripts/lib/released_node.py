@@ -1,0 +1,102 @@
+"""A released program as the only member of a cluster, and its files."""
+import hashlib
+import os
+import shutil
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from released_api import WAIT_S, Api, wait
+from released_keys import write_secrets
+from released_users import BOOTSTRAP_TOKEN
+
+
+def past_clock() -> dict[str, str]:
+    """The environment variables of a process whose wall clock is two days behind."""
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+    if not library:
+        raise SystemExit("libfaketime is missing: `scripts/test --only-setup` installs it")
+    return os.environ | {"LD_PRELOAD": str(library), "FAKETIME": "-2d", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+
+
+class Node:
+    """It first runs two days in the past, so that retentions can expire."""
+
+    def __init__(self, program: Path, home: Path, port: int, postgres: str | None) -> None:
+        self.program, self.folder, self.postgres = program, home / "n1", postgres
+        member = f"n1=127.0.0.1:{port + 1}=http://127.0.0.1:{port}"
+        init = [str(program), "init", "--cluster-id", "released", "--out", str(home), "--member", member]
+        printed = subprocess.check_output(init, text=True, env=past_clock())
+        self.api = Api(port, next(word for word in printed.split() if word.startswith("gdn_")))
+        write_secrets(self.folder / "secrets")
+        (self.folder / "database").touch(0o600)
+        (self.folder / "database").write_text(postgres or "sqlite:identity.db")
+        # The test uses the first settings too.
+        self.settings = {"identity.bcrypt_cost": "10", "identity.registration": "invitation",
+                         "identity.bootstrap_token_sha256": hashlib.sha256(BOOTSTRAP_TOKEN.encode()).hexdigest()}
+        self.local_settings = {"identity.database_file": "database", "http.listen": f"127.0.0.1:{port}",
+                               "peer.listen": f"127.0.0.1:{port + 1}", "log.filter": "warn",
+                               "shutdown.lame_duck_ms": "0"}
+        self.process = self.spawn(past_clock())
+
+    def spawn(self, environment: dict[str, str] | None = None) -> subprocess.Popen[bytes]:
+        options = [f"--set={key}={value}" for key, value in (self.settings | self.local_settings).items()]
+        return subprocess.Popen([self.program, "server", "--config", self.folder / "guardian.toml", *options],
+                                env=environment)
+
+    def start(self) -> None:
+        """Starts the node at the real time."""
+        self.process = self.spawn()
+        wait("the node is ready again", self.is_settled)
+
+    def stop(self) -> None:
+        self.process.terminate()
+        if self.process.wait(WAIT_S) != 0:
+            raise SystemExit(f"the node stopped with {self.process.returncode}")
+
+    def is_settled(self) -> bool:
+        """Whether the node is ready and the audit has all its changes."""
+        if self.process.poll() is not None:
+            raise SystemExit(f"the node exited with {self.process.returncode}")
+        try:
+            ready = self.api.raw("GET", "/readyz", None, {}).status == 200
+        except ConnectionError:
+            return False
+        metrics = self.api.raw("GET", "/metrics", None, self.api.authorised(None)).text
+        return ready and "guardian_audit_lag_revisions 0" in metrics.splitlines()
+
+    def checkpoint_time(self) -> int:
+        return (self.folder / "data/state.redb").stat().st_mtime_ns
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def copy_to(self, target: Path) -> None:
+        shutil.copytree(self.folder / "data", target / "data", ignore=shutil.ignore_patterns("reserve"))
+        for file in self.folder.glob("identity.db*"):
+            shutil.copy(file, target)
+        if self.postgres:
+            dump = subprocess.check_output(["pg_dump", "--no-owner", "--no-privileges", self.postgres], text=True)
+            # Older versions of psql do not know these two commands.
+            lines = (line for line in dump.splitlines(True) if not line.startswith(("\\restrict", "\\unrestrict")))
+            (target / "identity.sql").write_text("".join(lines))
+
+    @contextmanager
+    def losing_database_changes(self) -> Iterator[None]:
+        """Afterwards, the node runs with the identity database from before."""
+        self.stop()
+        files = {file: file.read_bytes() for file in self.folder.glob("identity.db*")}
+        dump = subprocess.check_output(["pg_dump", "--clean", self.postgres]) if self.postgres else None
+        self.start()
+        yield
+        self.stop()
+        for file in self.folder.glob("identity.db*"):
+            file.unlink()
+        for file, content in files.items():
+            file.touch(0o600)
+            file.write_bytes(content)
+        if self.postgres:
+            subprocess.check_output(["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", self.postgres], input=dump)
+        self.start()
