@@ -62,7 +62,7 @@ macro_rules! permissions {
     };
 }
 
-// A new permission needs `since` with the open format version.
+// A new permission needs `since` with a format version that is not released yet.
 permissions! {
     /// Read and watch the members of the cluster.
     ClusterRead = "cluster:member:read",

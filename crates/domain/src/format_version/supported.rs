@@ -9,7 +9,10 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// members that remain learners, the replacement of a member in one command, history segments, delta
 /// snapshots, and the origin of API keys.
 ///
-/// Version 3 is open: it is the version of every command, field and permission that is added now.
+/// Version 3 adds policies, change requests, rollouts, contracts, alerts, webhooks, enrolment, flags, secret values,
+/// purges, large transactions, holds on keys, incarnations, versions of rights, and the retention of the audit chain.
+///
+/// All three are closed: a new command, stored field or permission needs version 4.
 pub const FORMAT_VERSION_MAX: u32 = 3;
 
 /// The default format version for commands and rows that do not specify a version.
