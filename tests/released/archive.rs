@@ -16,6 +16,9 @@ pub struct Manifest {
     pub settings: BTreeMap<String, String>,
     pub admin_key: String,
     pub credentials: Credentials,
+    /// Ids and credentials by project, and those of the `users`. Since format 3.
+    #[serde(default)]
+    pub handles: serde_json::Value,
     pub exchanges: Vec<Exchange>,
 }
 
@@ -49,6 +52,9 @@ pub struct Exchange {
     pub response: String,
     /// Whether the response is the same after the writes of the test.
     pub lasting: bool,
+    /// Whether a restore must change the response, as for an open change request.
+    #[serde(default)]
+    pub changed_by_restore: bool,
 }
 
 #[derive(Debug)]

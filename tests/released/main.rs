@@ -2,6 +2,8 @@
 
 mod archive;
 mod compare;
+mod format_3;
+mod keys;
 mod migrated;
 mod node;
 mod opening;

@@ -4,12 +4,9 @@
 //! in the repository. The archive has no private keys: certificates are new, and the secrets are derived from names.
 
 use crate::archive::{Archive, Exchange, run};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use domain::Digest;
+use crate::keys::{write_private, write_secrets};
 use postgres_fixture::Server;
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -19,8 +16,6 @@ use testkit::{Metrics, Node, NodeConfig, Signal, TestClient, free_ports, guardia
 pub const DEADLINE: Duration = Duration::from_mins(2);
 /// The time between the stop of the released program and the start of this one. Longer than a step of one-time codes.
 const DOWNTIME_S: i64 = 60;
-/// The start of an Ed25519 private key in PKCS#8; the seed follows (RFC 8410).
-const PKCS8_START: &[u8] = b"\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20";
 
 #[derive(Debug)]
 pub struct UpgradedNode {
@@ -28,6 +23,7 @@ pub struct UpgradedNode {
     /// The node's clock minus the real time, in seconds.
     clock_offset_s: i64,
     pub archive: Archive,
+    pub is_restored: bool,
 }
 
 impl UpgradedNode {
@@ -47,8 +43,9 @@ impl UpgradedNode {
         let with_api_key = |exchange: &Exchange| {
             exchange.headers.get("Authorization").is_some_and(|value| value.starts_with("Bearer gdn_"))
         };
-        archive.manifest.exchanges.retain(with_api_key);
-        let new = Self::create(archive, "restored", "stopped");
+        archive.manifest.exchanges.retain(|exchange| with_api_key(exchange) && !exchange.changed_by_restore);
+        let mut new = Self::create(archive, "restored", "stopped");
+        new.is_restored = true;
         run(new.command("restore").arg("--from").arg(new.archive.path("cluster.backup")));
         new
     }
@@ -68,13 +65,15 @@ impl UpgradedNode {
             ("http.listen", http.as_str()),
             ("peer.listen", peer.as_str()),
             ("identity.database_file", "database"),
+            // The URLs in the archives have another address.
+            ("egress.allow", "127.0.0.1"),
             ("shutdown.lame_duck_ms", "0"),
         ];
         let mut settings: Vec<_> = archive.manifest.settings.clone().into_iter().collect();
         settings.extend(own.map(|(key, value)| (key.to_owned(), value.to_owned())));
         let (name, program) = ("n1".to_owned(), guardian().to_owned());
         let config = NodeConfig { name, url, program, folder, data_dir: None, settings, prefix: Vec::new() };
-        Self { node: Node::new(config), clock_offset_s, archive }
+        Self { node: Node::new(config), clock_offset_s, archive, is_restored: false }
     }
 
     /// A command of the program that takes the node's settings.
@@ -151,22 +150,4 @@ fn database(folder: &Path) -> String {
     let url = Server::shared().empty();
     run(Command::new("psql").args(["--no-psqlrc", "--set=ON_ERROR_STOP=1", "--file"]).arg(dump).arg(&url));
     url
-}
-
-/// Writes the secrets that `scripts/released-data` derives.
-fn write_secrets(folder: &Path) {
-    let derived = |name: &str, start: &[u8]| {
-        STANDARD.encode([start, &Digest::of(&[b"released data: ", name.as_bytes()]).0].concat())
-    };
-    let label = "PRIVATE KEY";
-    let signing =
-        format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", derived("signing", PKCS8_START));
-    write_private(&folder.join("signing-1.pem"), &signing);
-    write_private(&folder.join("pepper-1.key"), &derived("pepper", &[]));
-    write_private(&folder.join("cluster-1.key"), &derived("cluster", &[]));
-}
-
-fn write_private(file: &Path, text: &str) {
-    fs::write(file, text).expect("the folder is writable");
-    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).expect("the file exists");
 }

@@ -3,7 +3,7 @@
 use crate::archive::{Archive, run};
 use crate::compare::check_responses;
 use crate::node::UpgradedNode;
-use crate::{users, writes};
+use crate::{format_3, users, writes};
 use domain::FORMAT_VERSION_MAX;
 use std::collections::BTreeSet;
 use testkit::workspace;
@@ -15,6 +15,9 @@ async fn check_upgrade(node: &UpgradedNode) {
     check_responses(node, exchanges.iter(), "after the start").await;
     users::check_passwords(node).await;
     users::use_single_use_credentials(node).await;
+    if node.archive.manifest.format_version >= 3 {
+        Box::pin(format_3::use_capabilities(node)).await;
+    }
     writes::check_writes(node, 1).await;
     writes::wait_for_pruning(node).await;
     check_responses(node, lasting(), "after pruning").await;
@@ -62,13 +65,24 @@ archives! {
     format_1_opens_with_postgres = "2733500-postgres",
     format_2_opens_with_sqlite = "d344a6c2-sqlite",
     format_2_opens_with_postgres = "d344a6c2-postgres",
+    format_3_opens_with_sqlite = "0.2.0-sqlite",
+    format_3_opens_with_postgres = "0.2.0-postgres",
+}
+
+async fn check_backup(name: &str) {
+    let node = UpgradedNode::on_backup(Archive::unpack(name));
+    node.start().await;
+    Box::pin(check_upgrade(&node)).await;
 }
 
 #[tokio::test]
 async fn a_backup_of_format_2_is_restored() {
-    let node = UpgradedNode::on_backup(Archive::unpack("d344a6c2-sqlite"));
-    node.start().await;
-    Box::pin(check_upgrade(&node)).await;
+    check_backup("d344a6c2-sqlite").await;
+}
+
+#[tokio::test]
+async fn a_backup_of_format_3_is_restored() {
+    check_backup("0.2.0-sqlite").await;
 }
 
 #[test]

@@ -6,15 +6,15 @@ use serde_json::{Value, json};
 use testkit::{Answer, TestClient};
 use totp_rs::Totp;
 
-async fn post(node: &UpgradedNode, path: &str, body: &Value) -> Answer {
+pub async fn post(node: &UpgradedNode, path: &str, body: &Value) -> Answer {
     node.admin().anonymous().post(&format!("/api/v1/auth{path}")).json(body).send().await
 }
 
-async fn sign_in(node: &UpgradedNode, email: &str, password: &str) -> Value {
+pub async fn sign_in(node: &UpgradedNode, email: &str, password: &str) -> Value {
     post(node, "/login", &json!({ "email": email, "password": password })).await.is(200).json()
 }
 
-fn client(node: &UpgradedNode, session: &Value) -> TestClient {
+pub fn client(node: &UpgradedNode, session: &Value) -> TestClient {
     node.admin().with_key(session["access_token"].as_str().expect("a token"))
 }
 

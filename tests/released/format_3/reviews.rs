@@ -1,0 +1,96 @@
+//! Stored policies and contracts still refuse changes, and stored requests and rollouts reach their ends.
+
+use super::area::ArchivedArea;
+use crate::node::DEADLINE;
+use crate::users::{client, sign_in};
+use serde_json::json;
+use testkit::{Answer, until};
+
+pub async fn check_policies(area: &ArchivedArea<'_>) {
+    area.put("default", "new", &json!(1)).await.refused(409, "approval_required");
+    area.put("frozen", "new", &json!(1)).await.refused(409, "frozen");
+    area.put("freed", "new", &json!(1)).await.is(201);
+
+    let count = area.project.all(&area.project.path("/changes")).await.len();
+    let propose = area.project.client.put(&area.project.config("new?propose=true")).if_absent();
+    let id = propose.json(&json!({ "content": 1 })).send().await.is(202).json()["id"].as_u64();
+    assert!(id > u64::try_from(count).ok(), "the number {id:?} is used again");
+}
+
+pub async fn apply_requests(area: &ArchivedArea<'_>) {
+    let (pia, root) = (user(area, "pia").await, user(area, "root").await);
+    area.step("approved", "apply").await.is(200);
+    area.step("stale", "apply").await.refused(409, "change_stale");
+    area.step("later", "apply").await.refused(409, "change_not_due");
+    area.step("unapproved", "apply").await.refused(409, "approval_required");
+    // Pia has rotated the API key of the author.
+    approve(&pia, "by_rotated_key").await.refused(403, "self_approval");
+    for handle in ["open", "by_rotated_key", "schema", "policy"] {
+        approve(&root, handle).await.is(200);
+        assert_eq!(area.step(handle, "apply").await.is(200).json()["state"], "applied");
+    }
+    for key in ["approved", "open"] {
+        assert_eq!(area.project.read(key).await["content"], 2, "{key}");
+    }
+    area.put("default", "port", &json!(100)).await.refused(422, "validation_failed");
+    area.put("default", "port", &json!(99)).await.is(200);
+    assert_eq!(pia.post("/alerts/2/acknowledge").await.is(200).json()["state"], "acknowledged");
+}
+
+pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
+    let (project, keys) = (&area.project, ["rolling", "paused"]);
+    let report = json!({
+        "boot_id": "2",
+        "labels": { "zone": "a" },
+        "applied_revision": project.create_config("mark", &json!(1)).await.revision(),
+        "changes": keys.map(|key| json!({ "id": area.handles[key], "state": "applied" })),
+    });
+    let instance = project.path("/environments/default/instances/web-1");
+    assert_eq!(area.get(&area.change("paused")).await["rollout"]["phase"], "paused");
+    area.step("paused", "resume").await.is(200);
+    for key in keys {
+        assert_eq!(project.read(key).await["content"], 1, "{key}");
+        area.put("default", key, &json!(3)).await.refused(409, "rollout_in_progress");
+        until("the manual stage is released", DEADLINE, async || {
+            project.client.put(&instance).json(&report).send().await.is(204);
+            (area.step(key, "advance").await.status == 200).then_some(())
+        })
+        .await;
+        area.wait_for(&area.change(key), "state", &json!("applied")).await;
+        assert_eq!(project.read(key).await["content"], 2, "{key}");
+    }
+    project.client.delete(&instance).send().await.is(204);
+}
+
+/// A restore ends open requests and rollouts, and unlocks their keys.
+pub async fn check_ended(reviews: &ArchivedArea<'_>, rollouts: &ArchivedArea<'_>) {
+    for handle in reviews.handles.as_object().expect("the open requests").keys() {
+        assert_eq!(reviews.get(&reviews.change(handle)).await["state"], "withdrawn", "{handle}");
+    }
+    for key in ["rolling", "paused"] {
+        assert_eq!(rollouts.get(&rollouts.change(key)).await["state"], "aborted", "{key}");
+        assert_eq!(rollouts.project.read(key).await["content"], 1, "{key}");
+        rollouts.put("default", key, &json!(3)).await.is(200);
+    }
+}
+
+pub async fn check_contracts(area: &ArchivedArea<'_>) {
+    for (key, content) in [("deleted", 6), ("waived", 6), ("waived", 5)] {
+        area.put("default", key, &json!(content)).await.is(200);
+    }
+    area.wait_for("/environments/default/configs/waived/contracts/proxy", "suspended", &json!(false)).await;
+    for key in ["kept", "resumed", "waived"] {
+        area.put("default", key, &json!(6)).await.refused(422, "contract_violated");
+    }
+}
+
+async fn user<'a>(area: &ArchivedArea<'a>, name: &str) -> ArchivedArea<'a> {
+    let password = &area.node.archive.manifest.credentials.password;
+    area.through(client(area.node, &sign_in(area.node, &format!("{name}@example.org"), password).await))
+}
+
+async fn approve(area: &ArchivedArea<'_>, handle: &str) -> Answer {
+    let change = area.change(handle);
+    let body = json!({ "digest": area.get(&change).await["digest"] });
+    area.project.client.post(&area.project.path(&format!("{change}/approvals"))).json(&body).send().await
+}
