@@ -3,7 +3,7 @@
 use crate::cli::ServerArgs;
 use crate::lifecycle::{StopSignals, exit_on_fatal, run_until_signal};
 use crate::{composition, parent_process, settings, terminal};
-use adapter_telemetry::init_tracing;
+use adapter_telemetry::{flush_log, init_tracing};
 use anyhow::Context as _;
 use rustix::process::{Resource, Rlimit};
 
@@ -24,8 +24,12 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     raise_open_files();
     use_small_pages();
-    let runtime =
-        tokio::runtime::Builder::new_multi_thread().enable_all().build().context("cannot start threads")?;
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .enable_all()
+        .on_thread_park(flush_log)
+        .on_thread_stop(flush_log)
+        .build()
+        .context("cannot start threads")?;
     let traces = {
         let _entered = runtime.enter();
         init_tracing(settings.log_format, &settings.values.log.filter, &settings.values.node.name)?

@@ -1,6 +1,7 @@
 //! Logs, metrics and traces. This crate does not depend on `domain` or `application`: callers pass numbers and fixed
 //! labels.
 
+mod access_format;
 mod backups;
 mod caches;
 mod configs;
@@ -10,6 +11,7 @@ mod fleet;
 mod http;
 mod identity;
 mod jobs;
+mod log_output;
 mod metrics;
 mod new_traces;
 mod openmetrics;
@@ -32,6 +34,7 @@ pub use fleet::FleetGauges;
 pub use http::{ROUTES_MAX, UNMATCHED_ROUTE};
 pub use identity::IdentityGauges;
 pub use jobs::JobGauges;
+pub use log_output::flush_log;
 pub use metrics::Metrics;
 pub use raft::{RaftGauges, RaftState};
 pub use recent::recent_log_lines;

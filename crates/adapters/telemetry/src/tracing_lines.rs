@@ -1,9 +1,11 @@
 //! Logging: one line per event on standard error. Standard output is reserved for the output of commands.
 
+use crate::access_format::AccessFormat;
+use crate::log_output::LogOutput;
 use crate::recent::{self, RecentWriter};
 use crate::traces::{self, Traces};
 use opentelemetry_otlp::ExporterBuildError;
-use std::io;
+
 use std::str::FromStr;
 use std::sync::{Mutex, OnceLock, PoisonError};
 use tracing_subscriber::EnvFilter;
@@ -62,11 +64,9 @@ pub enum TracingError {
 pub fn init_tracing(format: LogFormat, filter: &str, node: &str) -> Result<Traces, TracingError> {
     let (filtering, handle) = reload::Layer::new(parse(filter)?);
     let exported = Traces::from_environment(node).map_err(TracingError::Traces)?;
-    let subscriber = tracing_subscriber::registry().with(layer(format, filtering, io::stderr)).with(layer(
-        format,
-        parse(recent::FILTER)?,
-        || RecentWriter,
-    ));
+    let subscriber = tracing_subscriber::registry()
+        .with(layer(format, filtering, LogOutput::default()))
+        .with(layer(format, parse(recent::FILTER)?, || RecentWriter));
     let set = match exported.tracer() {
         Some(tracer) => subscriber.with(traces::layer(tracer.clone())).try_init(),
         None => subscriber.try_init(),
@@ -147,8 +147,15 @@ where
 {
     let lines = fmt::layer().with_writer(writer);
     let lines = match format {
-        LogFormat::Json => lines.json().flatten_event(true).boxed(),
-        LogFormat::Text => lines.with_ansi(false).boxed(),
+        LogFormat::Json => lines
+            .json()
+            .flatten_event(true)
+            .map_event_format(|general| AccessFormat { is_json: true, general })
+            .boxed(),
+        LogFormat::Text => lines
+            .with_ansi(false)
+            .map_event_format(|general| AccessFormat { is_json: false, general })
+            .boxed(),
     };
     lines.with_filter(filter)
 }
@@ -156,6 +163,7 @@ where
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::io;
     use std::sync::{Arc, Mutex, PoisonError};
 
     #[derive(Clone, Default)]
@@ -182,6 +190,32 @@ mod tests {
         });
         let bytes = lines.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
         String::from_utf8(bytes).expect("log lines are UTF-8")
+    }
+
+    #[test]
+    fn access_lines_are_those_of_the_general_formatter() {
+        for format in [LogFormat::Json, LogFormat::Text] {
+            let (own, general) = (Lines::default(), Lines::default());
+            let reference = fmt::layer().with_ansi(false).with_writer(Mutex::new(general.clone()));
+            let reference = match format {
+                LogFormat::Json => reference.json().flatten_event(true).boxed(),
+                LogFormat::Text => reference.boxed(),
+            };
+            let both = layer(format, LevelFilter::INFO, Mutex::new(own.clone())).and_then(reference);
+            tracing::subscriber::with_default(tracing_subscriber::registry().with(both), || {
+                for text in ('\0'..='\u{ff}').map(|one| format!("a{one}")) {
+                    tracing::info!(target: "access", text, client = %"::1", status = 200_u16, duration_ms = 0.25);
+                }
+                tracing::info_span!("request").in_scope(|| tracing::info!(target: "access", code = ""));
+            });
+            let without_times = |lines: Lines| {
+                let text = String::from_utf8(lines.0.lock().expect("no panic").clone()).expect("UTF-8");
+                let parts = text.lines().map(|line| line.split_once('Z').expect("a time"));
+                parts.map(|(time, rest)| time.replace(char::is_numeric, "0") + rest).collect::<Vec<_>>()
+            };
+            let own = without_times(own);
+            assert_eq!((own.len(), own), (257, without_times(general)));
+        }
     }
 
     #[test]
