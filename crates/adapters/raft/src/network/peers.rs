@@ -46,16 +46,16 @@ struct PeerTable {
     /// Receives the levels of free disk space that peers report.
     space: Arc<Space>,
     observer: Arc<dyn Observer>,
-    known: Mutex<BTreeMap<NodeId, PeerEntry>>,
+    known: Mutex<BTreeMap<NodeId, Arc<PeerEntry>>>,
     acknowledgements: Acknowledgements,
     lost: LostEntries,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 struct PeerEntry {
     addresses: Arc<Addresses>,
     channels: PeerChannels,
-    forward: Arc<ForwardClient>,
+    forward: ForwardClient,
 }
 
 impl Peers {
@@ -197,7 +197,7 @@ impl Peers {
 
     /// Pulls the changes to the fleet's table of a node.
     pub async fn pull_fleet(&self, node: NodeId, pull: Bytes, deadline: Instant) -> Result<Bytes, PeerError> {
-        let mut client = self.get(node)?.channels.fleet;
+        let mut client = self.get(node)?.channels.fleet.clone();
         Ok(answer(node, deadline, client.fleet(proto::FleetRequest { pull })).await?.news)
     }
 
@@ -297,24 +297,24 @@ impl Peers {
         let peer = PeerEntry {
             addresses,
             channels: channels.clone(),
-            forward: Arc::new(ForwardClient::new(channels.forward.clone())),
+            forward: ForwardClient::new(channels.forward.clone()),
         };
-        known.insert(node_id, peer);
+        known.insert(node_id, Arc::new(peer));
         channels
     }
 
-    fn known(&self) -> MutexGuard<'_, BTreeMap<NodeId, PeerEntry>> {
+    fn known(&self) -> MutexGuard<'_, BTreeMap<NodeId, Arc<PeerEntry>>> {
         let known = self.shared.known.lock();
         known.unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn get(&self, node: NodeId) -> Result<PeerEntry, PeerError> {
+    fn get(&self, node: NodeId) -> Result<Arc<PeerEntry>, PeerError> {
         let known = self.known().get(&node).cloned();
         known.ok_or(PeerError::UnknownNode(node))
     }
 
     fn forward_client(&self, node: NodeId) -> Result<PeerConnection, PeerError> {
-        Ok(self.get(node)?.channels.forward)
+        Ok(self.get(node)?.channels.forward.clone())
     }
 }
 
