@@ -20,6 +20,7 @@ pub mod jobs;
 mod layers;
 pub mod overview;
 pub mod ports;
+mod project_cache;
 mod projects;
 mod request;
 mod review;
@@ -59,6 +60,7 @@ pub use housekeeping::{AuditCopy, Housekeeping};
 pub use identity::side_effects::TransferredLeadership;
 pub use layers::{ConfigTag, EffectiveChange, LayerRef, ResolvedConfig};
 pub use ports::Overload;
+pub use project_cache::ProjectCache;
 pub use projects::{
     BaseChange, ChangeProject, ChangedProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
 };

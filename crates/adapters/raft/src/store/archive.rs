@@ -37,8 +37,14 @@ impl LiveArchive {
                 return Ok(Some(ConfigRevision::clone(found)));
             }
         }
-        let bytes = self.0.engine.view()?.get(Table::Configs, &config_key(id, version))?;
-        bytes.map(|bytes| row::decode(&bytes)).transpose()
+        let load = || {
+            let bytes = self.0.engine.view()?.get(Table::Configs, &config_key(id, version))?;
+            bytes.map(|bytes| row::decode(&bytes)).transpose()
+        };
+        match self.0.state.config(id) {
+            Some(config) if config.version == version => self.0.current_versions.get(config, load),
+            _ => load(),
+        }
     }
 
     fn read_history(

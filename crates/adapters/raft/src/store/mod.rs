@@ -10,6 +10,7 @@ mod audit_chain;
 mod backlog;
 pub mod backup;
 mod change_ring;
+mod current_versions;
 mod delta;
 pub mod disk_engine;
 pub mod engine;

@@ -2,6 +2,7 @@
 
 use super::backlog::Backlog;
 use super::change_ring::ChangeRing;
+use super::current_versions::CurrentVersions;
 use super::marker::Marker;
 use super::{ApplyProgress, Engine};
 use crate::type_config::LogId;
@@ -23,6 +24,7 @@ pub struct PublishedState {
     pub(super) sealed: Backlog,
     /// The newest changes to configs.
     pub(super) change_ring: ChangeRing,
+    pub(super) current_versions: CurrentVersions,
     pub(super) engine: Arc<dyn Engine>,
 }
 
@@ -35,6 +37,7 @@ impl PublishedState {
             marker,
             active: Backlog::default(),
             sealed: Backlog::default(),
+            current_versions: CurrentVersions::default(),
             engine,
         }
     }
