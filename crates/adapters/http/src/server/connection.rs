@@ -2,6 +2,7 @@
 
 use super::access::AccessLog;
 use super::connection_table::{ConnectionSlot, ConnectionState};
+use super::grouped_socket::GroupedSocket;
 use super::response_flow::{ChunkedBody, ResponseFlow, StreamExecutor};
 use super::timed_socket::TimedSocket;
 use super::tls::{TlsSource, accept};
@@ -83,7 +84,7 @@ impl ConnectionServer {
             () = state.evicted.cancelled() => return,
         };
         let service = service(self.router, state.clone(), tls, self.log, rules.spans);
-        let socket = TokioIo::new(TimedSocket::new(stream, rules.write_timeout));
+        let socket = TokioIo::new(GroupedSocket::new(TimedSocket::new(stream, rules.write_timeout)));
         let mut connection = pin!(self.builder.serve_connection(socket, service));
         let age_max = spread(rules.age_max, &state);
         let every = check_interval(&rules);

@@ -5,6 +5,7 @@ mod access;
 mod connection;
 mod connection_table;
 mod descriptors;
+mod grouped_socket;
 mod redirect;
 mod response_flow;
 #[cfg(test)]
