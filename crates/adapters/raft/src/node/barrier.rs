@@ -3,6 +3,7 @@
 //! because a reader may have started after a write that the confirmation does not cover.
 
 use super::NodeState;
+use super::gathering::Gathering;
 use super::timing::{LEADER_WAIT, READ_TIMEOUT, RETRY_PAUSE};
 use crate::type_config::NodeId;
 use application::ports::ConsensusError;
@@ -50,7 +51,8 @@ impl Barrier {
 
 async fn run(mut waiting: mpsc::Receiver<BarrierWaiter>, shared: Arc<NodeState>) {
     let mut readers = Vec::new();
-    while waiting.recv_many(&mut readers, READERS_MAX).await > 0 {
+    while !readers.is_empty() || waiting.recv_many(&mut readers, READERS_MAX).await > 0 {
+        let began = Instant::now();
         let confirmed = confirm(&shared).await;
         #[cfg(feature = "simulation")]
         if crate::planted_faults::is(crate::planted_faults::Fault::OldBarrier) {
@@ -58,9 +60,17 @@ async fn run(mut waiting: mpsc::Receiver<BarrierWaiter>, shared: Arc<NodeState>)
                 readers.push(late);
             }
         }
+        let gathering = Gathering::after(began, readers.len(), waiting.len());
         for reader in readers.drain(..) {
             // The reader may have stopped waiting.
             let _gone = reader.send(confirmed);
+        }
+        if let Some(Gathering { requests, deadline }) = gathering {
+            let wanted = requests.min(READERS_MAX);
+            let gathered = async {
+                while readers.len() < wanted && waiting.recv_many(&mut readers, READERS_MAX).await > 0 {}
+            };
+            let _either_way = timeout_at(deadline, gathered).await;
         }
     }
 }

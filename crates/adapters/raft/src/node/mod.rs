@@ -9,6 +9,7 @@ mod failover;
 mod files;
 mod fleet;
 mod follow;
+mod gathering;
 mod identity;
 mod increment;
 mod jobs;

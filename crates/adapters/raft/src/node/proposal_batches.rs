@@ -1,8 +1,9 @@
 //! Proposes commands in batches, one batch at a time. Commands that arrive meanwhile go into the next batch.
 //!
-//! A whole batch needs no more messages, flushes and thread switches than a single command. If no batch is in progress,
-//! a command is proposed immediately.
+//! A whole batch needs no more messages, flushes and thread switches than a single command. Without load, a command is
+//! proposed immediately.
 
+use super::gathering::Gathering;
 use crate::state_machine::StateMachine;
 use crate::type_config::{Payload, TypeConfig};
 use bytes::Bytes;
@@ -14,7 +15,7 @@ use openraft::raft::WriteOption;
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 use tokio::time::{Instant, timeout, timeout_at};
 
 /// Maximum time for which a batch delays the next batch. A batch can take longer than this if latency to the majority
@@ -49,12 +50,16 @@ type ProposeBatch = dyn Fn(Vec<PendingProposal>) -> BoxFuture<'static, ()> + Sen
 pub(super) struct ProposalBatches {
     propose: Box<ProposeBatch>,
     queue: Mutex<Queue>,
+    /// Signals that the queue has the awaited length.
+    gathered: Notify,
 }
 
 #[derive(Default)]
 struct Queue {
     /// Whether a task is draining the queue.
     is_served: bool,
+    /// The length at which the wait for more commands ends.
+    awaited: usize,
     waiting: Vec<PendingProposal>,
 }
 
@@ -67,7 +72,7 @@ impl ProposalBatches {
     fn with(
         propose: impl Fn(Vec<PendingProposal>) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> Arc<Self> {
-        Arc::new(Self { propose: Box::new(propose), queue: Mutex::default() })
+        Arc::new(Self { propose: Box::new(propose), queue: Mutex::default(), gathered: Notify::new() })
     }
 
     /// Proposes a command on this node, which must be the leader, and waits for its encoded outcome until `deadline`.
@@ -76,6 +81,9 @@ impl ProposalBatches {
         let is_served = {
             let mut queue = self.queue();
             queue.waiting.push(PendingProposal { payload, reply });
+            if queue.waiting.len() == queue.awaited {
+                self.gathered.notify_waiters();
+            }
             mem::replace(&mut queue.is_served, true)
         };
         if !is_served {
@@ -91,13 +99,27 @@ impl ProposalBatches {
     /// Proposes the queued commands in batches until the queue is empty.
     async fn serve(self: Arc<Self>) {
         while let Some(batch) = self.next_batch() {
+            let (began, served) = (Instant::now(), batch.len());
             let mut proposing = (self.propose)(batch);
             if timeout(DELAY_MAX, &mut proposing).await.is_err() {
                 tokio::spawn(proposing);
+            } else {
+                self.gather(began, served).await;
             }
             // Let requests that have already arrived join the next batch.
             tokio::task::yield_now().await;
         }
+    }
+
+    async fn gather(&self, began: Instant, served: usize) {
+        let gathered = self.gathered.notified();
+        let deadline = {
+            let mut queue = self.queue();
+            let Some(gathering) = Gathering::after(began, served, queue.waiting.len()) else { return };
+            queue.awaited = gathering.requests;
+            gathering.deadline
+        };
+        let _either_way = timeout_at(deadline, gathered).await;
     }
 
     /// Takes all queued commands. `None` if the queue is empty; the next proposal then starts a new task.
@@ -190,6 +212,20 @@ mod tests {
         assert_eq!(starts.recv().await.map(|(_, size)| size), Some(5));
         propose(&batches, 6..7).await;
         assert_eq!(starts.recv().await.map(|(_, size)| size), Some(1), "after a time without proposals");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_batch_under_load_waits_for_the_clients_of_the_previous_one() {
+        let ms = Duration::from_millis;
+        // The size of the first batch, the commands 1 ms after its end, and the start of the second batch.
+        for (first, second, start) in [(3, 1, 6), (8, 8, 6), (8, 7, 8)] {
+            let (batches, mut starts) = batches(ms(5));
+            propose(&batches, 0..first).await;
+            sleep(ms(1)).await;
+            propose(&batches, 0..second).await;
+            assert_eq!(starts.recv().await, Some((ms(0), first.into())));
+            assert_eq!(starts.recv().await, Some((ms(start), second.into())));
+        }
     }
 
     #[tokio::test(start_paused = true)]
