@@ -345,7 +345,9 @@ impl ActiveWatch {
                         return Ok(None);
                     }
                     self.read(&view, after, through).await?;
-                    crate::yield_now().await;
+                    if !matches!(self.stage, Stage::Following(at) if at >= ChangePosition::end_of(through)) {
+                        crate::yield_now().await;
+                    }
                 }
             }
         }

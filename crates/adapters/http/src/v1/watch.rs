@@ -19,7 +19,8 @@ use domain::{Actor, ConfigRevision, ProjectName, Revision};
 use guardian_api::{WatchBookmark, WatchEvent};
 use http::{HeaderName, HeaderValue, StatusCode};
 use std::convert::Infallible;
-use tokio::time::timeout;
+use std::pin::Pin;
+use tokio::time::{Instant, Sleep, sleep};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -87,7 +88,9 @@ async fn watch_configs(
     let asked = if after.is_some() { Consistency::Stale } else { consistency };
     let freshness = Freshness { consistency: asked, min_revision: after };
     let snapshot = query.snapshot;
-    let events = EventSource { api, watch, watching, snapshot, items: 0, inside: false, stopped: false };
+    let silence = Box::pin(sleep(api.watchers.heartbeat));
+    let events =
+        EventSource { api, silence, watch, watching, snapshot, items: 0, inside: false, stopped: false };
     let body = futures::stream::unfold(Box::new(events), async |mut events| {
         let text = events.next().await?;
         Some((Ok::<_, Infallible>(text), events))
@@ -109,6 +112,8 @@ struct EventSource {
     api: Api,
     watch: ActiveWatch,
     watching: WatchSlot,
+    /// Ends when a bookmark is due. Moving one timer is cheaper than starting one for each event.
+    silence: Pin<Box<Sleep>>,
     /// The form of the initial state.
     snapshot: SnapshotForm,
     /// The number of items already sent in the reset.
@@ -126,18 +131,16 @@ impl EventSource {
             return None;
         }
         loop {
-            let waited = tokio::select! {
+            self.silence.as_mut().reset(Instant::now() + self.api.watchers.heartbeat);
+            let part = tokio::select! {
                 biased;
                 // Never stop mid-revision: a resumed watch would receive that revision's events again.
                 () = self.watching.stopped(), if !self.inside => {
                     self.stopped = true;
                     return self.text(WatchPart::Bookmark(self.watch.resume_point()?)).ok();
                 }
-                next = timeout(self.api.watchers.heartbeat, self.watch.next()) => next,
-            };
-            let part = match waited {
-                Ok(next) => next.transpose()?,
-                Err(_silent) => self.watch.idle().await,
+                next = self.watch.next() => next.transpose()?,
+                () = &mut self.silence => self.watch.idle().await,
             };
             match part.map_err(Problem::from).and_then(|part| self.text(part)) {
                 Ok(text) if text.is_empty() => {}
