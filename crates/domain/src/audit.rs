@@ -15,6 +15,9 @@ use std::net::IpAddr;
 /// The prefix that separates chain digests from other uses of SHA-256.
 const CHAIN_DOMAIN: &[u8] = &[0x01];
 
+/// The size of the record of one write.
+const RECORD_BYTES_EXPECTED: usize = 640;
+
 /// One entry of the chain.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct AuditEntry {
@@ -92,5 +95,7 @@ fn canonical(committed: &Commit) -> String {
         revision: committed.revision.0,
         trace_id: committed.provenance.trace_id.as_ref(),
     };
-    serde_json::to_string(&record).expect("strings and integers always serialise")
+    let mut text = Vec::with_capacity(RECORD_BYTES_EXPECTED);
+    serde_json::to_writer(&mut text, &record).expect("strings and integers always serialise");
+    String::from_utf8(text).expect("JSON is UTF-8")
 }

@@ -21,7 +21,10 @@ const CONSISTENCY: HeaderName = HeaderName::from_static("guardian-consistency");
 const STALE_FOR_MS: HeaderName = HeaderName::from_static("guardian-stale-for-ms");
 const JSON: HeaderValue = HeaderValue::from_static("application/json");
 /// The number of headers of a typical response, including those that the middleware adds.
-const HEADERS_EXPECTED: usize = 20;
+const HEADERS_EXPECTED: usize = 24;
+
+/// The size of a small config with its metadata.
+const BODY_BYTES_EXPECTED: usize = 1024;
 
 /// A response under construction.
 pub(crate) struct Reply(Response);
@@ -35,7 +38,8 @@ impl From<Response> for Reply {
 impl Reply {
     /// A response with a JSON body.
     pub(crate) fn json(status: StatusCode, body: &impl Serialize) -> Result<Self, Problem> {
-        let text = serde_json::to_vec(body).map_err(Problem::internal)?;
+        let mut text = Vec::with_capacity(BODY_BYTES_EXPECTED);
+        serde_json::to_writer(&mut text, body).map_err(Problem::internal)?;
         Ok(Self::body(status, JSON, Body::from(text)))
     }
 

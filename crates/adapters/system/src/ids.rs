@@ -1,8 +1,13 @@
 //! Identifiers that need no coordination between nodes: version 7 UUIDs (RFC 9562), which sort by time.
 
-use application::ports::IdGenerator;
+use crate::SystemClock;
+use application::ports::{Clock as _, IdGenerator};
 use domain::{ApiKeyId, RequestId, SessionId, UserId};
-use uuid::Uuid;
+use std::cell::RefCell;
+use uuid::{Builder, Uuid};
+
+/// The number of request ids for which one system call gets the random bytes.
+const PARTS_AT_ONCE: usize = 64;
 
 /// Generates identifiers from the time and the operating system's random numbers.
 #[derive(Clone, Copy, Debug, Default)]
@@ -10,7 +15,10 @@ pub struct RandomIds;
 
 impl IdGenerator for RandomIds {
     fn request_id(&self) -> RequestId {
-        RequestId::parse(&simple()).expect("32 hexadecimal digits are a request id")
+        let now_ms = SystemClock.now().0.unsigned_abs();
+        let id = Builder::from_unix_timestamp_millis(now_ms, &random_part()).into_uuid();
+        RequestId::parse(id.simple().encode_lower(&mut Uuid::encode_buffer()))
+            .expect("32 hexadecimal digits are a request id")
     }
 
     fn api_key_id(&self) -> ApiKeyId {
@@ -24,6 +32,19 @@ impl IdGenerator for RandomIds {
     fn session_id(&self) -> SessionId {
         SessionId::parse(&simple()).expect("32 hexadecimal digits are an id")
     }
+}
+
+fn random_part() -> [u8; 10] {
+    thread_local! {
+        static UNUSED: RefCell<Vec<[u8; 10]>> = const { RefCell::new(Vec::new()) };
+    }
+    UNUSED.with_borrow_mut(|parts| {
+        if parts.is_empty() {
+            parts.resize(PARTS_AT_ONCE, [0; 10]);
+            getrandom::fill(parts.as_flattened_mut()).expect("the operating system gives random bytes");
+        }
+        parts.pop().expect("the list was filled")
+    })
 }
 
 /// 32 lower-case hexadecimal digits.

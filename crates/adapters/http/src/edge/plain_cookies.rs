@@ -11,11 +11,13 @@ const PREFIX: &str = "__Host-";
 
 /// Lets each plain cookie stand in for a missing secure one. Returns whether a browser sent the request.
 pub(super) fn accept(headers: &mut HeaderMap) -> bool {
-    for name in [cookie::ACCESS, cookie::REFRESH, cookie::STATE] {
-        let plain = cookie::get(headers, name.trim_start_matches(PREFIX))
-            .filter(|_| cookie::get(headers, name).is_none());
-        if let Some(value) = plain.and_then(|value| sensitive(format!("{name}={value}"))) {
-            headers.append(COOKIE, value);
+    if headers.contains_key(COOKIE) {
+        for name in [cookie::ACCESS, cookie::REFRESH, cookie::STATE] {
+            let plain = cookie::get(headers, name.trim_start_matches(PREFIX))
+                .filter(|_| cookie::get(headers, name).is_none());
+            if let Some(value) = plain.and_then(|value| sensitive(format!("{name}={value}"))) {
+                headers.append(COOKIE, value);
+            }
         }
     }
     headers.contains_key("sec-fetch-site")

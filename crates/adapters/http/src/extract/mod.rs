@@ -1,5 +1,6 @@
 //! Extractors for handlers. They refuse invalid input with a problem document that locates the error.
 
+mod absent_parameters;
 mod api_keys;
 mod audit;
 mod auth;
