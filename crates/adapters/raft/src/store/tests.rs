@@ -3,6 +3,7 @@
 mod audit_chain;
 mod backup;
 mod changes;
+mod current_versions;
 mod delta;
 mod first_release;
 mod formats;
