@@ -11,10 +11,12 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout_at};
 
 /// Minimum time between two log lines about the same failure of a job.
 const WARNING_INTERVAL: Duration = Duration::from_mins(10);
+/// The usual intervals of jobs are multiples of this time.
+const TICK: Duration = Duration::from_millis(250);
 /// Maximum length of the message of a run, in bytes. The log has all of it.
 const MESSAGE_BYTES_MAX: usize = 1024;
 
@@ -37,7 +39,7 @@ impl JobRunner {
         leadership: &Arc<dyn Leadership>,
         clock: &Arc<dyn Clock>,
     ) -> Self {
-        let mut tasks = JoinSet::new();
+        let (mut tasks, began) = (JoinSet::new(), Instant::now());
         for job in jobs {
             let (plan, leadership, clock) = (job.plan(), leadership.clone(), clock.clone());
             let task = JobTask {
@@ -46,8 +48,8 @@ impl JobRunner {
                 plan,
                 leadership,
                 clock,
-                began: Instant::now(),
-                ended: Instant::now(),
+                began,
+                ended: began,
                 warned: None,
             };
             tasks.spawn(task.follow());
@@ -84,9 +86,16 @@ impl JobTask {
                 status.next_run_at = due.map(|due| after(time.now, due.max(self.plan.interval)));
             });
             // The interval is as good a reason to go on as a wake-up.
-            let _ = timeout(self.plan.interval, self.handle.woken()).await;
+            let _ = timeout_at(self.end_of_interval(), self.handle.woken()).await;
             may_run = true;
         }
+    }
+
+    /// Jobs that end soon after a tick count their interval from it. So they stay in step, and wake an idle node once.
+    fn end_of_interval(&self) -> Instant {
+        let now = Instant::now();
+        let late = Duration::from_nanos_u128((now - self.began).as_nanos() % TICK.as_nanos());
+        now + self.plan.interval.saturating_sub(late.min(self.plan.interval / 10))
     }
 
     fn time(&self) -> JobTime {

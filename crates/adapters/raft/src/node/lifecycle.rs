@@ -15,7 +15,7 @@ use crate::codec::command::encode_command;
 use crate::disk;
 use crate::log_store::OnFatal;
 use crate::network::NodeStatus;
-use crate::space::MEASURE_INTERVAL;
+use crate::space::{IDLE_MEASURE_DELAY, MEASURE_INTERVAL};
 use crate::type_config::{NodeId, Payload};
 use bytes::Bytes;
 use domain::{Actor, ClusterBootstrap, Command, NewApiKey, Proposal};
@@ -280,9 +280,13 @@ async fn compact(shared: &NodeState) -> io::Result<()> {
 /// Measures the disk at regular intervals, and frees space when little is left. A checkpoint may be waiting for the
 /// freed space.
 async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
+    let mut progress = shared.store.progress();
     let measuring = async {
         loop {
             tokio::time::sleep(MEASURE_INTERVAL).await;
+            if shared.space.is_far_from_full() {
+                let _either_way = timeout(IDLE_MEASURE_DELAY, progress.changed()).await;
+            }
             let node = shared.clone();
             let freed = disk::blocking(move || {
                 node.space.refresh();

@@ -27,6 +27,10 @@ use std::time::Duration;
 
 /// The interval between measurements.
 pub const MEASURE_INTERVAL: Duration = Duration::from_millis(100);
+/// The longest further wait while no entry is applied and the disk is far from full.
+pub const IDLE_MEASURE_DELAY: Duration = Duration::from_secs(1);
+/// A disk is far from full while this many bytes are free beyond the limit: more than a disk writes during that wait.
+const FAR_FROM_FULL_BYTES: u64 = 4 * 1024 * 1024 * 1024;
 
 /// The space of a disk, in bytes.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
@@ -113,6 +117,12 @@ impl Space {
     /// The level of this node's own disk.
     pub fn level(&self) -> Level {
         self.watched.as_ref().map_or(Level::Ample, WatchedSpace::level)
+    }
+
+    /// Whether the last measurement leaves time for [`IDLE_MEASURE_DELAY`].
+    pub fn is_far_from_full(&self) -> bool {
+        let stats = self.stats();
+        stats.free.saturating_sub(stats.limit) > FAR_FROM_FULL_BYTES
     }
 
     /// The numbers of the last measurement.
