@@ -15,20 +15,20 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 pub(super) struct GroupedSocket<S> {
     inner: S,
-    turn: Arc<WriteTurn>,
+    turn: Arc<SendTurn>,
     /// Set while a write waits for its turn.
     yielding: Option<BoxFuture<'static, ()>>,
 }
 
 /// Tells the runtime's wake-up from other polls: hyper tries a write several times in one poll of its task.
 #[derive(Default)]
-struct WriteTurn {
+struct SendTurn {
     /// Stays set until the next flush.
     has_come: AtomicBool,
     task: AtomicWaker,
 }
 
-impl Wake for WriteTurn {
+impl Wake for SendTurn {
     fn wake(self: Arc<Self>) {
         self.has_come.store(true, Ordering::Release);
         self.task.wake();
