@@ -31,6 +31,8 @@ const MEMBERS: [&str; 12] = [
 /// The prefix of an API key. `KEY_BYTES_MIN` tells a whole key from the shorter part of it that may be displayed.
 const KEY_PREFIX: &str = "gdn_";
 const KEY_BYTES_MIN: usize = 24;
+/// The prefix of a sealed value. Every reader of its config gets this ciphertext, also in a member named `password`.
+const SEALED_PREFIX: &str = "guardian:secret:v1:";
 /// Minimum length of a secret: a shorter text could be in a log by chance.
 const SECRET_BYTES_MIN: usize = 12;
 /// Maximum size of a response that is searched.
@@ -108,7 +110,7 @@ pub(crate) fn answer(method: &str, answer: &Answer) {
 
 fn inside(value: &Value, is_secret: bool) {
     match value {
-        Value::String(text) => {
+        Value::String(text) if !text.starts_with(SEALED_PREFIX) => {
             let key = text.starts_with(KEY_PREFIX) && text.len() >= KEY_BYTES_MIN;
             if is_secret || key {
                 secret(text);
