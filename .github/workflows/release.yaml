@@ -46,7 +46,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     # The binary needs the glibc of its build machine. Debian 12 is also the base of the image.
     container: rust:1.95-bookworm
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends cmake jq python3
       - uses: actions/checkout@v6
