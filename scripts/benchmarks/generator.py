@@ -11,6 +11,7 @@ from .harness import MANY_CLIENTS, ROOT, Command, DevCluster, Harness, built, re
 
 # Far more than the longest documented run takes.
 DONE_WITHIN_S = 12 * 3600
+EXIT_USAGE = 2
 
 
 @functools.cache
@@ -56,5 +57,8 @@ def header(harness: Harness, guardian: bool = True) -> list[str]:
 
 def run(harness: Harness, options: Namespace, arguments: Command) -> None:
     process = harness.spawn([program(), *arguments, *options.forwarded], variables={"RUST_BACKTRACE": "0"})
-    if (status := process.wait(DONE_WITHIN_S)) != 0:
+    status = process.wait(DONE_WITHIN_S)
+    if status == EXIT_USAGE:
+        raise SystemExit(status)  # The logs of the servers would bury the message about the option.
+    if status != 0:
         raise SystemExit(f"the load generator exited with {status}")
