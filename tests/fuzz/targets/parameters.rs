@@ -34,6 +34,13 @@ fn quoted_number(tag: &str) -> Option<u64> {
     (*first == '"' && *last == '"' && canonical).then(|| number(&middle.iter().collect::<String>())).flatten()
 }
 
+/// Whether this is the tag of an effective document, `"7.1042"`, or of a candidate, `"7-c1042"`.
+fn is_pair(tag: &str) -> bool {
+    [".", "-c"].into_iter().filter_map(|between| tag.split_once(between)).any(|(first, second)| {
+        quoted_number(&format!("{first}\"")).and(quoted_number(&format!("\"{second}"))).is_some()
+    })
+}
+
 /// Splits a list at the commas that are outside quotes.
 fn listed(text: &str) -> Vec<String> {
     let (mut parts, mut quoted) = (vec![String::new()], false);
@@ -86,7 +93,7 @@ fn headers(world: &World, kind: usize, value: &[u8]) {
             };
             // Unlike an entity tag in a read, this version may have leading zeros.
             let version = |text: &str| number(text.strip_prefix('"')?.strip_suffix('"')?);
-            let good = trimmed.is_some_and(|text| text == "*" || version(text).is_some());
+            let good = trimmed.is_some_and(|text| text == "*" || version(text).is_some() || is_pair(text));
             expect(&answer, good, "invalid_precondition");
         }
         1 => {
