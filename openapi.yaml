@@ -5095,7 +5095,11 @@ components:
       description: A request to give up the secrets of a project whose root key is lost.
       required: [project]
       properties:
-        project: {type: string, description: The name of the project.}
+        project:
+          type: string
+          description: The name of the project.
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
         skip_unreported: {type: boolean, description: Go on although some members do not report their keys.}
       additionalProperties: false
       example: {project: shop}
@@ -7481,7 +7485,11 @@ components:
           minimum: 0
         schema_bytes: {type: integer, format: int64, description: Bytes of all versions of schemas., minimum: 0}
         schema_versions: {type: integer, format: int64, description: Versions of schemas., minimum: 0}
-        watchers: {type: integer, format: int64, description: Watchers per node., minimum: 0}
+        watchers:
+          type: integer
+          format: int64
+          description: Watchers per node. Until it is set, half of the node's `http.watchers_max` applies instead.
+          minimum: 0
     QuotasChange:
       type: object
       description: The quotas of a project.

@@ -93,6 +93,7 @@ pub struct KeyRotationBody {
 #[serde(deny_unknown_fields)]
 pub struct DiscardSeedBody {
     /// The name of the project.
+    #[cfg_attr(feature = "openapi", schema(max_length = 63, pattern = "name"))]
     pub project: String,
     /// Go on although some members do not report their keys.
     #[serde(default)]
