@@ -7488,7 +7488,7 @@ components:
         watchers:
           type: integer
           format: int64
-          description: Watchers per node. Until it is set, half of the node's `http.watchers_max` applies instead.
+          description: Watchers per node. The default is half of `http.watchers_max` of the node that responds.
           minimum: 0
     QuotasChange:
       type: object

@@ -1,10 +1,10 @@
 //! Repeats recorded requests, and compares the responses with those of the released program.
 //!
 //! A response may have new fields. Every recorded field must have its recorded value, except as `may_differ` and
-//! `migrate_projects` say.
+//! `migrated.rs` say.
 
 use crate::archive::Exchange;
-use crate::migrated::migrate_projects;
+use crate::migrated::{correct_watchers, migrate_projects};
 use crate::node::UpgradedNode;
 use serde_json::{Value, json};
 
@@ -57,6 +57,7 @@ fn differences(recorded: &Exchange, format_version: u64, status: u16, text: &str
     if format_version == 1 {
         migrate_projects(&mut expected);
     }
+    correct_watchers(&mut expected);
     compare("", &expected, &values(text), &mut found);
     found
 }

@@ -1,4 +1,5 @@
-//! The one intended change to released data: a project of format 1 gets an explicit unlimited retention.
+//! The intended changes to released responses: a project of format 1 gets an explicit unlimited retention, and every
+//! project shows the default quota of watchers that applies.
 
 use serde_json::{Value, json};
 
@@ -16,6 +17,18 @@ pub fn migrate_projects(value: &mut Value) {
         }
         Value::Object(members) => members.values_mut().for_each(migrate_projects),
         Value::Array(items) => items.iter_mut().for_each(migrate_projects),
+        _ => {}
+    }
+}
+
+/// The recording programs showed 10,000 for an unset quota, but enforced 5,000. No archive sets this quota.
+pub fn correct_watchers(value: &mut Value) {
+    if let Some(shown) = value.pointer_mut("/quotas/watchers").filter(|shown| **shown == 10_000) {
+        *shown = json!(5000);
+    }
+    match value {
+        Value::Object(members) => members.values_mut().for_each(correct_watchers),
+        Value::Array(items) => items.iter_mut().for_each(correct_watchers),
         _ => {}
     }
 }

@@ -112,7 +112,7 @@ pub struct QuotasBody {
     pub bytes: u64,
     /// API keys.
     pub api_keys: u64,
-    /// Watchers per node. Until it is set, half of the node's `http.watchers_max` applies instead.
+    /// Watchers per node. The default is half of `http.watchers_max` of the node that responds.
     pub watchers: u64,
     /// Bytes of history: all versions except the current ones, with 1024 bytes of overhead each.
     pub history_bytes: u64,

@@ -70,8 +70,6 @@ pub const RETENTION_VERSIONS_DEFAULT: u64 = 1000;
 pub const HISTORY_FULL_PERCENT: u64 = 75;
 /// The target size of the history after extra pruning, in percent of the quota.
 pub const HISTORY_TRIMMED_PERCENT: u64 = 50;
-/// Default quota of watchers of one project on one node.
-pub const WATCHERS_PER_PROJECT_DEFAULT: u64 = 10_000;
 /// Maximum value of any quota.
 pub const QUOTA_MAX: u64 = 1 << 53;
 /// Maximum number of versions that a retention may set for each config.

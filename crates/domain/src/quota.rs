@@ -5,7 +5,7 @@ use crate::limits::{
     EFFECTIVE_DOCUMENTS_PER_PROJECT_DEFAULT, HISTORY_BYTES_PER_DOCUMENT_BYTE,
     HISTORY_BYTES_PER_PROJECT_DEFAULT, HISTORY_BYTES_PER_PROJECT_MIN, HISTORY_ROW_BYTES,
     HISTORY_VERSIONS_PER_PROJECT_DEFAULT, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_DEFAULT,
-    SCHEMA_BYTES_PER_PROJECT_DEFAULT, SCHEMA_VERSIONS_PER_PROJECT_DEFAULT, WATCHERS_PER_PROJECT_DEFAULT,
+    SCHEMA_BYTES_PER_PROJECT_DEFAULT, SCHEMA_VERSIONS_PER_PROJECT_DEFAULT,
 };
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +18,7 @@ pub struct Quotas {
     /// Size of all live documents, in bytes.
     pub bytes: Option<u64>,
     pub api_keys: Option<u64>,
-    /// Watchers on each node.
+    /// Watchers on each node. The default depends on the settings of the node.
     pub watchers: Option<u64>,
     /// Size of the history without the current documents, in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -51,11 +51,6 @@ impl Quotas {
     /// The quota of API keys, or its default.
     pub fn api_keys(&self) -> u64 {
         self.api_keys.unwrap_or(API_KEYS_PER_PROJECT_DEFAULT)
-    }
-
-    /// The quota of watchers on each node, or its default.
-    pub fn watchers(&self) -> u64 {
-        self.watchers.unwrap_or(WATCHERS_PER_PROJECT_DEFAULT)
     }
 
     /// The size quota of the history, in bytes. If the project sets none, it is derived from the quota of document

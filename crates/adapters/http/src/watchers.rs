@@ -71,10 +71,15 @@ impl Watchers {
         }
     }
 
+    /// The quota of a project that sets none: half of the node's slots.
+    pub(crate) fn default_quota(&self) -> u64 {
+        (self.places_max as u64 / 2).max(1)
+    }
+
     /// Takes a watcher slot of a project, or refuses.
     ///
     /// - A project may use `quota` slots, but at most three quarters of the node's slots.
-    /// - Without a quota, a project may use half of the node's slots.
+    /// - Without a quota, [`Self::default_quota`] applies.
     /// - A principal may use a quarter of the node's slots or [`WATCHERS_OF_ONE_MIN`], whichever is more. The project's
     ///   limit still applies.
     pub(crate) fn enter(
@@ -84,9 +89,8 @@ impl Watchers {
         quota: Option<u64>,
     ) -> Result<WatchSlot, Problem> {
         let max = self.places_max;
-        let most =
-            quota.map_or(max / 2, |quota| usize::try_from(quota).unwrap_or(usize::MAX).min(max - max / 4));
-        let most = if quota == Some(0) { 0 } else { most.max(1) };
+        let quota = quota.unwrap_or_else(|| self.default_quota());
+        let most = usize::try_from(quota).unwrap_or(usize::MAX).min(max - max / 4);
         let used = |what: String, most: usize| {
             Problem::new(Code::QuotaExceeded, what)
                 .with("limit", "watchers")

@@ -3,6 +3,7 @@
 use super::invalid;
 use crate::problem::Problem;
 use crate::times::rfc3339;
+use crate::watchers::Watchers;
 use application::{ChangeProject, ProjectDetail};
 use domain::limits::{QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
 use domain::{DisplayName, Project, ProjectName, Quotas, Retention};
@@ -79,7 +80,7 @@ pub(crate) fn change_project_request(
     })
 }
 
-pub(crate) fn project_detail_body(detail: &ProjectDetail) -> ProjectBody {
+pub(crate) fn project_detail_body(detail: &ProjectDetail, watchers: &Watchers) -> ProjectBody {
     let (usage, api_keys) = (detail.usage, detail.api_keys);
     let usage = UsageBody {
         documents: usage.documents,
@@ -91,10 +92,10 @@ pub(crate) fn project_detail_body(detail: &ProjectDetail) -> ProjectBody {
         schema_bytes: usage.schema_bytes,
         effective_documents: (usage.inherited > 0).then_some(usage.documents + usage.inherited),
     };
-    ProjectBody { usage: Some(usage), ..project_body(&detail.project) }
+    ProjectBody { usage: Some(usage), ..project_body(&detail.project, watchers) }
 }
 
-pub(crate) fn project_body(project: &Project) -> ProjectBody {
+pub(crate) fn project_body(project: &Project, watchers: &Watchers) -> ProjectBody {
     ProjectBody {
         name: project.name.to_string(),
         display_name: project.display_name.as_str().to_owned(),
@@ -106,7 +107,7 @@ pub(crate) fn project_body(project: &Project) -> ProjectBody {
             documents: project.quotas.documents(),
             bytes: project.quotas.bytes(),
             api_keys: project.quotas.api_keys(),
-            watchers: project.quotas.watchers(),
+            watchers: project.quotas.watchers.unwrap_or_else(|| watchers.default_quota()),
             history_bytes: project.quotas.history_bytes(),
             history_versions: project.quotas.history_versions(),
             schema_versions: project.quotas.schema_versions(),

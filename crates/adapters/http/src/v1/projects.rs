@@ -47,7 +47,7 @@ async fn list_projects(
     let list = Listing::new(uri.path(), "");
     let (request, freshness) = list.request(&page, read.freshness(), |text| ProjectName::parse(text).ok())?;
     let page = api.app.projects.list(&ctx, request, freshness).await?;
-    let items: Vec<ProjectBody> = page.items.iter().map(project_body).collect();
+    let items: Vec<ProjectBody> = page.items.iter().map(|one| project_body(one, &api.watchers)).collect();
     list.answer(
         items,
         page.next.as_ref().map(ProjectName::as_str),
@@ -72,7 +72,7 @@ async fn create_project(
     let name = ProjectName::parse(&body.name)?;
     let display_name = DisplayName::parse(body.display_name.as_deref().unwrap_or_default())?;
     let changed = api.app.projects.create(&change.with(&bytes), name, display_name).await?;
-    Ok(Reply::changed(StatusCode::CREATED, &project_body(&changed.item), &changed)?
+    Ok(Reply::changed(StatusCode::CREATED, &project_body(&changed.item, &api.watchers), &changed)?
         .location(format!("/api/v1/projects/{}", changed.item.name))
         .done())
 }
@@ -88,7 +88,7 @@ async fn get_project(
 ) -> Result<Response, Problem> {
     let freshness = read.freshness();
     let project = api.app.projects.get(&ctx, &path.project, freshness).await?;
-    let reply = Reply::json(StatusCode::OK, &project_detail_body(&project.item))?;
+    let reply = Reply::json(StatusCode::OK, &project_detail_body(&project.item, &api.watchers))?;
     Ok(reply.seen(project.revision, freshness, project.stale_for_ms).done())
 }
 
@@ -108,7 +108,7 @@ async fn update_project(
     let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
     let changed = api.app.projects.change(&change.with(&bytes), request).await?;
-    let project = project_body(&changed.item.project);
+    let project = project_body(&changed.item.project, &api.watchers);
     if !changed.item.is_readable {
         return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), &changed)?.done());
     }

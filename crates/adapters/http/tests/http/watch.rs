@@ -234,6 +234,24 @@ async fn the_number_of_watchers_is_limited() {
 }
 
 #[tokio::test]
+async fn the_quota_that_a_project_shows_is_the_one_that_applies() {
+    for (watchers_max, quota) in [(4, 2), (9, 4)] {
+        let server = lively(watchers_max, WatchRules::default().stopping).await;
+        let mut watches = Vec::new();
+        for _ in 0..quota {
+            watches.push(open(&server, "", &[]).await);
+        }
+        assert_eq!(server.get(WATCH).await.is_problem(403, "quota_exceeded")["max"], quota);
+        let quotas = server.get(PROJECT).await.is(200).json()["quotas"].clone();
+        assert_eq!(quotas["watchers"], quota);
+
+        // To change one quota, the console sends back all that it has read.
+        server.send("PATCH", PROJECT, &[], &json!({ "quotas": quotas }).to_string()).await.is(200);
+        assert_eq!(server.get(WATCH).await.is_problem(403, "quota_exceeded")["max"], quota);
+    }
+}
+
+#[tokio::test]
 async fn a_stopping_node_ends_all_watches_and_waiting_reads() {
     let (stop, stopping) = watch::channel(false);
     let rules = WatchRules { watchers_max: 10, heartbeat: 10 * DEADLINE, stopping };
