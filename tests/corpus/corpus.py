@@ -5,6 +5,7 @@ Run by scripts/corpus, which lists the requirements. Reads the folders to search
 
 import argparse
 import collections
+import contextlib
 import copy
 import datetime
 import fnmatch
@@ -163,9 +164,11 @@ class Guardian:
     def send(self, method, path, body, headers=()):
         text = json.dumps(body, ensure_ascii=False, separators=(",", ":")).encode()
         headers = {"Authorization": f"Bearer {self.key}", "Content-Type": "application/json", **dict(headers)}
-        self.connection.request(method, path, text, headers)
-        response = self.connection.getresponse()
-        return response.status, json.loads(response.read() or b"{}")
+        # One connection per request: a node closes an idle one, and the other validator may take longer than that.
+        with contextlib.closing(self.connection):
+            self.connection.request(method, path, text, headers)
+            response = self.connection.getresponse()
+            return response.status, json.loads(response.read() or b"{}")
 
     def register(self, name, schema):
         """The reason why the schema was refused, or None."""
