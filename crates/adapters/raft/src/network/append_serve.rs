@@ -71,7 +71,7 @@ where
         handler.lost_entries().record(*log_id);
     }
     if !matches!(answer, Err(AppendError::HigherVote(_))) {
-        handler.heard_from_leader();
+        handler.heard_from_leader(sender.0);
     }
     Ok(Some(proto::AppendReply { space: handler.space() as u32, ..proto::AppendReply::new(&answer, range) }))
 }

@@ -77,7 +77,7 @@ mod tests {
         let peers = Peers::new(Arc::new(Tcp), ca.tls(2));
         peers.learn(id, &node.info());
         assert_eq!(peers.refuse_first_release(soon()).await.is_err(), id == FIRST_RELEASE_NODE);
-        peers.forward(id, Bytes::from_static(b"a"), tokio::time::sleep_until(soon())).await
+        peers.forward(id, Bytes::from_static(b"a"), tokio::time::sleep_until(soon()), async {}).await
     }
 
     #[tokio::test(flavor = "multi_thread")]

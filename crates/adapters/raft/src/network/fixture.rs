@@ -136,7 +136,9 @@ impl PeerHandler for Echo {
 
     fn append_stream_ended(&self, _node: NodeId) {}
 
-    fn heard_from_leader(&self) {}
+    fn heard_from_leader(&self, _leader: NodeId) {}
+
+    fn leader_hands_over(&self, _leader: NodeId) {}
 
     fn space(&self) -> crate::space::Level {
         crate::space::Level::Low

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
+use futures::future::join;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
@@ -47,12 +48,14 @@ impl ForwardClient {
         }
     }
 
-    /// Sends a proposal with its trace context, and waits for its outcome until `give_up` completes.
+    /// Sends a proposal with its trace context, unless `give_up` completes first. Waits for its outcome until both
+    /// `give_up` and `grace` have completed.
     pub(super) async fn forward(
         &self,
         payload: Bytes,
         trace_parent: String,
         give_up: impl Future<Output = ()>,
+        grace: impl Future<Output = ()>,
     ) -> ForwardResult {
         let mut give_up = pin!(give_up);
         let prepared = until(&mut give_up, async {
@@ -83,7 +86,7 @@ impl ForwardClient {
             }
             None => return Err(ForwardError::not_sent("the connection is too slow", None)),
         }
-        match until(&mut give_up, answered).await {
+        match until(join(give_up, grace), answered).await {
             Some(Ok(answer)) => answer,
             Some(Err(_)) => Err(ForwardError::unknown("the connection broke", None)),
             None => Err(ForwardError::unknown("no response in time", None)),
@@ -145,11 +148,11 @@ impl Drop for PendingGuard {
 }
 
 /// The result of `work`; `None` if `give_up` completes first.
-async fn until<T>(give_up: impl Future<Output = ()>, work: impl Future<Output = T>) -> Option<T> {
+async fn until<T>(give_up: impl Future, work: impl Future<Output = T>) -> Option<T> {
     tokio::select! {
         biased;
         done = work => Some(done),
-        () = give_up => None,
+        _ = give_up => None,
     }
 }
 

@@ -104,7 +104,10 @@ pub trait PeerHandler: Send + Sync + 'static {
     fn lost_entries(&self) -> &LostEntries;
 
     /// Called when a message of the leader was accepted.
-    fn heard_from_leader(&self);
+    fn heard_from_leader(&self, leader: NodeId);
+
+    /// Called when `leader` announces a transfer, before Raft acts on it.
+    fn leader_hands_over(&self, leader: NodeId);
 
     /// Called when an append stream from `node` has ended, for whatever reason. Must not block.
     fn append_stream_ended(&self, node: NodeId);

@@ -146,17 +146,19 @@ impl Peers {
     }
 
     /// Forwards a proposal to `leader` and returns the encoded outcome. A proposal travels at most one hop: a node that
-    /// is not the leader answers `NotSent`. Stops waiting when `give_up` completes.
+    /// is not the leader answers `NotSent`. Stops waiting when `give_up` completes; once the proposal is sent,
+    /// not before `grace` has completed too.
     pub async fn forward(
         &self,
         leader: NodeId,
         payload: Bytes,
         give_up: impl Future<Output = ()>,
+        grace: impl Future<Output = ()>,
     ) -> Result<Bytes, ForwardError> {
         let peer = self.get(leader).map_err(|cause| {
             ForwardError::not_sent("no address of the leader is known", Some(cause.into()))
         })?;
-        peer.forward.forward(payload, self.shared.observer.trace_parent(), give_up).await
+        peer.forward.forward(payload, self.shared.observer.trace_parent(), give_up, grace).await
     }
 
     /// Asks the leader for the read barrier: the log id that this node must apply before serving a linearizable read.

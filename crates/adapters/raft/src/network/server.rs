@@ -238,9 +238,11 @@ where
         request: Request<proto::TransferLeaderRequest>,
     ) -> Result<Response<proto::TransferLeaderReply>, Status> {
         self.admit()?;
-        own_vote(Sender::of(&request)?, request.get_ref().from_leader.as_ref())?;
+        let sender = Sender::of(&request)?;
+        own_vote(sender, request.get_ref().from_leader.as_ref())?;
         let rpc = request.into_inner().try_into();
         let rpc = rpc.map_err(|cause| nonsense(&cause))?;
+        self.handler.leader_hands_over(sender.0);
         let answer = self.raft.handle_transfer_leader(rpc).await;
         let answer = answer.map_err(|cause| stopped(&cause))?;
         Ok(Response::new(answer.into()))

@@ -191,7 +191,7 @@ async fn concurrent_forwards_each_get_their_own_response() {
         let payload = Bytes::from(format!("proposal {n}"));
         let peers = peers.clone();
         async move {
-            let answer = peers.forward(1, payload.clone(), tokio::time::sleep_until(soon())).await;
+            let answer = peers.forward(1, payload.clone(), tokio::time::sleep_until(soon()), async {}).await;
             assert_eq!(answer.expect("a response"), payload);
         }
     });
@@ -201,7 +201,8 @@ async fn concurrent_forwards_each_get_their_own_response() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_outcomes_of_a_forward_are_distinguished() {
     let (_ca, node, peers) = pair().await;
-    let forward = |payload: &'static str| peers.forward(1, payload.into(), tokio::time::sleep_until(soon()));
+    let forward =
+        |payload: &'static str| peers.forward(1, payload.into(), tokio::time::sleep_until(soon()), async {});
     let arrived = async || {
         tokio::time::timeout_at(soon(), node.unanswered.notified()).await.expect("the proposal arrives");
     };
@@ -211,7 +212,7 @@ async fn the_outcomes_of_a_forward_are_distinguished() {
     assert!(matches!(outcome, Err(ForwardError::Refused { .. })), "{outcome:?}");
     let outcome = forward("lost").await;
     assert!(matches!(outcome, Err(ForwardError::Unknown { .. })), "{outcome:?}");
-    let outcome = peers.forward(1, "never".into(), arrived()).await;
+    let outcome = peers.forward(1, "never".into(), arrived(), async {}).await;
     assert!(matches!(outcome, Err(ForwardError::Unknown { .. })), "{outcome:?}");
 
     let waiting = forward("never");
@@ -231,10 +232,10 @@ async fn a_forward_to_an_unreachable_peer_was_not_sent() {
         PeerInfo { peer_addr: free.local_addr().expect("an address").to_string(), ..PeerInfo::default() };
     drop(free);
     let peers = Peers::new(Arc::new(Tcp), ca.tls(2));
-    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon())).await;
+    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon()), async {}).await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
     peers.learn(1, &info);
-    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon())).await;
+    let outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(soon()), async {}).await;
     assert!(matches!(outcome, Err(ForwardError::NotSent { .. })), "{outcome:?}");
 }
 
@@ -243,10 +244,10 @@ async fn a_restarted_peer_is_reached_again() {
     let (ca, mut node, peers) = pair().await;
     for round in 0..3 {
         let deadline = soon();
-        let mut outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline)).await;
+        let mut outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline), async {}).await;
         while outcome.is_err() && Instant::now() < deadline {
             tokio::time::sleep(Duration::from_millis(20)).await;
-            outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline)).await;
+            outcome = peers.forward(1, "x".into(), tokio::time::sleep_until(deadline), async {}).await;
         }
         assert!(outcome.is_ok(), "round {round}: {outcome:?}");
         assert!(peers.status(1, deadline).await.is_ok());

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// Time limit of a leadership transfer.
-const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The most up-to-date of `voters` other than this node, as far as the leader knows.
 pub(super) fn successor(shared: &NodeState, voters: &[NodeId]) -> Option<NodeId> {

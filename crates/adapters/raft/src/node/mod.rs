@@ -17,6 +17,7 @@ mod join;
 mod large_commands;
 mod leadership;
 mod lifecycle;
+mod live_leaders;
 mod log_entries;
 mod lost_changes;
 mod lost_disk;

@@ -29,8 +29,13 @@ impl PeerHandler for Handler {
         self.0.ready.load(Ordering::Acquire)
     }
 
-    fn heard_from_leader(&self) {
+    fn heard_from_leader(&self, leader: NodeId) {
         self.0.heard();
+        self.0.live_leaders.heard(leader);
+    }
+
+    fn leader_hands_over(&self, leader: NodeId) {
+        self.0.live_leaders.hands_over(leader);
     }
 
     fn append_stream_ended(&self, node: NodeId) {

@@ -128,7 +128,8 @@ impl NodeState {
                 }
             };
         }
-        match self.peers.forward(leader, payload.clone(), self.leader_lost(leader, deadline)).await {
+        let (lost, grace) = (self.leader_lost(leader, deadline), self.hand_over_grace(leader, deadline));
+        match self.peers.forward(leader, payload.clone(), lost, grace).await {
             Ok(reply) => Ok(Some(reply)),
             Err(ForwardError::NotSent { why, .. }) => {
                 tracing::debug!(leader, error = %why, "proposal not forwarded");
@@ -153,6 +154,20 @@ impl NodeState {
     /// connections.
     pub(super) async fn leader_lost(&self, leader: NodeId, deadline: Instant) {
         tokio::time::sleep_until(deadline.min(Instant::now() + FORMER_LEADER_WAIT)).await;
+        self.leader_replaced(leader, deadline).await;
+    }
+
+    /// Completes once `leader` has been replaced, but only at `deadline` if it was still live then. Abandoning a
+    /// proposal that was sent makes its outcome unknown, and a live node will respond.
+    async fn hand_over_grace(&self, leader: NodeId, deadline: Instant) {
+        self.leader_replaced(leader, deadline).await;
+        if self.live_leaders.contains(leader) {
+            tokio::time::sleep_until(deadline).await;
+        }
+    }
+
+    /// Completes once `leader` is no longer the leader, or at `deadline`.
+    async fn leader_replaced(&self, leader: NodeId, deadline: Instant) {
         let mut metrics = self.raft.server_metrics();
         while metrics.borrow_watched().current_leader == Some(leader) {
             if !matches!(timeout_at(deadline, metrics.changed()).await, Ok(Ok(()))) {

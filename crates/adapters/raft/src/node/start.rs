@@ -5,6 +5,7 @@ use super::config::{NodeConfig, peer_info};
 use super::failover::{CRASH_HINTS_MAX, replace_crashed_leader};
 use super::identity::{DataFolder, DataFolderError, Phase};
 use super::large_commands::LargeCommands;
+use super::live_leaders::LiveLeaders;
 use super::log_entries::SharedReader;
 use super::missing::MissingMembers;
 use super::platform::{Machine, Platform};
@@ -156,6 +157,7 @@ impl RaftNode {
             leaving: AtomicBool::new(false),
             missing: MissingMembers::default(),
             forwarded: TaskTracker::new(),
+            live_leaders: LiveLeaders::default(),
             jobs: application::jobs::JobBoard::default(),
             fleet: std::sync::OnceLock::new(),
             large: LargeCommands::new(config.large_bytes_per_second),

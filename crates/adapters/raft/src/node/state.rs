@@ -2,6 +2,7 @@
 
 use super::join::JoinReply;
 use super::large_commands::LargeCommands;
+use super::live_leaders::LiveLeaders;
 use super::log_entries::LogEntries;
 use super::missing::MissingMembers;
 use super::proposal_batches::ProposalBatches;
@@ -59,6 +60,7 @@ pub(crate) struct NodeState {
     pub(super) missing: MissingMembers,
     /// The proposals that other nodes forwarded to this node and that have no outcome yet.
     pub(super) forwarded: TaskTracker,
+    pub(super) live_leaders: LiveLeaders,
     pub(super) proposals: tokio::sync::Semaphore,
     pub(super) batches: Arc<ProposalBatches>,
     pub(super) large: LargeCommands,

@@ -1,6 +1,7 @@
 //! Tests of three complete nodes in one process: real disks, real TLS, the application's contract.
 
 mod by_name;
+mod hand_over;
 mod health;
 mod recover;
 mod restore;

@@ -1,0 +1,77 @@
+//! Tests of a forwarded write whose leader is replaced before it responds.
+
+use super::super::leadership::{HAND_OVER_TIMEOUT, transfer_to};
+use super::super::timing::FORMER_LEADER_WAIT;
+use super::*;
+use crate::observe::{AppendSize, Observer};
+use std::sync::{Mutex, mpsc};
+use tokio::time::sleep;
+
+/// Stalls the next application of log entries on a node, and so its response, until the sender is dropped.
+#[derive(Debug, Default)]
+struct Stall(Mutex<Option<mpsc::Receiver<()>>>);
+
+impl Stall {
+    fn arm(&self) -> mpsc::SyncSender<()> {
+        let (release, released) = mpsc::sync_channel(0);
+        *self.0.lock().expect("a lock") = Some(released);
+        release
+    }
+
+    fn has_begun(&self) -> bool {
+        self.0.lock().expect("a lock").is_none()
+    }
+}
+
+impl Observer for Stall {
+    fn applied(&self, _: usize, _: f64) {
+        let armed = self.0.lock().expect("a lock").take();
+        if let Some(released) = armed {
+            let _dropped = tokio::task::block_in_place(|| released.recv());
+        }
+    }
+    fn log_flushed(&self, _: AppendSize, _: f64) {}
+    fn snapshot_built(&self, _: f64) {}
+    fn snapshot_installed(&self) {}
+    fn leader_changed(&self) {}
+    fn stands_by_vote(&self, _: u64, _: u64) {}
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_slow_write_gets_its_outcome_from_a_leader_that_handed_over() {
+    let mut trio = Trio::new();
+    let stalls: [Arc<Stall>; 3] = Default::default();
+    for (n, stall) in stalls.iter().enumerate() {
+        let config = NodeConfig { observer: stall.clone(), ..trio.config(n, &trio.folder(n)) };
+        trio.nodes[n] = Some(RaftNode::start(config).await.expect("starts"));
+    }
+    trio.ready().await;
+    let leader = trio.leader().await;
+    trio.set_candidate(Some(leader));
+    let (former, follower) = (&trio.node(leader).shared, trio.node((leader + 1) % 3));
+    let successor = trio.members[(leader + 2) % 3].id;
+    assert!(matches!(create(follower, "first").await, Outcome::Accepted { .. }));
+    until("live leader", || follower.shared.live_leaders.contains(former.node_id)).await;
+
+    let release = stalls[leader].arm();
+    let hand_over = async {
+        until("stalled leader", || stalls[leader].has_begun()).await;
+        sleep(FORMER_LEADER_WAIT).await;
+        trio.set_candidate(Some((leader + 2) % 3));
+        let began = Instant::now();
+        transfer_to(former, successor).await;
+        let metrics = follower.shared.raft.server_metrics();
+        until("new leader", || metrics.borrow_watched().current_leader == Some(successor)).await;
+        sleep(FORMER_LEADER_WAIT).await;
+        drop(release);
+        began
+    };
+    let (outcome, began) = tokio::join!(create(follower, "slow"), hand_over);
+    assert!(matches!(outcome, Outcome::Accepted { .. }), "{outcome:?}");
+    let live = &trio.node((leader + 2) % 3).shared.live_leaders;
+    until("end of the transfer", || !live.contains(former.node_id)).await;
+    assert!(began.elapsed() >= HAND_OVER_TIMEOUT, "the successor knew only of the lease");
+    for n in 0..3 {
+        trio.stop(n).await;
+    }
+}
