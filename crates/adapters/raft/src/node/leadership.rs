@@ -1,13 +1,10 @@
 //! Transfer of the leadership.
 
 use super::NodeState;
+use super::timing::HAND_OVER_TIMEOUT;
 use crate::type_config::NodeId;
 use openraft::async_runtime::WatchReceiver as _;
-use std::time::Duration;
 use tokio::time::timeout;
-
-/// Time limit of a leadership transfer.
-pub(super) const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The most up-to-date of `voters` other than this node, as far as the leader knows.
 pub(super) fn successor(shared: &NodeState, voters: &[NodeId]) -> Option<NodeId> {

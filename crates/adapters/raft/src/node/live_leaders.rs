@@ -1,8 +1,7 @@
 //! Tells a leader that handed over from one that went silent. The first still responds to the proposals that were
 //! forwarded to it. The second may never respond, and waiting for it would prolong a fail-over.
 
-use super::leadership::HAND_OVER_TIMEOUT;
-use super::timing::ELECTION_MS_MAX;
+use super::timing::{ELECTION_MS_MAX, HAND_OVER_TIMEOUT};
 use crate::type_config::NodeId;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -8,6 +8,8 @@ pub(super) const LEADER_WAIT: Duration = Duration::from_secs(3);
 /// A request to the leader waits at least this long for a response, even if the leader is replaced meanwhile. The
 /// reason is that a former leader still responds after a leadership transfer.
 pub(super) const FORMER_LEADER_WAIT: Duration = Duration::from_millis(600);
+/// Time limit of a leadership transfer.
+pub(super) const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time limit of a write, including the wait for a leader.
 pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a read waits for its barrier or its revision.

@@ -1,7 +1,7 @@
 //! Tests of a forwarded write whose leader is replaced before it responds.
 
-use super::super::leadership::{HAND_OVER_TIMEOUT, transfer_to};
-use super::super::timing::FORMER_LEADER_WAIT;
+use super::super::leadership::transfer_to;
+use super::super::timing::{FORMER_LEADER_WAIT, HAND_OVER_TIMEOUT};
 use super::*;
 use crate::observe::{AppendSize, Observer};
 use std::sync::{Mutex, mpsc};
