@@ -160,7 +160,7 @@ fn after(now: Timestamp, time: Duration) -> Timestamp {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use application::jobs::JobResult;
+    use application::jobs::JobFuture;
     use std::sync::atomic::{AtomicU64, Ordering};
     use tokio::time::sleep;
 
@@ -195,12 +195,14 @@ mod tests {
             Some(if self.0 < 3 { Duration::ZERO } else { 3600 * SECOND })
         }
 
-        async fn run(&mut self, _: JobTime, handle: &JobHandle) -> JobResult {
-            self.0 += 1;
-            handle.report(1, Some(2), "steps");
-            sleep(2 * SECOND).await;
-            assert!(self.0 < 3, "the third run panics");
-            if self.0 == 1 { Ok(Some("done".to_owned())) } else { Err("broken".into()) }
+        fn run<'a>(&'a mut self, _: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+            Box::pin(async move {
+                self.0 += 1;
+                handle.report(1, Some(2), "steps");
+                sleep(2 * SECOND).await;
+                assert!(self.0 < 3, "the third run panics");
+                if self.0 == 1 { Ok(Some("done".to_owned())) } else { Err("broken".into()) }
+            })
         }
     }
 

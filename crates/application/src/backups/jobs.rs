@@ -1,7 +1,7 @@
 //! The leader's two jobs for backups. Increments have their own, so that they continue while a backup is written.
 
 use super::schedule::ScheduledBackups;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use async_trait::async_trait;
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,18 +58,20 @@ impl Job for BackupJob {
         }
     }
 
-    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
-        self.failed = Some((time.term, READ_AGAIN_AFTER));
-        self.backups.read(time).await?;
-        let mut written = None;
-        if self.backups.backup_due(time) == Some(Duration::ZERO) {
-            self.failed = Some((time.term, self.backups.schedule.retry_after));
-            written = Some(format!("wrote {}", self.backups.back_up(time, handle).await?));
-        }
-        self.failed = None;
-        // The recovery point moves with the next run of the increments.
-        handle.board.wake(ScheduledBackups::INCREMENT_JOB);
-        Ok(written)
+    fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            self.failed = Some((time.term, READ_AGAIN_AFTER));
+            self.backups.read(time).await?;
+            let mut written = None;
+            if self.backups.backup_due(time) == Some(Duration::ZERO) {
+                self.failed = Some((time.term, self.backups.schedule.retry_after));
+                written = Some(format!("wrote {}", self.backups.back_up(time, handle).await?));
+            }
+            self.failed = None;
+            // The recovery point moves with the next run of the increments.
+            handle.board.wake(ScheduledBackups::INCREMENT_JOB);
+            Ok(written)
+        })
     }
 }
 
@@ -86,11 +88,17 @@ impl Job for IncrementJob {
         self.0.is_formed().then_some(Duration::ZERO)
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        self.0.read(time).await?;
-        if let Err(error) = self.0.check_if_due(time).await {
-            tracing::warn!(%error, "backup files not checked");
-        }
-        Ok(self.0.extend(time).await?.map(|revision| format!("wrote the changes up to revision {revision}")))
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            self.0.read(time).await?;
+            if let Err(error) = self.0.check_if_due(time).await {
+                tracing::warn!(%error, "backup files not checked");
+            }
+            Ok(self
+                .0
+                .extend(time)
+                .await?
+                .map(|revision| format!("wrote the changes up to revision {revision}")))
+        })
     }
 }

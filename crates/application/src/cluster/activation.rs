@@ -2,7 +2,7 @@
 
 use super::Cluster;
 use crate::RequestContext;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::{Actor, FORMAT_VERSION_MAX, RequestId};
@@ -61,21 +61,23 @@ impl Job for Activation {
         (view.state.header().active_version < FORMAT_VERSION_MAX).then_some(Duration::ZERO)
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        let version = FORMAT_VERSION_MAX;
-        Ok(Some(match self.upgraded.left(self.cluster.is_upgraded().await, time) {
-            None => format!("waits until all members respond and support format version {version}"),
-            Some(Duration::ZERO) => {
-                self.cluster
-                    .activate_version(&RequestContext::new(Actor::System, RequestId::parse("upgrade")?))
-                    .await?;
-                tracing::info!(version, "format version activated");
-                format!("format version {version} activated")
-            }
-            Some(left) => {
-                format!("activates format version {version} in {} min", left.as_secs().div_ceil(60))
-            }
-        }))
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let version = FORMAT_VERSION_MAX;
+            Ok(Some(match self.upgraded.left(self.cluster.is_upgraded().await, time) {
+                None => format!("waits until all members respond and support format version {version}"),
+                Some(Duration::ZERO) => {
+                    self.cluster
+                        .activate_version(&RequestContext::new(Actor::System, RequestId::parse("upgrade")?))
+                        .await?;
+                    tracing::info!(version, "format version activated");
+                    format!("format version {version} activated")
+                }
+                Some(left) => {
+                    format!("activates format version {version} in {} min", left.as_secs().div_ceil(60))
+                }
+            }))
+        })
     }
 }
 

@@ -9,6 +9,7 @@ use domain::{
     ApplyResult, Command, ConfigId, EnvironmentId, FORMAT_VERSION_MIN, Outcome, Permission, ProjectName,
     Proposal, Receipt, Rejection, RequestId, Resource, ReviewRefusal, Revision, SchemaId, State,
 };
+use std::pin::Pin;
 use std::sync::Arc;
 
 /// A command with at least this many bytes of documents is tested against the current state before it is proposed.
@@ -157,7 +158,17 @@ impl Core {
 
     /// Adds the actor and the time to a command and commits it. In a dry run, only evaluates the command. A rejection
     /// becomes an error.
-    pub(crate) async fn commit(
+    ///
+    /// The future is boxed, so that the futures of the many use cases that commit stay small, and quick to compile.
+    pub(crate) fn commit<'a>(
+        &'a self,
+        ctx: &'a RequestContext,
+        command: Command,
+    ) -> Pin<Box<dyn Future<Output = Result<ChangeResult<Receipt>, Error>> + Send + 'a>> {
+        Box::pin(self.check_and_propose(ctx, command))
+    }
+
+    async fn check_and_propose(
         &self,
         ctx: &RequestContext,
         command: Command,

@@ -3,7 +3,7 @@
 
 use super::service::Contracts;
 use crate::fleet::LOST_AFTER;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use crate::{Error, RequestContext};
 use async_trait::async_trait;
@@ -106,40 +106,42 @@ impl Job for ContractJob {
         })
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        let view = self.own.core.state.view(Freshness::STALE).await?;
-        let system = || RequestContext::new(Actor::System, self.own.core.env.ids.request_id());
-        let (ctx, state) = (system(), &view.state);
-        let unused = if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
-            self.sweep(state, time)
-        } else {
-            Vec::new()
-        };
-        if time.term.is_none() || state.header().read_only {
-            return Ok(None);
-        }
-        self.tried.retain(|id, _| state.contract(id).is_some_and(|one| one.is_suspended));
-        let mut failure = None;
-        for contract in self.untried(state) {
-            match self.resume(&ctx, &view, contract).await {
-                Ok(()) | Err(Error::ContractViolated(_) | Error::CheckTooExpensive { .. }) => {
-                    self.tried.insert(
-                        contract.id.clone(),
-                        state.rollout_mark(&contract.id.config.environment_id()),
-                    );
-                }
-                // Something has changed since the view.
-                Err(Error::Rejected(Rejection::Review(_))) => {}
-                Err(error) => failure = Some(error),
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let view = self.own.core.state.view(Freshness::STALE).await?;
+            let system = || RequestContext::new(Actor::System, self.own.core.env.ids.request_id());
+            let (ctx, state) = (system(), &view.state);
+            let unused = if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
+                self.sweep(state, time)
+            } else {
+                Vec::new()
+            };
+            if time.term.is_none() || state.header().read_only {
+                return Ok(None);
             }
-        }
-        for Contract { id, revision, .. } in &unused {
-            let retire = ContractCommand::Delete { id: id.clone(), expected: Some(*revision) };
-            failure = self.own.core.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
-        }
-        failure.map_or(
-            Ok((!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()))),
-            |error| Err(error.into()),
-        )
+            self.tried.retain(|id, _| state.contract(id).is_some_and(|one| one.is_suspended));
+            let mut failure = None;
+            for contract in self.untried(state) {
+                match self.resume(&ctx, &view, contract).await {
+                    Ok(()) | Err(Error::ContractViolated(_) | Error::CheckTooExpensive { .. }) => {
+                        self.tried.insert(
+                            contract.id.clone(),
+                            state.rollout_mark(&contract.id.config.environment_id()),
+                        );
+                    }
+                    // Something has changed since the view.
+                    Err(Error::Rejected(Rejection::Review(_))) => {}
+                    Err(error) => failure = Some(error),
+                }
+            }
+            for Contract { id, revision, .. } in &unused {
+                let retire = ContractCommand::Delete { id: id.clone(), expected: Some(*revision) };
+                failure = self.own.core.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
+            }
+            failure.map_or(
+                Ok((!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()))),
+                |error| Err(error.into()),
+            )
+        })
     }
 }

@@ -5,7 +5,7 @@ use super::instances::Fleet;
 use super::report::LOST_AFTER;
 use super::standing::InstanceJudge;
 use crate::RequestContext;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::{Actor, AlertCommand, AlertKind, Command, EnvironmentId, InstanceName, Revision, State};
@@ -142,29 +142,31 @@ impl Job for FleetAlertJob {
         Some(memory.searched.filter(|_| !is_busy).map_or(Duration::ZERO, |at| time.left(at, SEARCH_INTERVAL)))
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        if self.memory.term != time.term {
-            self.memory =
-                FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
-        }
-        let core = self.fleet.core.clone();
-        let state = core.state.view(Freshness::STALE).await?.state;
-        let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
-        environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
-        if self.memory.searched.is_none_or(|at| time.left(at, SEARCH_INTERVAL).is_zero()) {
-            self.memory.searched = Some(time.uptime);
-            environments.extend(alerted_environments(&state).cloned());
-        }
-        let mut commands: Vec<_> =
-            environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
-        commands.retain(|_| !state.header().read_only);
-        let (count, mut failure) = (commands.len(), None);
-        for command in commands {
-            let system = RequestContext::new(Actor::System, core.env.ids.request_id());
-            // One project that fails must not hold up the others.
-            failure = core.commit(&system, Command::Alert(command)).await.err().or(failure);
-        }
-        let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
-        failure.map_or(Ok(done), |error| Err(error.into()))
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            if self.memory.term != time.term {
+                self.memory =
+                    FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
+            }
+            let core = self.fleet.core.clone();
+            let state = core.state.view(Freshness::STALE).await?.state;
+            let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
+            environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
+            if self.memory.searched.is_none_or(|at| time.left(at, SEARCH_INTERVAL).is_zero()) {
+                self.memory.searched = Some(time.uptime);
+                environments.extend(alerted_environments(&state).cloned());
+            }
+            let mut commands: Vec<_> =
+                environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
+            commands.retain(|_| !state.header().read_only);
+            let (count, mut failure) = (commands.len(), None);
+            for command in commands {
+                let system = RequestContext::new(Actor::System, core.env.ids.request_id());
+                // One project that fails must not hold up the others.
+                failure = core.commit(&system, Command::Alert(command)).await.err().or(failure);
+            }
+            let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
+            failure.map_or(Ok(done), |error| Err(error.into()))
+        })
     }
 }

@@ -1,7 +1,7 @@
 //! The leader's jobs that prune the history and the audit chain, and purge deleted configs.
 
 use super::Housekeeping;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::Revision;
@@ -63,35 +63,37 @@ impl Job for ChoreJob {
         })
     }
 
-    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
-        let revision = self.revision().await;
-        let (count, what) = match self.chore {
-            Chore::PruneHistory => {
-                let versions = self
-                    .own
-                    .prune_reporting(&|done, total| handle.report(done, Some(total), "projects"))
-                    .await?;
-                if versions > 0 {
-                    tracing::info!(versions, "history pruned");
+    fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let revision = self.revision().await;
+            let (count, what) = match self.chore {
+                Chore::PruneHistory => {
+                    let versions = self
+                        .own
+                        .prune_reporting(&|done, total| handle.report(done, Some(total), "projects"))
+                        .await?;
+                    if versions > 0 {
+                        tracing::info!(versions, "history pruned");
+                    }
+                    (versions, "versions pruned")
                 }
-                (versions, "versions pruned")
-            }
-            Chore::Purge => {
-                let configs = self.own.purge().await?;
-                if configs > 0 {
-                    tracing::info!(configs, "deleted configs purged");
+                Chore::Purge => {
+                    let configs = self.own.purge().await?;
+                    if configs > 0 {
+                        tracing::info!(configs, "deleted configs purged");
+                    }
+                    (configs, "deleted configs purged")
                 }
-                (configs, "deleted configs purged")
-            }
-            Chore::PruneAudit => {
-                let entries = self.own.prune_audit().await?;
-                if entries > 0 {
-                    tracing::info!(entries, "audit chain pruned");
+                Chore::PruneAudit => {
+                    let entries = self.own.prune_audit().await?;
+                    if entries > 0 {
+                        tracing::info!(entries, "audit chain pruned");
+                    }
+                    (entries, "entries pruned")
                 }
-                (entries, "entries pruned")
-            }
-        };
-        self.done = revision.map(|revision| (revision, time.uptime));
-        Ok((count > 0).then(|| format!("{what}: {count}")))
+            };
+            self.done = revision.map(|revision| (revision, time.uptime));
+            Ok((count > 0).then(|| format!("{what}: {count}")))
+        })
     }
 }

@@ -208,7 +208,7 @@ impl Throttling {
     /// An attempt that is counted before it is checked. A success resets only the counter `key`. Counters that the
     /// calling code adds to the attempt are not reset.
     fn attempt(&self, key: String, rule: ThrottleRule) -> ThrottledAttempt {
-        debug_assert!(WINDOWS_MS.contains(&rule.window_ms), "the window is missing from WINDOWS_MS");
+        assert!(WINDOWS_MS.contains(&rule.window_ms), "the window is missing from WINDOWS_MS");
         let reset_on_success = Some(key.clone());
         let at = self.env.clock.now();
         ThrottledAttempt { keys: vec![(key, rule)], reset_on_success, at, pending: true }

@@ -3,7 +3,7 @@
 
 use super::Identity;
 use crate::Error;
-use crate::jobs::{Job, JobError, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime};
 use async_trait::async_trait;
 use domain::AuditAnchor;
 use std::time::Duration;
@@ -82,7 +82,6 @@ impl IdentityUpkeep {
     }
 }
 
-#[async_trait]
 impl Job for IdentityUpkeep {
     fn plan(&self) -> JobPlan {
         JobPlan {
@@ -93,31 +92,35 @@ impl Job for IdentityUpkeep {
         }
     }
 
-    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
-        let acts = time.term.is_some() || self.runs.is_multiple_of(FOLLOWER_EVERY);
-        self.runs += 1;
-        if !self.host.is_usable().await {
-            return Err("the identity database is not usable; the log has the cause".into());
-        }
-        // Nothing is written to a database that is older than the cluster until its users are locked.
-        step("identity database not compared with the cluster", self.identity.locks.watch().await)?;
-        // A failed step does not hold up the others.
-        let mut steps = vec![step("audit anchor not written to the data folder", self.keep_anchor().await)];
-        let identity = &self.identity;
-        steps.push(step("audit records of refused requests not written", identity.audit.flush().await));
-        steps.push(step("last uses of API keys not saved", identity.key_uses.save().await));
-        if acts {
-            steps.push(step("token epochs not raised", identity.epochs.drain().await));
-            steps.push(step("audit records of changes not written", self.project(handle).await));
-        } else {
-            steps.push(step("audit position not read", identity.projector.read_progress().await));
-        }
-        if time.left(self.tidied, TIDY_INTERVAL).is_zero() {
-            self.tidied = time.uptime;
-            steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
-        }
-        let failed = steps.into_iter().filter_map(Result::err).map(|step| crate::jobs::with_causes(&step));
-        let failed: Vec<String> = failed.collect();
-        if failed.is_empty() { Ok(None) } else { Err(failed.join("; ").into()) }
+    fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let acts = time.term.is_some() || self.runs.is_multiple_of(FOLLOWER_EVERY);
+            self.runs += 1;
+            if !self.host.is_usable().await {
+                return Err("the identity database is not usable; the log has the cause".into());
+            }
+            // Nothing is written to a database that is older than the cluster until its users are locked.
+            step("identity database not compared with the cluster", self.identity.locks.watch().await)?;
+            // A failed step does not hold up the others.
+            let mut steps =
+                vec![step("audit anchor not written to the data folder", self.keep_anchor().await)];
+            let identity = &self.identity;
+            steps.push(step("audit records of refused requests not written", identity.audit.flush().await));
+            steps.push(step("last uses of API keys not saved", identity.key_uses.save().await));
+            if acts {
+                steps.push(step("token epochs not raised", identity.epochs.drain().await));
+                steps.push(step("audit records of changes not written", self.project(handle).await));
+            } else {
+                steps.push(step("audit position not read", identity.projector.read_progress().await));
+            }
+            if time.left(self.tidied, TIDY_INTERVAL).is_zero() {
+                self.tidied = time.uptime;
+                steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
+            }
+            let failed =
+                steps.into_iter().filter_map(Result::err).map(|step| crate::jobs::with_causes(&step));
+            let failed: Vec<String> = failed.collect();
+            if failed.is_empty() { Ok(None) } else { Err(failed.join("; ").into()) }
+        })
     }
 }

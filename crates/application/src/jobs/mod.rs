@@ -7,6 +7,7 @@ pub use board::{JobBoard, JobHandle, JobPhase, JobProgress, JobRun, JobStatus};
 
 use async_trait::async_trait;
 use domain::Timestamp;
+use std::pin::Pin;
 use std::time::Duration;
 
 /// Why a run failed. The runner logs it with its causes, and runs the job again when it is due.
@@ -14,6 +15,9 @@ pub type JobError = Box<dyn std::error::Error + Send + Sync>;
 
 /// What a run did, for operators; `None` if there was nothing to do.
 pub type JobResult = Result<Option<String>, JobError>;
+
+/// One run of a job.
+pub type JobFuture<'a> = Pin<Box<dyn Future<Output = JobResult> + Send + 'a>>;
 
 /// Work that a node does by itself.
 #[async_trait]
@@ -27,7 +31,10 @@ pub trait Job: Send + Sync {
     }
 
     /// Runs once. The node may stop, or lose the leadership, at any point of a run.
-    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult;
+    ///
+    /// Not an `async fn`: under the lifetime bounds that `async_trait` adds, the compiler does not cache its proof that a
+    /// future is `Send`, and repeats it for every use case that a job calls. That took a third of this crate's build.
+    fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a>;
 }
 
 /// Where and how often a job is considered.

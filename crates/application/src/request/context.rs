@@ -8,7 +8,7 @@ use domain::{
     Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, Labels, Message, Permission,
     Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
 };
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 /// The origin of a request, for the audit.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
@@ -102,15 +102,17 @@ impl RequestContext {
         let Some(threads) = self.threads.as_ref().filter(|_| bytes > INLINE_BYTES_MAX) else {
             return Ok(work().0);
         };
-        let (sender, receiver) = std::sync::mpsc::sync_channel(1);
+        // Not a channel, which would be compiled for each type of result.
+        let slot = Arc::new(Mutex::new(None));
+        let filled = slot.clone();
         let detached = move || {
             let (result, was_needed) = work();
-            // Fails if the request has ended.
-            drop(sender.send(result));
+            *filled.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
             was_needed
         };
         threads.run(bytes, Box::new(detached)).await?;
-        receiver.try_recv().map_err(|error| Error::Internal(error.into()))
+        let result = slot.lock().unwrap_or_else(PoisonError::into_inner).take();
+        result.ok_or_else(|| Error::Internal("the work on a document did not run".into()))
     }
 
     /// The instance as which the caller counts if it claims this name and these labels. An enrolled caller has its fixed

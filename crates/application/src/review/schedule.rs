@@ -3,7 +3,7 @@
 
 use super::ChangeRequests;
 use super::apply::is_about_change;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use crate::{Error, RequestContext};
 use async_trait::async_trait;
@@ -118,33 +118,36 @@ impl Job for ScheduleJob {
         Some(if has_work { Duration::ZERO } else { time.left(self.swept, SWEEP_INTERVAL).min(until_next) })
     }
 
-    async fn run(&mut self, time: JobTime, handle: &JobHandle) -> JobResult {
-        let state = self.own.core.state.view(Freshness::STALE).await?.state;
-        self.refused.retain(|id, _| state.change(id).is_some_and(|request| request.end.is_none()));
-        let (due, mut applied, mut failure) = (self.due_requests(&state, time), 0, None);
-        for (request, done) in due.iter().zip(0..) {
-            handle.report(done, Some(due.len() as u64), "change requests");
-            // One request that fails must not hold up the others.
-            match self.own.apply(&self.own.system(), &request.id).await {
-                Ok(_) => applied += 1,
-                Err(error) if is_about_change(&error) => {
-                    self.refused.insert(request.id.clone(), time.uptime);
-                    failure = self.own.explain(request, &error).await.err().or(failure);
+    fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let state = self.own.core.state.view(Freshness::STALE).await?.state;
+            self.refused.retain(|id, _| state.change(id).is_some_and(|request| request.end.is_none()));
+            let (due, mut applied, mut failure) = (self.due_requests(&state, time), 0, None);
+            for (request, done) in due.iter().zip(0..) {
+                handle.report(done, Some(due.len() as u64), "change requests");
+                // One request that fails must not hold up the others.
+                match self.own.apply(&self.own.system(), &request.id).await {
+                    Ok(_) => applied += 1,
+                    Err(error) if is_about_change(&error) => {
+                        self.refused.insert(request.id.clone(), time.uptime);
+                        failure = self.own.explain(request, &error).await.err().or(failure);
+                    }
+                    Err(error) => failure = Some(error),
                 }
-                Err(error) => failure = Some(error),
             }
-        }
-        for project in self.untidy_projects(&state, time) {
-            self.own
-                .core
-                .commit(&self.own.system(), Command::Change(ChangeCommand::Tidy { project }))
-                .await?;
-        }
-        if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
-            self.swept = time.uptime;
-        }
-        failure.map_or(Ok((applied > 0).then(|| format!("change requests applied: {applied}"))), |error| {
-            Err(error.into())
+            for project in self.untidy_projects(&state, time) {
+                self.own
+                    .core
+                    .commit(&self.own.system(), Command::Change(ChangeCommand::Tidy { project }))
+                    .await?;
+            }
+            if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
+                self.swept = time.uptime;
+            }
+            failure
+                .map_or(Ok((applied > 0).then(|| format!("change requests applied: {applied}"))), |error| {
+                    Err(error.into())
+                })
         })
     }
 }

@@ -7,7 +7,7 @@ use super::judge::{Judgement, RolloutPhase, StageClocks, judge};
 use super::progress::StageNote;
 use super::readers::{ages, findings};
 use crate::fleet::LOST_AFTER;
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
 use crate::review::is_about_change;
 use crate::{ChangeRequests, ChangeRoute, Error, RequestContext};
@@ -306,47 +306,50 @@ impl Job for RolloutJob {
         state.has_rollouts().then(|| pause.saturating_sub(time.rested))
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        let view = self.own.core.state.view(Freshness::STALE).await?;
-        let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
-        self.watched.retain(|(id, _), _| {
-            is_same_term && view.state.change(id).is_some_and(ChangeRequest::is_rolling)
-        });
-        let (mut moves, mut failure, mut steps) = (Vec::new(), None, 0);
-        self.instances = 0;
-        for request in view.state.rollouts() {
-            match self.observe(&view, request, time).await {
-                Ok(next) => moves.extend(next.map(|next| (&request.id, next))),
-                Err(error) => failure = Some(error),
-            }
-        }
-        // Aborts come first, and the validation before a last step holds up nothing else.
-        moves.sort_by_key(|(_, next)| {
-            (matches!(next, Move::Finish(_)), !matches!(next, Move::Step(RolloutAction::Abort { .. })))
-        });
-        for (id, next) in moves {
-            let why = match Box::pin(self.act(id, next)).await {
-                Ok(()) => {
-                    steps += 1;
-                    continue;
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let view = self.own.core.state.view(Freshness::STALE).await?;
+            let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
+            self.watched.retain(|(id, _), _| {
+                is_same_term && view.state.change(id).is_some_and(ChangeRequest::is_rolling)
+            });
+            let (mut moves, mut failure, mut steps) = (Vec::new(), None, 0);
+            self.instances = 0;
+            for request in view.state.rollouts() {
+                match self.observe(&view, request, time).await {
+                    Ok(next) => moves.extend(next.map(|next| (&request.id, next))),
+                    Err(error) => failure = Some(error),
                 }
-                // Somebody has changed the rollout or a policy meanwhile.
-                Err(Error::Rejected(Rejection::Review(_))) => continue,
-                Err(error) => {
-                    let why = if matches!(error, Error::DiskFull) {
-                        "A disk of the cluster is full."
-                    } else {
-                        "The cluster did not accept the next step. The leader tries again."
-                    };
-                    failure = Some(error);
-                    why
-                }
-            };
-            for (_, watched) in self.watched.iter_mut().filter(|((own, _), _)| own == id) {
-                watched.refused = Some((time.uptime, why.to_owned()));
             }
-        }
-        failure
-            .map_or(Ok((steps > 0).then(|| format!("steps of rollouts: {steps}"))), |error| Err(error.into()))
+            // Aborts come first, and the validation before a last step holds up nothing else.
+            moves.sort_by_key(|(_, next)| {
+                (matches!(next, Move::Finish(_)), !matches!(next, Move::Step(RolloutAction::Abort { .. })))
+            });
+            for (id, next) in moves {
+                let why = match Box::pin(self.act(id, next)).await {
+                    Ok(()) => {
+                        steps += 1;
+                        continue;
+                    }
+                    // Somebody has changed the rollout or a policy meanwhile.
+                    Err(Error::Rejected(Rejection::Review(_))) => continue,
+                    Err(error) => {
+                        let why = if matches!(error, Error::DiskFull) {
+                            "A disk of the cluster is full."
+                        } else {
+                            "The cluster did not accept the next step. The leader tries again."
+                        };
+                        failure = Some(error);
+                        why
+                    }
+                };
+                for (_, watched) in self.watched.iter_mut().filter(|((own, _), _)| own == id) {
+                    watched.refused = Some((time.uptime, why.to_owned()));
+                }
+            }
+            failure.map_or(Ok((steps > 0).then(|| format!("steps of rollouts: {steps}"))), |error| {
+                Err(error.into())
+            })
+        })
     }
 }

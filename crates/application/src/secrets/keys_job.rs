@@ -1,8 +1,7 @@
 //! The job that unwraps seeds on every node, so that reads need no root key. Its note tells the other members the result.
 
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, KeyReport, RootKeys, SeedState, StateReader};
-use async_trait::async_trait;
 use domain::{ProjectSeed, State};
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +11,6 @@ pub(super) struct SeedJob {
     pub(super) roots: Arc<dyn RootKeys>,
 }
 
-#[async_trait]
 impl Job for SeedJob {
     fn plan(&self) -> JobPlan {
         JobPlan {
@@ -23,17 +21,19 @@ impl Job for SeedJob {
         }
     }
 
-    async fn run(&mut self, _: JobTime, handle: &JobHandle) -> JobResult {
-        // A node that waits to join has no state yet.
-        let Ok(state) = self.state.view(Freshness::STALE).await.map(|view| view.state) else {
-            return Ok(None);
-        };
-        let seeds: Vec<&ProjectSeed> = state.seeds().collect();
-        self.roots.follow(&seeds).await;
-        let report = report(&*self.roots, &state);
-        let note = serde_json::to_string(&report)?;
-        handle.update(|status| status.note = Some(note));
-        report.cause.map_or(Ok(None), |cause| Err(cause.into()))
+    fn run<'a>(&'a mut self, _: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            // A node that waits to join has no state yet.
+            let Ok(state) = self.state.view(Freshness::STALE).await.map(|view| view.state) else {
+                return Ok(None);
+            };
+            let seeds: Vec<&ProjectSeed> = state.seeds().collect();
+            self.roots.follow(&seeds).await;
+            let report = report(&*self.roots, &state);
+            let note = serde_json::to_string(&report)?;
+            handle.update(|status| status.note = Some(note));
+            report.cause.map_or(Ok(None), |cause| Err(cause.into()))
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::courier::{Courier, CourierState, DeliveryRound, ENTRIES_PER_READ};
 use super::{Webhooks, events};
-use crate::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime, Leadership};
+use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime, Leadership};
 use crate::ports::{Freshness, View};
 use crate::{Error, RequestContext, yield_now};
 use async_trait::async_trait;
@@ -172,28 +172,30 @@ impl Job for DispatchJob {
         has_work.then_some(Duration::ZERO)
     }
 
-    async fn run(&mut self, time: JobTime, _: &JobHandle) -> JobResult {
-        let view = self.own.core.state.view(Freshness::STALE).await?;
-        let mut enabled: Vec<&Webhook> = view.state.all_webhooks().collect();
-        enabled.retain(|webhook| webhook.disabled.is_none());
-        if self.term != time.term {
-            (self.term, self.couriers) = (time.term, BTreeMap::new());
-        }
-        let wanted: std::collections::BTreeSet<Revision> =
-            enabled.iter().map(|one| one.created_revision).collect();
-        self.couriers.retain(|created, courier| wanted.contains(created) || courier.state().is_busy);
-        // Couriers read for themselves what was written before the search began.
-        if self.couriers.is_empty() || self.scanned < view.state.header().audit_pruned() {
-            self.scanned = view.state.revision();
-        }
-        let from = self.scanned;
-        let first = self.scan(&view).await?;
-        for webhook in &enabled {
-            let quiet_until =
-                first.get(&webhook.id.project).map_or(self.scanned, |first| Revision(first.0 - 1));
-            self.start(webhook, (from, quiet_until), time);
-        }
-        self.commit(&enabled, time).await?;
-        Ok(None)
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            let view = self.own.core.state.view(Freshness::STALE).await?;
+            let mut enabled: Vec<&Webhook> = view.state.all_webhooks().collect();
+            enabled.retain(|webhook| webhook.disabled.is_none());
+            if self.term != time.term {
+                (self.term, self.couriers) = (time.term, BTreeMap::new());
+            }
+            let wanted: std::collections::BTreeSet<Revision> =
+                enabled.iter().map(|one| one.created_revision).collect();
+            self.couriers.retain(|created, courier| wanted.contains(created) || courier.state().is_busy);
+            // Couriers read for themselves what was written before the search began.
+            if self.couriers.is_empty() || self.scanned < view.state.header().audit_pruned() {
+                self.scanned = view.state.revision();
+            }
+            let from = self.scanned;
+            let first = self.scan(&view).await?;
+            for webhook in &enabled {
+                let quiet_until =
+                    first.get(&webhook.id.project).map_or(self.scanned, |first| Revision(first.0 - 1));
+                self.start(webhook, (from, quiet_until), time);
+            }
+            self.commit(&enabled, time).await?;
+            Ok(None)
+        })
     }
 }

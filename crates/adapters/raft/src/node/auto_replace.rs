@@ -9,7 +9,7 @@ use super::by_name::add;
 use super::{NodeState, RaftNode};
 use crate::network::ANY_NODE;
 use crate::type_config::{NodeId, PeerInfo};
-use application::jobs::{Job, JobHandle, JobPlan, JobResult, JobTime};
+use application::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use domain::{Actor, Command, MemberId, Proposal, Provenance, RequestId};
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver as _;
@@ -52,11 +52,13 @@ impl Job for MemberReplacement {
         }
     }
 
-    async fn run(&mut self, _: JobTime, _: &JobHandle) -> JobResult {
-        self.silent.watch(&self.shared).await;
-        self.silent.replace(&self.shared, self.after).await?;
-        let names: Vec<&str> = self.silent.0.values().map(|member| member.info.name.as_str()).collect();
-        Ok((!names.is_empty()).then(|| format!("no response from {}", names.join(", "))))
+    fn run<'a>(&'a mut self, _: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(async move {
+            self.silent.watch(&self.shared).await;
+            self.silent.replace(&self.shared, self.after).await?;
+            let names: Vec<&str> = self.silent.0.values().map(|member| member.info.name.as_str()).collect();
+            Ok((!names.is_empty()).then(|| format!("no response from {}", names.join(", "))))
+        })
     }
 }
 
