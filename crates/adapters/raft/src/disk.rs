@@ -1,5 +1,6 @@
 //! Blocking disk operations.
 
+use std::any::Any;
 use std::fs::File;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -15,7 +16,10 @@ pub(crate) async fn blocking<T: Send + 'static>(
     if planted::runs_in_place() {
         return work();
     }
-    tokio::task::spawn_blocking(work).await.map_err(io::Error::other)?
+    // Boxed, because tokio's tasks are compiled anew for each type that they run or return.
+    let work: Box<dyn FnOnce() -> Box<dyn Any + Send> + Send> = Box::new(|| Box::new(work()));
+    let done = tokio::task::spawn_blocking(work).await.map_err(io::Error::other)?;
+    *done.downcast().expect("the result has the type that the work returns")
 }
 
 /// A file for bulk writes that is synced in small steps. A sync of the log waits behind all data that the disk is

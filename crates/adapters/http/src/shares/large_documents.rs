@@ -6,6 +6,7 @@ use application::ports::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};
 use application::{Error, Overload};
 use async_trait::async_trait;
 use share::{Share, ShareList, ShareRules};
+use std::any::Any;
 use std::num::NonZero;
 use std::time::Duration;
 use tokio::task::{JoinSet, spawn_blocking};
@@ -15,6 +16,10 @@ use tokio::task::{JoinSet, spawn_blocking};
 const WORK_PER_WRITE: u64 = 4;
 /// An idle tenant may immediately use as many bytes as its rate allows in this time.
 const BURST: Duration = Duration::from_millis(500);
+
+/// Work that returns its result, and whether its bytes count towards the tenant's rate. Both are boxed, because tokio's
+/// tasks are compiled anew for each type that they run or return.
+type AnyWork = Box<dyn FnOnce() -> (Box<dyn Any + Send>, bool) + Send>;
 
 /// The threads of this node for work on large documents. A tenant uses one at a time.
 pub(crate) struct DocumentThreads(Share<Tenant>);
@@ -57,15 +62,11 @@ impl TenantThreads {
         bytes: usize,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Error> {
-        self.in_turn(bytes, move || (work(), true)).await
+        let done = self.in_turn(bytes, Box::new(move || (Box::new(work()), true))).await?;
+        Ok(*done.downcast().expect("the result has the type that the work returns"))
     }
 
-    /// The work returns its result, and whether its `bytes` count towards the tenant's rate.
-    async fn in_turn<T: Send + 'static>(
-        &self,
-        bytes: usize,
-        work: impl FnOnce() -> (T, bool) + Send + 'static,
-    ) -> Result<T, Error> {
+    async fn in_turn(&self, bytes: usize, work: AnyWork) -> Result<Box<dyn Any + Send>, Error> {
         let Self { share, tenant } = self.clone();
         // A stream is not polled while its client does not read, and must not keep a turn that comes meanwhile. So a
         // task waits for the turn. Dropping the set aborts the task.
@@ -88,7 +89,7 @@ impl TenantThreads {
 #[async_trait]
 impl BlockingThreads for TenantThreads {
     async fn run(&self, bytes: usize, work: DetachedWork) -> Result<(), Error> {
-        self.in_turn(bytes, move || ((), work())).await
+        self.in_turn(bytes, Box::new(move || (Box::new(()), work()))).await.map(drop)
     }
 
     async fn pause(&self, time: Duration) {

@@ -20,6 +20,7 @@ use crate::space::Space;
 use crate::state_machine::StateMachine;
 use crate::store::Store;
 use crate::type_config::{NodeId, TypeConfig};
+use futures::future::BoxFuture;
 use openraft::storage::{RaftLogReader as _, RaftLogStorage, RaftStateMachine as _};
 use openraft::{Config, SnapshotPolicy};
 use std::io;
@@ -83,8 +84,10 @@ impl NodeError {
 impl RaftNode {
     /// Starts the node. Returns once it listens to peers; forming or joining the cluster continues in the
     /// background.
-    pub async fn start(config: NodeConfig) -> Result<Arc<Self>, NodeError> {
-        Self::start_on(&Machine, config).await
+    ///
+    /// The future is boxed, so that openraft is compiled in this crate, and not in each crate that starts a node.
+    pub fn start(config: NodeConfig) -> BoxFuture<'static, Result<Arc<Self>, NodeError>> {
+        Box::pin(Self::start_on(&Machine, config))
     }
 
     /// As [`Self::start`], on a given platform.
