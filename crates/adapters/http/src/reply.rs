@@ -38,6 +38,9 @@ impl From<Response> for Reply {
 impl Reply {
     /// A response with a JSON body.
     pub(crate) fn json(status: StatusCode, body: &impl Serialize) -> Result<Self, Problem> {
+        // Domain types are a stored format. The name of a type includes its parameters.
+        #[cfg(feature = "testing")]
+        assert!(!std::any::type_name_of_val(body).contains("domain::"), "convert the domain type to a body");
         let mut text = Vec::with_capacity(BODY_BYTES_EXPECTED);
         serde_json::to_writer(&mut text, body).map_err(Problem::internal)?;
         Ok(Self::body(status, JSON, Body::from(text)))

@@ -1,13 +1,17 @@
 //! Shows reviewers what a change request does besides changing documents, as the diff of a small document.
 
+use super::config::layer_mode_body;
 use super::policy::rules_body;
+use super::schema::mode_body;
 use crate::problem::Problem;
 use application::{ComparedDocument, Effect, EffectAction, ResourceKind, difference_between};
 use domain::{
-    Binding, BindingChange, Command, ConfigWrite, Content, LayerMode, Operation, Project, Quotas, Retention,
-    State, Version,
+    Binding, BindingChange, Command, ConfigWrite, Content, Description, EnvironmentName, LayerMode,
+    Operation, Project, Quotas, Retention, State, Version,
 };
-use serde_json::{Map, Value, json};
+use serde::Serialize;
+use serde_json::{Map, Value};
+use utoipa::ToSchema;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
@@ -54,50 +58,54 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
 fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> {
     let environment = |id| {
         let found = state?.environment(id)?;
-        Some(json!({"abstract": found.is_abstract(), "base": found.base(), "description": found.description}))
+        Some(environment_settings(found.is_abstract(), found.base(), &found.description))
     };
     let project = |name| state?.project(name);
     Some(match command {
         Command::Policy(new) => {
-            let old = state.and_then(|state| state.policy(&new.id)).map(|old| json!(rules_body(&old.rules)));
+            let old =
+                state.and_then(|state| state.policy(&new.id)).map(|old| body_value(&rules_body(&old.rules)));
             (
                 ResourceKind::Policy,
                 new.id.to_string(),
                 old,
-                new.rules.as_ref().map(|new| json!(rules_body(new))),
+                new.rules.as_ref().map(|new| body_value(&rules_body(new))),
             )
         }
         Command::CreateEnvironment { id } => {
-            (ResourceKind::Environment, id.to_string(), None, Some(json!({})))
+            (ResourceKind::Environment, id.to_string(), None, Some(object([])))
         }
         Command::DefineEnvironment(new) => {
-            let after =
-                json!({"abstract": new.is_abstract, "base": new.base, "description": new.description});
+            let after = environment_settings(new.is_abstract, new.base.as_ref(), &new.description);
             (ResourceKind::Environment, new.id.to_string(), environment(&new.id), Some(after))
         }
         Command::DeleteEnvironment { id } => {
             (ResourceKind::Environment, id.to_string(), environment(id), None)
         }
         Command::ChangeProject(new) => {
-            let shown =
-                |name: Option<&domain::DisplayName>, quotas: Option<Quotas>, retention: Option<Retention>| {
-                    let days = |retention: Retention| retention.age_ms().map(|ms| ms / DAY_MS);
-                    let retention =
-                        retention.map(|one| json!({"age_days": days(one), "versions": one.versions()}));
-                    let all = [
-                        ("display_name", new.display_name.as_ref().map(|_| json!(name))),
-                        ("quotas", new.quotas.map(|_| json!(quotas))),
-                        ("retention", new.retention.map(|_| json!(retention))),
-                    ];
-                    all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect::<Value>()
-                };
+            let shown = |name: Option<&domain::DisplayName>,
+                         quotas: Option<Quotas>,
+                         retention: Option<Retention>| {
+                let days = |retention: Retention| retention.age_ms().map(|ms| ms / DAY_MS);
+                let retention = retention
+                    .map(|one| object([("age_days", days(one).into()), ("versions", one.versions().into())]));
+                let all = [
+                    (
+                        "display_name",
+                        new.display_name.as_ref().map(|_| name.map(domain::DisplayName::as_str).into()),
+                    ),
+                    ("quotas", new.quotas.map(|_| quotas.map(quota_settings).into())),
+                    ("retention", new.retention.map(|_| Value::from(retention))),
+                ];
+                all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect::<Value>()
+            };
             let old = |old: &Project| shown(Some(&old.display_name), Some(old.quotas), Some(old.retention));
             let after = shown(new.display_name.as_ref(), new.quotas, new.retention);
             (ResourceKind::Project, new.name.to_string(), project(&new.name).map(old), Some(after))
         }
         Command::DeleteProject { name } => (ResourceKind::Project, name.to_string(), None, None),
         Command::SetPurgePolicy { project: name, after_ms } => {
-            let shown = |ms: Option<i64>| json!({"purge_after_days": ms.map(|ms| ms / DAY_MS)});
+            let shown = |ms: Option<i64>| object([("purge_after_days", ms.map(|ms| ms / DAY_MS).into())]);
             (
                 ResourceKind::Project,
                 name.to_string(),
@@ -107,12 +115,13 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
         }
         // The names stay out, because a reader of the project need not be a reader of its configs.
         Command::PurgeDeleted(purge) => {
-            let shown = |count: usize| Some(json!({"deleted_configs_purged_with_history": count}));
+            let shown = |count: usize| Some(object([("deleted_configs_purged_with_history", count.into())]));
             (ResourceKind::Project, purge.project.to_string(), shown(0), shown(purge.configs.len()))
         }
         Command::UpdateSchema(new) => {
-            let old = state.and_then(|state| state.schema(&new.id)).map(|old| json!({"mode": old.mode}));
-            (ResourceKind::Schema, format!("{} (mode)", new.id), old, Some(json!({"mode": new.mode?})))
+            let shown = |mode| object([("mode", body_value(&mode_body(mode)))]);
+            let old = state.and_then(|state| state.schema(&new.id)).map(|old| shown(old.mode));
+            (ResourceKind::Schema, format!("{} (mode)", new.id), old, Some(shown(new.mode?)))
         }
         Command::PutConfig { write, .. } => return forms([write], state),
         Command::Transact { operations, .. } => {
@@ -127,13 +136,58 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
     })
 }
 
+fn environment_settings(
+    is_abstract: bool,
+    base: Option<&EnvironmentName>,
+    description: &Description,
+) -> Value {
+    object([
+        ("abstract", is_abstract.into()),
+        ("base", base.map(EnvironmentName::as_str).into()),
+        ("description", description.as_str().into()),
+    ])
+}
+
+/// The four quotas of the first release are shown even if they are not set.
+fn quota_settings(quotas: Quotas) -> Value {
+    let Quotas {
+        documents,
+        bytes,
+        api_keys,
+        watchers,
+        history_bytes,
+        history_versions,
+        schema_versions,
+        schema_bytes,
+        effective_documents,
+    } = quotas;
+    let always = [("documents", documents), ("bytes", bytes), ("api_keys", api_keys), ("watchers", watchers)];
+    let if_set = [
+        ("history_bytes", history_bytes),
+        ("history_versions", history_versions),
+        ("schema_versions", schema_versions),
+        ("schema_bytes", schema_bytes),
+        ("effective_documents", effective_documents),
+    ];
+    always.into_iter().chain(if_set.into_iter().filter(|(_, limit)| limit.is_some())).collect()
+}
+
+fn object<const N: usize>(members: [(&str, Value); N]) -> Value {
+    members.into_iter().collect()
+}
+
+/// Takes only bodies of the API: no domain type has a schema.
+fn body_value(body: &(impl Serialize + ToSchema)) -> Value {
+    serde_json::to_value(body).expect("the keys of a body are strings")
+}
+
 /// The bindings and modes that the writes change. A removed binding changes no document, and still matters.
 fn forms<'a>(
     writes: impl IntoIterator<Item = &'a ConfigWrite>,
     state: Option<&State>,
 ) -> Option<SettingsChange> {
     let named = |binding: Option<&Binding>| {
-        json!(binding.map(|one| {
+        Value::from(binding.map(|one| {
             one.pinned.map_or_else(|| one.schema.to_string(), |at| format!("{}@{at}", one.schema))
         }))
     };
@@ -144,24 +198,28 @@ fn forms<'a>(
             format!("{}/{}", write.id.environment, write.id.key),
         );
         let was = old.map_or(Value::Null, |old| {
-            if old.inherits_binding { json!("(inherited)") } else { named(old.binding.as_ref()) }
+            if old.inherits_binding { Value::from("(inherited)") } else { named(old.binding.as_ref()) }
         });
         let schema = match &write.binding {
             BindingChange::Keep => was.clone(),
             BindingChange::Set(binding) => named(binding.as_ref()),
-            BindingChange::Inherit => json!("(inherited)"),
+            BindingChange::Inherit => Value::from("(inherited)"),
         };
         // A new layer that unbinds an inherited config differs from none, although both have no binding of their own.
         let inherited = state.filter(|_| old.is_none()).and_then(|state| state.stack(&write.id).binding());
         let was = if inherited.is_some() && write.binding != BindingChange::Keep {
-            json!("(inherited)")
+            Value::from("(inherited)")
         } else {
             was
         };
         let mode = old.map_or(LayerMode::Replace, |old| old.mode);
         if was != schema || (old.is_some() && mode != write.mode) {
-            before.insert(name.clone(), json!({"mode": old.map(|old| old.mode), "schema": was}));
-            after.insert(name, json!({"mode": write.mode, "schema": schema}));
+            let shown = |mode| body_value(&layer_mode_body(mode));
+            before.insert(
+                name.clone(),
+                object([("mode", old.map(|old| shown(old.mode)).into()), ("schema", was)]),
+            );
+            after.insert(name, object([("mode", shown(write.mode)), ("schema", schema)]));
             project = Some(&write.id.project);
         }
     }
