@@ -31,12 +31,6 @@ static DESCRIPTION: LazyLock<ApiDescription> = LazyLock::new(|| ApiDescription {
     json: PrecompressedText::new(openapi_json().into()),
 });
 
-/// The operation of a method on a route template.
-#[cfg(test)]
-pub(crate) fn operation(method: &Method, route: &str) -> Option<&'static openapi::OperationInfo> {
-    ROUTES.1.find(method, route)
-}
-
 /// The complete HTTP service, with its own limits, timeouts and panic handling. Needs no outer layer.
 pub fn router(app: Application, ports: HttpPorts) -> Router {
     let (routes, operations) = &*ROUTES;
@@ -114,7 +108,7 @@ fn cors(origins: &[String]) -> Option<CorsLayer> {
 }
 
 /// The router of every operation, with its documentation.
-pub(crate) fn documented() -> OpenApiRouter<Api> {
+fn documented() -> OpenApiRouter<Api> {
     OpenApiRouter::with_openapi(openapi::base())
         .merge(v1::routes())
         .merge(probes::routes())

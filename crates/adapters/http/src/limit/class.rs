@@ -38,7 +38,7 @@ impl Class {
         }
     }
 
-    pub(crate) fn of(method: &Method, handling: Handling) -> Self {
+    fn of(method: &Method, handling: Handling) -> Self {
         match handling {
             Handling::SignIn | Handling::Login | Handling::Token | Handling::Callback => Self::SignIn,
             Handling::Watch => Self::WatchOpen,
@@ -70,51 +70,5 @@ impl Class {
             Self::Report => Self::Write.limit(rules).map(|_| REPORT_LIMIT),
         };
         limit.filter(|limit| limit.requests > 0 && limit.window_seconds > 0)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::router::operation;
-
-    fn check(method: &Method, route: &str, class: Class) {
-        let operation = operation(method, route).expect("an operation");
-        assert_eq!(Class::of_operation(method, Some(operation)), class, "{method} {route}");
-    }
-
-    #[test]
-    fn each_operation_has_its_class() {
-        check(&Method::GET, "/api/v1/projects", Class::Read);
-        check(&Method::POST, "/api/v1/projects", Class::Write);
-        check(&Method::GET, "/api/v1/projects/{project}/environments/{environment}/watch", Class::WatchOpen);
-        check(&Method::POST, "/api/v1/auth/login", Class::SignIn);
-        check(&Method::POST, "/api/v1/auth/refresh", Class::SignIn);
-        check(&Method::GET, "/api/v1/auth/me", Class::Read);
-        check(&Method::DELETE, "/api/v1/auth/sessions/{session}", Class::Write);
-        let instance = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}";
-        check(&Method::PUT, instance, Class::Report);
-        check(&Method::DELETE, instance, Class::Report);
-        check(&Method::GET, instance, Class::Read);
-        check(&Method::HEAD, "/ready", Class::Read);
-    }
-
-    /// Without authentication, there is no principal to rate-limit.
-    #[test]
-    fn every_anonymous_change_is_counted_by_address() {
-        let mut document = crate::router::documented().into_openapi();
-        crate::openapi::complete(&mut document);
-        let routes: Vec<String> = document.paths.paths.keys().cloned().collect();
-        assert!(document.paths.paths.len() > 60, "{} routes", routes.len());
-        let operations = crate::openapi::Operations::of(&mut document, &[]);
-        for route in routes {
-            for method in [Method::POST, Method::PUT, Method::PATCH, Method::DELETE] {
-                if let Some(operation) = operations.find(&method, &route)
-                    && !operation.identifies
-                {
-                    assert_eq!(Class::of(&method, operation.handling), Class::SignIn, "{method} {route}");
-                }
-            }
-        }
     }
 }

@@ -35,6 +35,7 @@ mod origins;
 mod patches;
 mod preconditions;
 mod projects;
+mod rate_classes;
 mod reduced_bodies;
 mod request_slots;
 mod schemas;
