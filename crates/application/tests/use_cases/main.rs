@@ -6,6 +6,7 @@ mod configs;
 mod contention;
 mod drop_in;
 mod failures;
+mod fleet;
 mod fleet_time;
 mod inherited_bindings;
 mod large_documents;

@@ -1,6 +1,6 @@
 //! The exchange between members: what arrives, when, and in which order.
 
-use crate::members::{A, B, C, FleetMembers, environment, key, report};
+use super::members::{A, B, C, FleetMembers, environment, key, report};
 use application::fleet::{InstanceReport, PullReadiness, UsageBucket};
 use application::ports::Consistency;
 use domain::{NumberedId, Revision, Timestamp};
@@ -161,7 +161,7 @@ async fn a_reader_of_a_drop_in_endpoint_is_listed_on_every_member_for_a_day() {
     let reading =
         reads.open(&caller, "spring", &within.project, Consistency::Stale).await.expect("permitted");
     assert!(
-        reading.config(&within.name, &crate::members::key("a"), None).await.expect("permitted").is_none()
+        reading.config(&within.name, &super::members::key("a"), None).await.expect("permitted").is_none()
     );
     let now = reading.now();
     drop(reading);

@@ -1,6 +1,6 @@
 //! Reports on one member: states, restarts, rights and quotas.
 
-use crate::members::{A, FleetMembers, environment, key, report};
+use super::members::{A, FleetMembers, environment, key, report};
 use application::fleet::{InstanceFilter, InstanceReport, InstanceState, ReportRefusal};
 use application::testing::InjectedFault;
 use application::{CreateEnvironment, Error, KeyFilter};

@@ -1,5 +1,4 @@
-//! Tests of the program as a process. They also make `cargo test --workspace` build the program for the
-//! cluster tests.
+//! Tests of the program's own commands, and of their exit codes.
 
 use clap::error::ErrorKind;
 use std::fs;

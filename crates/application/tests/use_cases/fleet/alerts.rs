@@ -1,6 +1,6 @@
 //! The leader's alerts on rejecting, lost and lagging instances.
 
-use crate::members::{A, FleetMembers, environment, key, report};
+use super::members::{A, FleetMembers, environment, key, report};
 use application::fleet::InstanceReport;
 use application::jobs::{Job, JobBoard, JobTime};
 use domain::{AlertKind, Timestamp};

@@ -1,0 +1,4 @@
+//! Tests of the bodies and the error codes of the API.
+
+mod bodies;
+mod codes;

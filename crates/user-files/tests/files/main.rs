@@ -1,0 +1,4 @@
+//! Tests of the syntaxes that users write.
+
+mod public_cases;
+mod syntaxes;
