@@ -48,7 +48,7 @@ jobs:
     container: rust:1.95-bookworm
     timeout-minutes: 180
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends cmake jq python3
+      - run: apt-get update && apt-get install --yes --no-install-recommends jq python3
       - uses: actions/checkout@v6
         with:
           persist-credentials: false

@@ -27,8 +27,6 @@ const INSIDE: &[(&str, &[&str])] = &[
     // This crate is independent of Guardian too.
     ("user-files", &[]),
     ("format-writers", &["exact-json"]),
-    // Only openraft uses this crate.
-    ("openraft-rt", &[]),
     ("application", &["backup-names", "domain", "exact-json"]),
     // This crate is independent of Guardian too.
     ("flag-rules", &["exact-json"]),
@@ -42,7 +40,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("adapter-pki", &["domain", "user-files"]),
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
-    ("adapter-raft", &["application", "domain", "openraft-rt", "planted", "share"]),
+    ("adapter-raft", &["application", "domain", "planted", "share"]),
     ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "planted"]),
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain", "share"]),
@@ -95,11 +93,10 @@ const INSIDE: &[(&str, &[&str])] = &[
             "backup-names",
             "planted",
             "proof",
-            "unify",
         ],
     ),
     // Only lists features; see its manifest.
-    ("unify", &["application", "guardian"]),
+    ("unify", &["adapter-http", "adapter-raft", "adapter-schema", "application", "domain", "guardian"]),
     // The load generator, and probes of single parts of the write path.
     ("bench", &["adapter-telemetry", "guardian-api", "testkit"]),
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
@@ -270,6 +267,19 @@ fn the_program_has_no_planted_faults() {
     for name in ["planted", "unify"] {
         assert!(!built_with.contains(name), "guardian is built with {name}");
     }
+}
+
+#[test]
+fn the_program_and_the_tests_share_one_build() {
+    let packages = |selection: &str, edges: &str| -> BTreeSet<String> {
+        let text = cargo(&["tree", selection, "--edges", edges, "--prefix", "none", "--format", "{p} [{f}]"]);
+        text.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let (quick, tested) =
+        (packages("--package=unify", "normal,build"), packages("--workspace", "normal,build,dev"));
+    assert!(quick.iter().any(|line| line.starts_with("tokio ")), "cargo tree lists no tokio");
+    let twice: Vec<_> = quick.difference(&tested).collect();
+    assert!(twice.is_empty(), "add the features that tests enable to the package unify: {twice:#?}");
 }
 
 #[test]

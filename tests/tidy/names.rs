@@ -53,8 +53,7 @@ fn duplicates(files: &[(PathBuf, String)]) -> BTreeMap<&str, BTreeSet<PathBuf>> 
 #[test]
 fn type_names_are_unique_across_crates() {
     let mut files = rust_files("crates");
-    // The names in `openraft-rt` are openraft's, and only openraft uses them.
-    files.retain(|(path, _)| !is_test(path) && !path.starts_with("crates/openraft-rt"));
+    files.retain(|(path, _)| !is_test(path));
     let found = duplicates(&files);
     assert!(found.is_empty(), "rename the type that is used less: {found:#?}");
 }

@@ -22,7 +22,8 @@ fn build() -> PathBuf {
     };
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)
-        .args(["build", "--package", "guardian", "--bin", "guardian", "--profile", profile])
+        // The features of the whole workspace are those of the tests, so nothing is compiled twice.
+        .args(["build", "--workspace", "--bin", "guardian", "--profile", profile])
         .arg("--target-dir")
         .arg(target_dir())
         .current_dir(workspace())

@@ -1,6 +1,7 @@
 //! Deliberate bugs (planted faults) in the product, which show that the simulation can find bugs. Also a switch that
-//! runs blocking work on the calling thread. Compiled only with the feature `simulation` of the adapters, which only
-//! the package `sim` enables. At most one fault is active: `GUARDIAN_PLANTED` names it.
+//! runs blocking work on the calling thread. Compiled only with the feature `simulation` of the adapters, which the
+//! simulation and the quick build of `scripts/build` have, and no release build. At most one fault is active:
+//! `GUARDIAN_PLANTED` names it.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,2 +1,3 @@
-//! Feature unification: enables every feature of a dependency that any test needs, so that the simulation and
-//! the tests share one build of their dependencies. The released program never depends on this crate.
+//! Feature unification: enables every feature that the program, a test or the simulation needs. Cargo compiles a package
+//! again for each set of features, so the scripts select this package too, and all of them share one build. The
+//! released program never depends on this crate.

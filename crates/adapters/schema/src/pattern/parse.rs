@@ -238,12 +238,11 @@ impl Parser<'_> {
 
     fn atom_escape(&mut self) -> Result<Hir, PatternFault> {
         match self.peek() {
-            Some(digit @ '1'..='9') => {
+            Some('1'..='9') => {
                 let rest = self.text.get(self.at..).unwrap_or_default();
                 let length = rest.bytes().take_while(u8::is_ascii_digit).count();
                 let number = rest[..length].parse().unwrap_or(u64::MAX);
                 self.at += length;
-                debug_assert!(digit != '0');
                 self.group_referred = self.group_referred.max(number);
                 self.unsupported = Some(BACK_REFERENCE);
                 Ok(Hir::empty())
