@@ -69,7 +69,7 @@ where
             }
         });
     }
-    while tasks.join_next().await.is_some() {}
+    tasks.join_all().await;
 }
 
 /// Sends a request; returns status and code of the response.
@@ -141,7 +141,7 @@ impl OpenConnections<'_> {
                 tokio::task::yield_now().await;
             }
         }
-        while tasks.join_next().await.is_some() {}
+        tasks.join_all().await;
     }
 }
 

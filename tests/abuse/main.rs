@@ -103,7 +103,7 @@ fn main() -> ExitCode {
 
 async fn play(asked: &CommandLine) -> ExitCode {
     let chosen: Vec<&Attack> = ATTACKS.iter().filter(|attack| asked.wants(attack)).collect();
-    if chosen.is_empty() {
+    if chosen.is_empty() || asked.only.iter().any(|name| chosen.iter().all(|one| one.name != name)) {
         testkit::print(USAGE);
         return ExitCode::from(2);
     }
@@ -158,6 +158,9 @@ async fn one(
         Err(_) => vec!["the attack does not end".to_owned()],
     };
     faults.extend(bed.ended());
+    if tally.of("404 route_not_found") > 0 {
+        faults.push("the attack uses a route that does not exist".to_owned());
+    }
     if memory_mib > MEMORY_MIB_MAX {
         faults.push(format!("the memory of a node grew by {memory_mib} MiB"));
     }

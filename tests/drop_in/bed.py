@@ -23,7 +23,7 @@ CHECKS = []
 
 def check(dialect, *, package=None, quick=False):
     """Registers a function that takes a `Bed`. `package` names the real client, with its version, whose scenario the
-    function runs. CI runs the checks that are `quick`."""
+    function runs. `--quick` runs only the checks that are `quick`."""
     def register(function):
         CHECKS.append((f"{dialect}/{function.__name__}", function, package, quick))
         return function

@@ -23,7 +23,7 @@ from bed import CHECKS, ROOT, Bed  # noqa: E402
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--quick", action="store_true", help="only the checks that CI runs")
+    parser.add_argument("--quick", action="store_true", help="only the most important checks")
     parser.add_argument("--list", action="store_true", help="print the checks without running them")
     parser.add_argument("--port", type=int, default=21500)
     parser.add_argument("names", nargs="*", metavar="NAME")
@@ -32,7 +32,7 @@ def main():
         importlib.import_module(f"{module.parent.name}.{module.stem}")
     chosen = [(name, function, package) for name, function, package, quick in CHECKS
               if (quick or not options.quick) and any(part in name for part in options.names or [""])]
-    if not chosen:
+    if not chosen or any(all(part not in name for name, *_ in chosen) for part in options.names):
         raise SystemExit("no check has such a name; see --list")
     if options.list:
         print("\n".join(f"{name:60} {package or ''}" for name, _, package in chosen))

@@ -49,13 +49,18 @@ fn too_long(files: &[(PathBuf, String)]) -> Vec<String> {
         .collect()
 }
 
-/// The places where the API serializes or deserializes a domain type directly.
-fn domain_on_the_wire(files: &[(PathBuf, String)]) -> Vec<String> {
+/// The files of the HTTP adapter whose `json!` takes only literals, numbers and strings.
+const WITH_UNTYPED_JSON: [&str; 3] = ["deprecated/document.rs", "extract/query.rs", "problem/map.rs"];
+
+/// The places where `json!` builds a value, because it accepts domain types too. `Reply::json` checks typed bodies.
+fn untyped_json(files: &[(PathBuf, String)]) -> Vec<String> {
     let mut found = Vec::new();
-    for (path, text) in files {
+    for (path, text) in
+        files.iter().filter(|(path, _)| !WITH_UNTYPED_JSON.iter().any(|end| path.ends_with(end)))
+    {
         for (at, line) in text.lines().enumerate() {
-            let patterns = ["Json<domain::", "Json(domain::", "to_value(domain::", "ToSchema for domain::"];
-            if patterns.iter().any(|pattern| line.contains(pattern)) {
+            let is_attribute = line.contains("example = json!(") || line.contains("\"x-handling\" = json!(");
+            if line.contains("json!(") && !is_attribute {
                 found.push(format!("{}:{}", path.display(), at + 1));
             }
         }
@@ -68,7 +73,11 @@ fn without_test_run(files: &[(PathBuf, String)]) -> Vec<&PathBuf> {
     let is_left_out = |path: &Path| {
         let mut folders = path.ancestors().map(|folder| workspace().join(folder).join("Cargo.toml"));
         let manifest = folders.find_map(|file| fs::read_to_string(file).ok()).unwrap_or_default();
-        manifest.contains("[lib]\ntest = false")
+        let is_off = |header: &str| {
+            let mut tables = manifest.split("\n[").filter(|table| table.starts_with(header));
+            tables.next().is_some_and(|table| table.lines().any(|line| line == "test = false"))
+        };
+        is_off("lib]") || (!manifest.contains("\n[lib]") && is_off("[bin]]"))
     };
     let with_tests = files.iter().filter(|(path, text)| {
         path.components().any(|part| part.as_os_str() == "src") && text.contains("#[cfg(test)]")
@@ -95,14 +104,24 @@ fn no_file_exceeds_the_maximum_length() {
 
 #[test]
 fn no_domain_type_is_serialised_for_clients() {
-    assert_eq!(domain_on_the_wire(&rust_files("crates/adapters/http")), Vec::<String>::new());
-    assert_eq!(domain_on_the_wire(&example("fn a() -> Json<domain::Project> {\n")), ["example.rs:1"]);
+    assert_eq!(untyped_json(&rust_files("crates/adapters/http/src")), Vec::<String>::new());
+    assert_eq!(untyped_json(&example("let shown = json!(project.quotas);\n")), ["example.rs:1"]);
 }
 
 #[test]
 fn every_unit_test_is_run() {
     assert_eq!(without_test_run(&all()), Vec::<&PathBuf>::new());
-    let example =
-        [(PathBuf::from("tests/support/kit/src/example.rs"), "#[cfg(test)]\nmod tests {\n".to_owned())];
-    assert_eq!(without_test_run(&example).len(), 1, "the check can fail");
+    let examples = ["tests/support/kit", "crates/drop-in", "tests/sim"]
+        .map(|folder| (Path::new(folder).join("src/example.rs"), "#[cfg(test)]\nmod tests {\n".to_owned()));
+    assert_eq!(without_test_run(&examples).len(), 3, "the check can fail");
+}
+
+/// The profile of the tests has no debug assertions, so these macros would check nothing.
+#[test]
+fn no_assertion_is_only_for_debug_builds() {
+    let is_off = |line: &str| line.trim_start().starts_with("debug_assert");
+    let found: Vec<_> =
+        all().into_iter().filter(|(_, text)| text.lines().any(is_off)).map(|(path, _)| path).collect();
+    assert_eq!(found, Vec::<PathBuf>::new(), "use assert");
+    assert!(is_off("    debug_assert_eq!(a, b);"), "the check can fail");
 }

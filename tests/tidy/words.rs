@@ -41,7 +41,6 @@ const WORDS: &[&str] = &[
 /// Asynchronous tests need a runtime; production code of the inner crates does not.
 const EXCEPTIONS: &[(&str, &str)] = &[
     ("crates/application/tests/", "tokio"),
-    ("crates/application/src/testing/", "tokio"),
     // These fakes contain URLs with this scheme.
     ("crates/application/src/testing/node.rs", "http"),
     ("crates/application/src/testing/identity/provider.rs", "https"),
@@ -56,11 +55,23 @@ fn code(line: &str) -> &str {
     line.split_once("//").map_or(line, |(code, _)| code)
 }
 
+/// The text in lower case, with a space before each word of a name such as `RaftNode`.
+fn lower_case_words(text: &str) -> String {
+    let mut lower = String::new();
+    for (previous, letter) in std::iter::once(' ').chain(text.chars()).zip(text.chars()) {
+        if letter.is_ascii_uppercase() && previous.is_ascii_lowercase() {
+            lower.push(' ');
+        }
+        lower.push(letter.to_ascii_lowercase());
+    }
+    lower
+}
+
 fn technologies(files: &[(PathBuf, String)]) -> Vec<String> {
     let mut found = Vec::new();
     for (path, text) in files {
         for (at, line) in text.lines().enumerate() {
-            let lower = code(line).to_lowercase();
+            let lower = lower_case_words(code(line));
             let words = lower.split(|c: char| !c.is_ascii_alphanumeric());
             for word in words.filter(|word| WORDS.contains(word)) {
                 let name = path.to_string_lossy();
@@ -95,6 +106,7 @@ fn technologies_are_reported_in_code_only() {
     check("/// The HTTP status.", false);
     check("let raft = 1; // an explanation", true);
     check("let http_status = 200;", true);
+    check("struct SqlStore;", true);
     check("use openraft::Config;", true);
     check("let craft = draft(rest);", false);
 }

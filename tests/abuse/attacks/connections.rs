@@ -1,6 +1,6 @@
 //! Attacks with idle and slow connections.
 
-use crate::flood::{H2_PREFACE, OpenConnections, Stop, over};
+use crate::flood::{H2_PREFACE, OpenConnections, Stop};
 use crate::tally::Tally;
 use crate::test_bed::TestBed;
 use std::sync::Arc;
@@ -85,6 +85,5 @@ pub async fn peer_port(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<
         // A task that panicked holds no connections.
         let _ = one.await;
     }
-    debug_assert!(over(&stop), "the measurement has ended");
     faults
 }

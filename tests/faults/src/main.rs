@@ -80,7 +80,9 @@ enum Slice {
 fn main() -> anyhow::Result<ExitCode> {
     let cli = Cli::parse();
     let chosen: Vec<&Scenario> = SCENARIOS.iter().filter(|one| cli.wants(one)).collect();
-    anyhow::ensure!(!chosen.is_empty(), "no scenario has such a name");
+    for name in &cli.only {
+        anyhow::ensure!(chosen.iter().any(|one| has_name(one, name)), "no scenario has such a name: {name}");
+    }
     if cli.list {
         for one in chosen {
             let needs: Vec<String> = one.needs.iter().map(|tool| format!("{tool:?}")).collect();
@@ -104,13 +106,14 @@ fn main() -> anyhow::Result<ExitCode> {
 
 impl Cli {
     fn wants(&self, scenario: &Scenario) -> bool {
-        let begins = |name: &String| {
-            let rest = scenario.id.strip_prefix(name.as_str());
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
-        };
-        let by_name = self.only.is_empty() || self.only.iter().any(begins);
+        let by_name = self.only.is_empty() || self.only.iter().any(|name| has_name(scenario, name));
         by_name && (self.slice.is_none() || scenario.ci)
     }
+}
+
+/// Whether `name` is the scenario's id, or the part of it before a dash.
+fn has_name(scenario: &Scenario, name: &str) -> bool {
+    scenario.id.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
 }
 
 /// Takes a lock against a concurrent run by the same user, because both runs would use the same resource names.

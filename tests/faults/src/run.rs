@@ -73,7 +73,7 @@ pub fn explain(row: &Row, conditions: &Conditions) {
             row.id
         ));
         print(format_args!(
-            "    repeat (the same choices, not the same timing): cargo run -p faults -- --binary {program} \
+            "    repeat (the same choices, not the same timing): scripts/faults --binary {program} \
              --only {} --seed {seed} --seconds {seconds}",
             row.id
         ));
@@ -103,6 +103,7 @@ async fn play(scenario: &Scenario, conditions: &Conditions, folder: &Path) -> an
     if let Err(error) = (scenario.act)(&mut stage).await {
         stage.violations.push(format!("{error:#}"));
     }
+    stage.demand(stage.injected > 0, || "no fault was injected".to_owned());
     let checked = judge(&mut stage).await;
     let reported = regressions(&stage);
     stage.demand(scenario.regresses || reported == 0, || {

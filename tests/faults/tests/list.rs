@@ -27,7 +27,7 @@ fn a_prefix_selects_a_family_and_an_unknown_id_is_refused() {
     let family = listed(&["--list", "--only", "F9"]);
     assert!(!family.is_empty() && family.iter().all(|id| id.starts_with("F9")), "{family:?}");
     let unknown = Command::new(env!("CARGO_BIN_EXE_faults"))
-        .args(["--list", "--only", "F999"])
+        .args(["--list", "--only", "F9,F999"])
         .output()
         .expect("faults can be run");
     assert!(!unknown.status.success(), "F999 is not a scenario");

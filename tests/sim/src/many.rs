@@ -40,8 +40,7 @@ pub struct MutantArgs {
     /// Test only this planted fault.
     #[arg(long)]
     only: Option<String>,
-    /// Maximum number of seeds for each planted fault. CI runs more than this; some faults are found by less than half
-    /// of the seeds.
+    /// Maximum number of seeds for each planted fault. Some faults are found by less than half of the seeds.
     #[arg(long, default_value_t = 20)]
     seeds: u64,
     /// Number of concurrent runs.
@@ -247,10 +246,24 @@ pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     Ok(if differing == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
+/// A seed has found a planted fault only if it passes without that fault.
+fn require_good(seed: u64, seconds: u64) -> anyhow::Result<()> {
+    for_each(
+        seed..=seed,
+        1,
+        |seed| start(seed, seconds, None, &[]),
+        |ended| {
+            anyhow::ensure!(ended.good, "seed {seed} also fails without a planted fault");
+            Ok(true)
+        },
+    )
+}
+
 pub fn mutants(args: &MutantArgs) -> anyhow::Result<ExitCode> {
     let only = args.only.as_deref().map(|name| planted::named(name).context("unknown planted fault"));
     let only = only.transpose()?;
     let mut missed = 0;
+    let mut good_seeds = std::collections::BTreeSet::new();
     for fault in Fault::ALL.iter().copied().filter(|fault| only.is_none_or(|only| only == *fault)) {
         let mut found = None;
         for_each(
@@ -267,6 +280,9 @@ pub fn mutants(args: &MutantArgs) -> anyhow::Result<ExitCode> {
             },
         )?;
         if let Some((seed, why)) = found {
+            if good_seeds.insert(seed) {
+                require_good(seed, args.seconds)?;
+            }
             out(format_args!("{:<26} found by seed {seed:>3}: {why}", fault.name()))?;
         } else {
             missed += 1;
