@@ -1,8 +1,7 @@
 //! A transaction of 2,000 configs, on its way through the cluster.
 
-use crate::fixture::{everywhere, project};
 use serde_json::{Value, json};
-use testkit::{Answer, EVENTUALLY, Project, fresh_name, until};
+use testkit::{Answer, EVENTUALLY, Options, Project, TestCluster, fresh_name, until};
 
 /// Posts a change, and retries it as a client would if a busy machine takes too long.
 async fn post(project: &Project, path: &str, body: &Value, key: &str) -> Answer {
@@ -15,9 +14,11 @@ async fn post(project: &Project, path: &str, body: &Value, key: &str) -> Answer 
 
 #[tokio::test]
 async fn the_largest_transaction_and_its_rollback_have_one_revision_each() {
-    let project = project().await;
+    // Not the shared cluster: on a busy machine, an unoptimized leader applies this for so long that it is replaced.
+    let cluster = TestCluster::with(Options { alone: false, ..Options::default() }).await;
+    let project = Project::create(cluster.client(0)).await;
     let empty = project.client.get(&project.configs("")).send().await.is(200).revision();
-    let nodes: Vec<Project> = everywhere().await.into_iter().map(|client| project.through(client)).collect();
+    let nodes: Vec<Project> = cluster.clients().into_iter().map(|client| project.through(client)).collect();
     let put = |number| {
         json!({ "op": "put", "environment": "default", "key": format!("k{number:04}"), "content": number,
             "expected_version": 0 })
