@@ -1,6 +1,6 @@
 """Compares openapi.yaml with the document of each release, and fails on a breaking change that is not an exception.
 
-Takes the path of oasdiff. The releases and their exceptions are in tests/compatibility/openapi.toml.
+Takes the path of oasdiff. The exceptions are in tests/compatibility/openapi.toml.
 """
 
 import json
@@ -11,6 +11,8 @@ import tempfile
 import tomllib
 from pathlib import Path
 from typing import Any
+
+from releases import releases
 
 RULES = Path("tests/compatibility/openapi.toml")
 Table = dict[str, Any]
@@ -63,7 +65,11 @@ def faults(changes: list[Table], exceptions: list[Table]) -> list[str]:
 
 def main(oasdiff: str) -> int:
     rules, status = tomllib.loads(RULES.read_text()), 0
-    for commit, release in rules["releases"].items():
+    commits = [release.commit for release in releases()]
+    if unknown := rules["releases"].keys() - commits:
+        sys.exit(f"compatibility: {RULES} has exceptions for commits that are no release: {sorted(unknown)}")
+    for commit in commits:
+        release = rules["releases"].get(commit, {})
         document = released_document(commit, release.get("renamed_schemas", {}))
         changes = breaking_changes(oasdiff, document, rules["also_breaking"])
         if found := faults(changes, release.get("exceptions", [])):

@@ -12,8 +12,8 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// Version 3 adds policies, change requests, rollouts, contracts, alerts, webhooks, enrolment, flags, secret values,
 /// purges, large transactions, holds on keys, incarnations, versions of rights, and the retention of the audit chain.
 ///
-/// All three are closed: a new command, stored field or permission needs version 4.
-pub const FORMAT_VERSION_MAX: u32 = 3;
+/// These are released, and never change. Version 4 is open: every new command, stored field or permission belongs to it.
+pub const FORMAT_VERSION_MAX: u32 = 4;
 
 /// The default format version for commands and rows that do not specify a version.
 pub(crate) fn format_version_min() -> u32 {
