@@ -1,5 +1,5 @@
-//! The output for users, at 80 and at 120 columns. After an intended change: `INSTA_UPDATE=always cargo test
-//! -p e2e --test cli`.
+//! The output for users, at 80 and at 120 columns. After an intended change: `INSTA_UPDATE=always scripts/test
+//! --test cli`.
 
 use crate::shell::Shell;
 

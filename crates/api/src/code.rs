@@ -274,8 +274,8 @@ impl<'de> Deserialize<'de> for ProblemCode {
 pub fn errors_markdown() -> String {
     let mut text = String::from(
         "# Errors\n\nEvery refusal is a problem document (RFC 9457) with a stable `code`. The path in its `type`, \
-         `/problems/<code>`, returns\nthe text below. Generated from `crates/api/src/code.rs`: `UPDATE=1 cargo \
-         test -p guardian-api`.\n",
+         `/problems/<code>`, returns\nthe text below. Generated from `crates/api/src/code.rs`: `UPDATE=1 \
+         scripts/test -p guardian-api`.\n",
     );
     for code in Code::ALL {
         let retry = if code.retry_after().is_some() { " Has `Retry-After`." } else { "" };

@@ -54,5 +54,5 @@ pub(crate) fn workspace() -> &'static Path {
 /// The command that runs a file again.
 pub(crate) fn again(target: &str, file: &Path) -> String {
     let file = file.strip_prefix(workspace()).unwrap_or(file);
-    format!("{REPLAY}={} cargo test -p fuzz {target}", file.display())
+    format!("{REPLAY}={} scripts/test -p fuzz {target}", file.display())
 }
