@@ -389,7 +389,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-e84b5126
+  name: guardian-pki-0b4dde01
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
