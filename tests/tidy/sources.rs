@@ -1,5 +1,6 @@
-//! Rules for source files: a header, a bounded length, no domain types on the wire.
+//! Rules for source files: a header, a bounded length, one style of module file, no domain types on the wire.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use testkit::workspace;
@@ -47,6 +48,13 @@ fn too_long(files: &[(PathBuf, String)]) -> Vec<String> {
         .filter(|(_, lines)| *lines > LINES_MAX)
         .map(|(path, lines)| format!("{}: {lines}", path.display()))
         .collect()
+}
+
+/// The files `x.rs` that have sources in a folder `x` beside them.
+fn beside_their_folder(files: &[(PathBuf, String)]) -> Vec<&PathBuf> {
+    let folders: BTreeSet<&Path> = files.iter().flat_map(|(path, _)| path.ancestors()).collect();
+    let paths = files.iter().map(|(path, _)| path);
+    paths.filter(|path| folders.contains(path.with_extension("").as_path())).collect()
 }
 
 /// The files of the HTTP adapter whose `json!` takes only literals, numbers and strings.
@@ -100,6 +108,13 @@ fn every_file_has_a_header() {
 fn no_file_exceeds_the_maximum_length() {
     assert_eq!(too_long(&all()), Vec::<String>::new());
     assert_eq!(too_long(&example(&"\n".repeat(LINES_MAX + 1))).len(), 1, "the check can fail");
+}
+
+#[test]
+fn a_module_with_a_folder_is_its_mod_file() {
+    let example = ["a.rs", "a/b/mod.rs", "a/b/c.rs"].map(|path| (PathBuf::from(path), String::new()));
+    assert_eq!(beside_their_folder(&example), [Path::new("a.rs")], "the check can fail");
+    assert_eq!(beside_their_folder(&all()), Vec::<&PathBuf>::new(), "move x.rs to x/mod.rs");
 }
 
 #[test]
