@@ -8,6 +8,8 @@ use testkit::workspace;
 /// Texts that look like paths of the repository, but are not: a media type, the program in a release archive, and files
 /// that an example creates.
 const ELSEWHERE: &[&str] = &["application/json", "bin/guardian", "deploy/cluster"];
+/// The folders in which a path may begin.
+const ROOTS: &[&str] = &["", "crates/", "crates/libs/", "crates/tools/"];
 /// Folders that are not part of the repository.
 const SKIPPED: &[&str] = &[".git", "target", "node_modules"];
 
@@ -35,13 +37,13 @@ fn has_extension(path: &str, extension: &str) -> bool {
     Path::new(path).extension().is_some_and(|found| found == extension)
 }
 
-/// Whether a text in backticks is a path: it ends with `.rs`, or begins with a folder of the repository or of `crates`.
+/// Whether a text in backticks is a path: it ends with `.rs`, or begins with a folder in one of the [`ROOTS`].
 fn is_path(text: &str, entries: &BTreeSet<String>) -> bool {
     let first = text.split_once('/').map(|(first, _)| first);
     text.chars().all(|c| c.is_ascii_alphanumeric() || "./_*-".contains(c))
         && (has_extension(text, "rs")
             || first
-                .is_some_and(|first| entries.contains(first) || entries.contains(&format!("crates/{first}"))))
+                .is_some_and(|first| ROOTS.iter().any(|root| entries.contains(&format!("{root}{first}")))))
 }
 
 /// Whether a file or a folder has this path, or ends with it. `*` stands for any part of a name.

@@ -126,7 +126,7 @@ fn no_domain_type_is_serialised_for_clients() {
 #[test]
 fn every_unit_test_is_run() {
     assert_eq!(without_test_run(&all()), Vec::<&PathBuf>::new());
-    let examples = ["tests/support/kit", "crates/drop-in", "tests/sim"]
+    let examples = ["tests/support/kit", "crates/adapters/drop-in", "tests/sim"]
         .map(|folder| (Path::new(folder).join("src/example.rs"), "#[cfg(test)]\nmod tests {\n".to_owned()));
     assert_eq!(without_test_run(&examples).len(), 3, "the check can fail");
 }

@@ -9,7 +9,7 @@ use std::path::Path;
 use user_files::{Syntax, parse};
 
 fn cases(file: &str) -> Vec<Value> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/formats");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/formats");
     if !folder.exists() {
         writeln!(std::io::stderr(), "not run: the cases of {file}; ../shared/formats is missing")
             .expect("a stream");

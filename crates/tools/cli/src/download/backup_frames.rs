@@ -125,7 +125,7 @@ mod tests {
     use super::*;
 
     /// A backup that a node wrote.
-    const BACKUP: &[u8] = include_bytes!("../../../adapters/raft/fixtures/formats/backup-2.bin");
+    const BACKUP: &[u8] = include_bytes!("../../../../adapters/raft/fixtures/formats/backup-2.bin");
 
     fn verify(bytes: &[u8], chunk_bytes: usize) -> Result<(), String> {
         let mut frames = BackupFrames::default();
