@@ -11,10 +11,11 @@ const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api", "user-files"]),
-    ("guardian-cli", &["backup-files", "exact-json", "format-writers", "guardian-client", "user-files"]),
+    ("guardian-toolkit", &["exact-json", "format-writers", "guardian-client", "user-files"]),
+    ("guardian-cli", &["backup-files", "exact-json", "guardian-client", "guardian-toolkit", "user-files"]),
     (
         "guardian-agent",
-        &["adapter-kubernetes", "exact-json", "guardian-cli", "guardian-client", "user-files"],
+        &["adapter-kubernetes", "exact-json", "guardian-client", "guardian-toolkit", "user-files"],
     ),
     // This crate does not know the content of backups, so that servers and clients can use it.
     ("backup-files", &["backup-names"]),
@@ -68,6 +69,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "guardian-agent",
             "guardian-client",
             "guardian-cli",
+            "guardian-toolkit",
             "share",
             "user-files",
         ],
@@ -323,6 +325,7 @@ fn check_provoked(package: &str, extra: &str, complaint: &str) {
 fn a_wrong_edge_is_reported() {
     check_provoked("guardian-api", "domain", "guardian-api -> domain");
     check_provoked("guardian-api", "tokio", "guardian-api -> tokio");
+    check_provoked("guardian-agent", "guardian-cli", "guardian-agent -> guardian-cli");
     check_provoked("domain", "application", "domain -> application");
     check_provoked("application", "adapter-raft", "application -> adapter-raft");
     check_provoked("adapter-http", "adapter-raft", "adapter-http -> adapter-raft");

@@ -15,7 +15,7 @@ pub struct RolloutArgs {
     #[arg(long, value_name = "NAME")]
     name: String,
     /// Time limit in seconds for one pod to stop and become ready again.
-    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = guardian_cli::seconds::<u64>)]
+    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = guardian_toolkit::given_time::seconds::<u64>)]
     timeout: u64,
 }
 

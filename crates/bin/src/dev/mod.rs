@@ -92,15 +92,15 @@ async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
 
 /// Stores the context `dev`, which client commands use to find the cluster.
 fn store_context(folder: &DevFolder) -> anyhow::Result<()> {
-    let context = guardian_cli::Context {
+    let context = guardian_toolkit::context::Context {
         servers: folder.nodes.iter().map(|node| node.url.clone()).collect(),
         project: Some(PROJECT.to_owned()),
         environment: Some(ENVIRONMENT.to_owned()),
         api_key_file: Some(ADMIN_KEY_FILE.into()),
         ca_file: folder.ca_file.clone(),
-        ..guardian_cli::Context::default()
+        ..guardian_toolkit::context::Context::default()
     };
-    guardian_cli::store_context(&folder.dir.join(CONTEXT_FILE), "dev", context)
+    guardian_toolkit::context::store_context(&folder.dir.join(CONTEXT_FILE), "dev", context)
         .context("the context cannot be stored")
 }
 

@@ -3,10 +3,10 @@
 
 use super::core::AgentPlan;
 use super::disk::{Attributes, NewFile};
-use guardian_cli::exit;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::follow::StateFolder;
-use guardian_cli::output::note;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::StateFolder;
+use guardian_toolkit::output::note;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};

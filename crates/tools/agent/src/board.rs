@@ -1,8 +1,8 @@
 //! The board: the shared state of each target (a file, folder or `ConfigMap` that the agent writes). The status
 //! endpoint, the metrics and waiting tasks read it.
 
-use guardian_cli::follow::{ConfigsByKey, Replica};
-use guardian_cli::output::note;
+use guardian_toolkit::follow::{ConfigsByKey, Replica};
+use guardian_toolkit::output::note;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use crate::AgentArgs;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
-use guardian_cli::context::Options;
+use guardian_toolkit::context::Options;
 use std::process::ExitCode;
 
 /// The arguments of `guardian agent`.
@@ -15,7 +15,9 @@ pub struct AgentCommand {
 impl AgentCommand {
     /// Runs the agent and prints its failure.
     pub fn run(self) -> ExitCode {
-        guardian_cli::run_to_end(async { crate::run(&self.options, self.args).await.map(|()| 0) })
+        guardian_toolkit::runtime::run_to_end(async {
+            crate::run(&self.options, self.args).await.map(|()| 0)
+        })
     }
 }
 
@@ -32,7 +34,7 @@ impl FromArgMatches for AgentCommand {
 
 impl Args for AgentCommand {
     fn augment_args(command: Command) -> Command {
-        guardian_cli::with_options(AgentArgs::augment_args(command))
+        guardian_toolkit::context::with_options(AgentArgs::augment_args(command))
     }
 
     fn augment_args_for_update(command: Command) -> Command {

@@ -2,7 +2,7 @@
 
 use super::disk::follow_links;
 use super::target::AgentTarget;
-use guardian_cli::failure::{Failure, Result};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

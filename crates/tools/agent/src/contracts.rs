@@ -1,10 +1,10 @@
 //! Registers the contracts of the application: what it can read, so that the cluster refuses other documents.
 
 use super::settings::ContractSettings;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::output::note;
 use guardian_client::api::{ContractPut, Document};
 use guardian_client::{Client, Method};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::output::note;
 use std::path::Path;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -27,7 +27,7 @@ impl AgentContract {
     /// Reads the schema, whose path is relative to `folder`.
     pub fn read(settings: ContractSettings, default_environment: &str, folder: &Path) -> Result<Self> {
         let ContractSettings { key, consumer, schema, environment } = settings;
-        let schema = guardian_cli::document::file(&folder.join(schema))
+        let schema = guardian_toolkit::document::file(&folder.join(schema))
             .map_err(|failure| failure.during(format!("the contract of {key}")))?;
         let environment = environment.unwrap_or_else(|| default_environment.to_owned());
         Ok(Self { environment, key, consumer, schema })

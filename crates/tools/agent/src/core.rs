@@ -10,13 +10,13 @@ use super::processes::Processes;
 use super::reload::Reloader;
 use super::target::AgentTarget;
 use futures_util::future::{join, join_all};
-use guardian_cli::failure::Result;
-use guardian_cli::follow::{
+use guardian_client::{InstanceReporter, Selection};
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::follow::{
     ClusterAcceptance, Follower, Participant, Pattern, Replica, StateFolder, Upstream, log_outages,
     log_retention, selection,
 };
-use guardian_cli::output::note;
-use guardian_client::{InstanceReporter, Selection};
+use guardian_toolkit::output::note;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;

@@ -8,8 +8,8 @@ use crate::processes::CommandLine;
 use crate::test_configs::config;
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
-use guardian_cli::follow::Events;
 use guardian_client::{ConfigDeletion, ConfigOrigin, Error, WatchUpdate};
+use guardian_toolkit::follow::Events;
 use rustix::process::{Pid, Signal};
 use std::collections::VecDeque;
 use std::fs;
@@ -122,7 +122,7 @@ impl stream::Stream for FakeWatch {
     }
 }
 
-impl guardian_cli::follow::UpdateStream for FakeWatch {
+impl guardian_toolkit::follow::UpdateStream for FakeWatch {
     fn idle_time(&self) -> Option<Duration> {
         None
     }

@@ -1,10 +1,10 @@
 //! The table `[enrolment]`: the agent gets short-lived tokens instead of using an API key.
 
 use super::settings::{AgentSettings, InstanceSettings};
-use guardian_cli::context::Target as Origin;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::follow::instance_options;
 use guardian_client::{EnrolmentFolder, ShortLivedCredential};
+use guardian_toolkit::context::Target as Origin;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::instance_options;
 use std::collections::BTreeMap;
 use std::path::Path;
 

@@ -1,9 +1,9 @@
 //! The formats of the agent's files: their names, their extensions and their writers.
 
-use guardian_cli::follow::secrets::DETAILS_WITHHELD;
-use guardian_cli::writer::env_file::{self, EnvDialect};
-use guardian_cli::writer::{properties, toml, yaml};
 use guardian_client::api::Document;
+use guardian_toolkit::follow::secrets::DETAILS_WITHHELD;
+use guardian_toolkit::writer::env_file::{self, EnvDialect};
+use guardian_toolkit::writer::{properties, toml, yaml};
 use serde::Deserialize;
 use std::path::Path;
 

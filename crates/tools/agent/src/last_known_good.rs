@@ -3,9 +3,9 @@
 
 use super::board::{Board, Entry};
 use super::target::AgentTarget;
-use guardian_cli::follow::secrets::{first_withheld, withhold};
-use guardian_cli::follow::{ClusterAcceptance, ConfigsByKey, Replica, ReplicaState, StateFolder};
-use guardian_cli::output::note;
+use guardian_toolkit::follow::secrets::{first_withheld, withhold};
+use guardian_toolkit::follow::{ClusterAcceptance, ConfigsByKey, Replica, ReplicaState, StateFolder};
+use guardian_toolkit::output::note;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;

@@ -41,13 +41,13 @@ use conflicts::{refuse_overlap, refuse_split_group};
 use disk::Attributes;
 use futures_util::FutureExt as _;
 use futures_util::future::{join_all, select_all};
-use guardian_cli::context::{Options, Target as Origin};
-use guardian_cli::exit;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::follow::{Pattern, StateFolder};
-use guardian_cli::output::note;
-use guardian_cli::process::signal_status;
 use guardian_client::Client;
+use guardian_toolkit::context::{Options, Target as Origin};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::{Pattern, StateFolder};
+use guardian_toolkit::output::note;
+use guardian_toolkit::process::signals::exit_status;
 use instance::InstancePlan;
 use processes::{Processes, RealProcesses, reap_orphans};
 use settings::AgentSettings;
@@ -140,7 +140,7 @@ async fn run(options: &Options, args: AgentArgs) -> Result {
         tokio::select! {
             written = &mut written => return written,
             request = signals.next() => if let SignalRequest::Stop(signal) = request {
-                return Err(Failure::silent(signal_status(signal)));
+                return Err(Failure::silent(exit_status(signal)));
             }
         }
     }

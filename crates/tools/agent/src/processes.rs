@@ -2,10 +2,11 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, FusedFuture as _, join};
-use guardian_cli::follow::StateFolder;
-use guardian_cli::follow::secrets::DETAILS_WITHHELD;
-use guardian_cli::memory;
-use guardian_cli::process::{kill_with_descendants, orphans};
+use guardian_toolkit::follow::StateFolder;
+use guardian_toolkit::follow::secrets::DETAILS_WITHHELD;
+use guardian_toolkit::memory;
+use guardian_toolkit::process::orphans;
+use guardian_toolkit::process::signals::kill_with_descendants;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use std::collections::BTreeSet;
 use std::fs::File;

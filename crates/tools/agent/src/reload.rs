@@ -3,8 +3,8 @@
 use super::board::Board;
 use super::processes::{CommandLine, Processes};
 use super::settings::ReloadSettings;
-use guardian_cli::follow::{Replica, StateFolder};
-use guardian_cli::process::parse_signal;
+use guardian_toolkit::follow::{Replica, StateFolder};
+use guardian_toolkit::process::signals;
 use rustix::process::{Pid, Signal};
 use std::io;
 use std::mem;
@@ -45,7 +45,7 @@ impl Reload {
         let ReloadSettings { signal, pid_file, command, timeout_ms, debounce_ms, all_or_nothing } = settings;
         let action = match (signal, pid_file) {
             (Some(signal), Some(file)) if command.is_empty() => {
-                let signal = parse_signal(&signal).map_err(|error| format!("`reload.signal`: {error}"))?;
+                let signal = signals::parse(&signal).map_err(|error| format!("`reload.signal`: {error}"))?;
                 ReloadAction::Signal(signal, folder.join(file))
             }
             (None, None) if !command.is_empty() => {

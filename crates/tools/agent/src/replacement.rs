@@ -4,7 +4,7 @@ use super::disk::{Fingerprint, StagedContent, refuse_mount_point};
 use super::processes::{CommandLine, Processes};
 use super::reload::Reloader;
 use super::target::AgentTarget;
-use guardian_cli::follow::ConfigsByKey;
+use guardian_toolkit::follow::ConfigsByKey;
 use std::sync::Arc;
 use tokio::task::spawn_blocking;
 

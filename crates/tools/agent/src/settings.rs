@@ -1,8 +1,8 @@
 //! The format of the agent's settings file.
 
 use super::format::TargetFormat;
-use guardian_cli::context::Context;
-use guardian_cli::failure::Result;
+use guardian_toolkit::context::Context;
+use guardian_toolkit::failure::Result;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -2,8 +2,8 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::select_all;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::output::note;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::output::note;
 use rustix::process::Signal;
 use tokio::signal::unix::{self, SignalKind};
 

@@ -7,9 +7,9 @@ use super::reload::Reload;
 use super::settings::TargetSettings;
 use super::template::Template;
 use super::tree;
-use guardian_cli::failure::{Failure, Result};
-use guardian_cli::follow::secrets::{first_withheld, not_stored};
-use guardian_cli::follow::{ConfigsByKey, Pattern};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::secrets::{first_withheld, not_stored};
+use guardian_toolkit::follow::{ConfigsByKey, Pattern};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 

@@ -2,7 +2,7 @@
 
 use super::disk::TreeFiles;
 use super::format::TargetFormat;
-use guardian_cli::follow::ConfigsByKey;
+use guardian_toolkit::follow::ConfigsByKey;
 use std::path::{Component, Path, PathBuf};
 
 /// Renders one file per config, by relative path. The path is the key without the folder part of `prefix`: with the

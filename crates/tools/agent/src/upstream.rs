@@ -2,9 +2,9 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
-use guardian_cli::failure::Failure;
-use guardian_cli::follow::{ClusterUpstream, Events, Upstream};
 use guardian_client::{Client, EnvironmentClient, Error, InstanceOptions, InstanceReporter, Selection};
+use guardian_toolkit::failure::Failure;
+use guardian_toolkit::follow::{ClusterUpstream, Events, Upstream};
 use tokio::sync::watch;
 
 /// The selected configs of an environment, from the newest client.

@@ -2,7 +2,6 @@
 //! several on request.
 
 use crate::change::ReviewArgs;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
@@ -10,6 +9,7 @@ use guardian_client::api::{
     Code, DryRunAnswer, ImpactBody, PromotionAnswer, ReadersBody, SecretPlaceBody, TransactionAnswer,
 };
 use guardian_client::{Call, Error};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// A limit above this many bytes is that of a transaction, not of a document.
 const DOCUMENT_BYTES_MAX: u64 = 1024 * 1024;

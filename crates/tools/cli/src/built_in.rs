@@ -1,8 +1,8 @@
 //! The built-in schema of feature flags. It is in no list of schemas, has only the version 0, and cannot be changed.
 
-use crate::failure::{Failure, Result};
 use guardian_client::api::{Code, ConfigMeta, SchemaVersionBody};
 use guardian_client::{Error, FLAG_SCHEMA, Method, ProjectClient};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The version of the built-in schema. The versions of a project's schemas begin at 1.
 pub const BUILT_IN_VERSION: u64 = 0;

@@ -1,11 +1,11 @@
 //! The options of changes.
 
-use crate::given_time::GivenTime;
 use crate::staging::{RolloutTerms, StagingArgs};
 use clap::builder::{NonEmptyStringValueParser, Resettable};
 use clap::error::ErrorKind;
 use clap::{ArgGroup, ArgMatches, Args, Command, FromArgMatches, Id};
 use guardian_client::{Call, ProposalOptions};
+use guardian_toolkit::given_time::GivenTime;
 use std::ops::Deref;
 
 const HEADING: &str = "Protected environments";

@@ -1,15 +1,15 @@
 //! One run of a client command: its target and its output.
 
 use crate::change::{ChangeArgs, ReviewArgs};
-use crate::context::{Options, Target};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::{Output, note};
 use crate::proposal;
 use crate::readers::{ChangedConfigs, applied_text, revision_of};
 use crate::secret;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
+use guardian_toolkit::context::{Options, Target};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Once;

@@ -1,10 +1,10 @@
 //! Suggests a similar name when a command's project or environment does not exist.
 
-use crate::failure::Failure;
 use crate::invocation::Invocation;
-use crate::suggest::similar;
 use guardian_client::api::{Code, EnvironmentBody, ProjectBody};
 use guardian_client::{Call, Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Failure;
+use guardian_toolkit::suggest::similar;
 use serde::de::DeserializeOwned;
 
 /// Adds the most similar name to the failure, if there is one.

@@ -1,9 +1,9 @@
 //! Questions to the user at the terminal. Without a terminal, secrets come from standard input, and confirmation needs
 //! `--yes`.
 
-use crate::failure::{Failure, Result};
 use dialoguer::{Input, Password};
 use guardian_client::api::Secret;
+use guardian_toolkit::failure::{Failure, Result};
 use nix::sys::termios::{LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcgetattr, tcsetattr};
 use std::io::{self, IsTerminal as _, Write as _};
 
@@ -78,5 +78,5 @@ pub fn confirm(question: &str, yes: bool) -> Result {
     if matches!(answer.trim().to_lowercase().as_str(), "y" | "yes") {
         return Ok(());
     }
-    Err(Failure::new(crate::exit::FAILED, "nothing was changed"))
+    Err(Failure::new(guardian_toolkit::exit::FAILED, "nothing was changed"))
 }

@@ -1,14 +1,14 @@
 //! A change request after its submission: prints it, applies it, and follows it to its end.
 
-use crate::advice::{self, is_outage};
 use crate::change::ReviewArgs;
-use crate::context::Target;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::{LiveStatus, Output, RolloutView, comment_text, note, parse_time, request_status};
 use crate::readers::{ChangedConfigs, applied_text};
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_client::{Error, Method, ProjectClient};
+use guardian_toolkit::advice::{self, is_outage};
+use guardian_toolkit::context::Target;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
 use time::OffsetDateTime;
 use tokio::time::Instant;

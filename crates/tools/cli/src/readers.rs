@@ -1,14 +1,14 @@
 //! `--wait` for a change without a rollout: waits until the instances that read it have answered.
 
-use crate::advice::is_outage;
-use crate::context::Target;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, note, span, tally};
 use guardian_client::api::{
     ChangeRequestBody, Code, EnvironmentBody, InstanceBody, InstanceListBody, TransactionAnswer,
 };
 use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_toolkit::advice::is_outage;
+use guardian_toolkit::context::Target;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::Instant;

@@ -6,8 +6,8 @@ use super::query::ReadParameters;
 use super::served::ServedConfigs;
 use super::{Source, secrets};
 use crate::core::FollowedEnvironment;
-use guardian_cli::follow::Pattern;
 use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta, List, WatchPut};
+use guardian_toolkit::follow::Pattern;
 use hyper::header::{ETAG, IF_NONE_MATCH};
 use hyper::{HeaderMap, StatusCode};
 use percent_encoding::percent_decode_str;
@@ -162,7 +162,7 @@ mod tests {
     use super::*;
     use crate::board::Board;
     use crate::test_configs::config;
-    use guardian_cli::follow::{Replica, ReplicaState};
+    use guardian_toolkit::follow::{Replica, ReplicaState};
     use hyper::header::HeaderValue;
     use std::time::Duration;
     use tokio::sync::watch;

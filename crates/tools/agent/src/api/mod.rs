@@ -14,7 +14,7 @@ use super::board::Board;
 use super::core::FollowedEnvironment;
 use access::ListenerAccess;
 use answer::{AgentResponse, Refusal};
-use guardian_cli::follow::{Replica, ReplicaState};
+use guardian_toolkit::follow::{Replica, ReplicaState};
 use hyper::{Method, Request};
 use std::collections::BTreeMap;
 use std::sync::Arc;

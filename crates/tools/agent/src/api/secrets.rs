@@ -4,8 +4,8 @@ use super::Source;
 use super::access::ListenerAccess;
 use super::answer::Refusal;
 use super::query::ReadParameters;
-use guardian_cli::follow::secrets::{has_secrets, is_withheld, not_stored};
 use guardian_client::api::WatchPut;
+use guardian_toolkit::follow::secrets::{has_secrets, is_withheld, not_stored};
 use hyper::StatusCode;
 
 /// Refuses a document with secret values, unless the request may have their plaintext and the agent has it.

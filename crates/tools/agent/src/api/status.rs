@@ -3,10 +3,10 @@
 use super::Source;
 use super::answer::{AgentResponse, Refusal};
 use crate::board::{TargetState, TargetStatus};
-use guardian_cli::exit;
-use guardian_cli::failure::Failure;
-use guardian_cli::follow::Replica;
 use guardian_client::api::Code;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::Failure;
+use guardian_toolkit::follow::Replica;
 use hyper::StatusCode;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -2,9 +2,9 @@
 
 use crate::format::TargetFormat;
 use adapter_kubernetes::StoredConfigMap;
-use guardian_cli::follow::ConfigsByKey;
-use guardian_cli::follow::secrets::has_secrets;
-use guardian_cli::process::Variables;
+use guardian_toolkit::follow::ConfigsByKey;
+use guardian_toolkit::follow::secrets::has_secrets;
+use guardian_toolkit::process::Variables;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -6,7 +6,7 @@ use super::target::ConfigMapTarget;
 use super::writer::{ConfigMapPass, ConfigMapProblem, ConfigMapWriter};
 use crate::board::{Board, CandidateUse, TargetState, UpdateOutcome};
 use crate::processes::{CommandLine, Processes};
-use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
+use guardian_toolkit::follow::{ConfigsByKey, Replica, ReplicaState, StateFolder};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;

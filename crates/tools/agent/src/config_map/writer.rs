@@ -5,7 +5,7 @@ use super::content::{ConfigMapContent, REVISION, SOURCE, listed_keys};
 use super::target::ConfigMapTarget;
 use crate::board::TargetState;
 use adapter_kubernetes::{ApiServerAccess, ConfigMapApply, Error, ServiceAccount, StoredConfigMap};
-use guardian_cli::output::note;
+use guardian_toolkit::output::note;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -4,9 +4,9 @@
 use super::{BlockingTarget, Keeper};
 use crate::board::TargetState;
 use crate::replacement::WriteFailure;
-use guardian_cli::follow::secrets::{first_withheld, not_stored, refill, withhold};
-use guardian_cli::follow::{ConfigsByKey, Replica, ReplicaState};
-use guardian_cli::output::note;
+use guardian_toolkit::follow::secrets::{first_withheld, not_stored, refill, withhold};
+use guardian_toolkit::follow::{ConfigsByKey, Replica, ReplicaState};
+use guardian_toolkit::output::note;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,9 +5,9 @@ mod printing;
 mod values;
 
 use exact_json::NESTING_MAX;
-use guardian_cli::document;
-use guardian_cli::follow::ConfigsByKey;
-use guardian_cli::follow::secrets::{DETAILS_WITHHELD, has_secrets};
+use guardian_toolkit::document;
+use guardian_toolkit::follow::ConfigsByKey;
+use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, has_secrets};
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, Error, UndefinedBehavior, Value, context};
 use std::error::Error as _;

@@ -1,17 +1,19 @@
 //! The client commands of `guardian`, and their groups in its help.
 
-use crate::context::{self, ContextArgs, Options};
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::noun::enrolment::{host, join_token, trust_rule};
 use crate::noun::{
-    account, alert, api, api_key, audit, change_request, cluster, contract, environment, group, instance,
-    invitation, login, member, organisation, policy, project, role, schema, session, transfer, user, webhook,
+    account, alert, api, api_key, audit, change_request, cluster, context, contract, environment, group,
+    instance, invitation, login, member, organisation, policy, project, role, schema, session, transfer,
+    user, webhook,
 };
 use crate::output::Output;
-use crate::runtime::run_to_end;
-use crate::{complete, config, exit, flag, folder, misspelt, process};
-use clap::{ArgMatches, Args as _, FromArgMatches, Subcommand};
+use crate::{complete, config, flag, folder, misspelt, process};
+use clap::{ArgMatches, FromArgMatches, Subcommand};
+use guardian_toolkit::context::{Options, with_options};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::runtime::run_to_end;
 use std::process::ExitCode;
 
 /// The commands in groups, as the help of the program lists them.
@@ -218,7 +220,7 @@ enum CommandTree {
     #[command(subcommand)]
     Account(account::AccountCommand),
     /// Named sets of servers and defaults
-    Context(ContextArgs),
+    Context(context::ContextArgs),
     /// Print the script that completes commands in a shell
     #[command(after_help = "Example: source <(guardian completion bash)")]
     Completion {
@@ -272,11 +274,6 @@ impl ClientCommand {
     pub fn run(self) -> ExitCode {
         run_to_end(run(self.options, *self.command))
     }
-}
-
-/// Adds the options that every client command has.
-pub fn with_options(command: clap::Command) -> clap::Command {
-    command.args(Options::augment_args(clap::Command::new("guardian")).get_arguments())
 }
 
 async fn run(options: Options, command: CommandTree) -> Result<u8> {

@@ -5,13 +5,13 @@
 
 use super::history_text::{circumstances, kind};
 use super::moment::{EarlierState, creation};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::note;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, HistoryItem, HistoryVersion, LayerModeBody};
 use guardian_client::{EnvironmentClient, Method, Pages};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// Maximum number of changes to an effective document that are searched for those of bases.
 const SEARCHED_MAX: usize = 1000;

@@ -2,13 +2,13 @@
 
 use super::base_changes::{NEW_BASE, caution, earlier_base, origin, since, unchecked};
 use super::moment::{EarlierState, configs, document};
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{compact, counted};
 use exact_json::parse;
 use futures_util::StreamExt as _;
 use guardian_client::api::{ConfigItem, Document, EffectBody, LayerBody, List};
 use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of configs whose documents are compared.

@@ -3,14 +3,14 @@
 use super::history_text::{author, name_approvers, review};
 use super::suggest;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use crate::secret::mask::masked;
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{Authored, BlameBody, HistoryItem};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
 
 /// `guardian blame`.

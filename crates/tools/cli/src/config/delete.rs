@@ -3,8 +3,6 @@
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use clap::Args;
 use futures_util::StreamExt as _;
@@ -12,6 +10,8 @@ use guardian_client::api::{
     BindingField, ConfigBody, ConfigPut, Document, LayerModeBody, NoBody, RollbackBody,
 };
 use guardian_client::{CallPrecondition, EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian delete`.
 #[derive(Args, Debug)]

@@ -4,14 +4,14 @@ use super::base_changes::{effective_history, mention};
 use super::moment::{EarlierState, document};
 use super::suggest;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, coloured, unified};
 use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, ConfigDifferenceBody, DiffBody};
 use guardian_client::{EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
 
 /// `guardian diff`.

@@ -4,8 +4,6 @@ use super::base_rollback::remark;
 use super::moment::EarlierState;
 use crate::batches::{BatchArgs, BatchPlan};
 use crate::change::ChangeArgs;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use crate::prompt::confirm;
@@ -13,6 +11,8 @@ use crate::readers::ChangedConfigs;
 use clap::Args;
 use guardian_client::api::{Code, EffectBody, EnvironmentRollbackBody, TransactionAnswer};
 use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The advice after a plan has become outdated.
 const NEW_PLAN: &str =

@@ -1,11 +1,11 @@
 //! `guardian events`: prints which parts of a project change.
 
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::ProjectEventBody;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
 
 /// A stream counts as lost after this time without an event. A node sends a bookmark at least once a minute.

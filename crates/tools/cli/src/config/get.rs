@@ -2,16 +2,16 @@
 
 use super::suggest;
 use crate::complete;
-use crate::document;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{Format, note};
 use crate::secret::{is_within, place, places, sealed_content};
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{ConfigBody, Document};
+use guardian_toolkit::document;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::GivenTime;
 
 /// `guardian get`.
 #[derive(Args, Debug)]

@@ -5,7 +5,6 @@ use super::history_text::{actor, circumstances, kind, name_approvers, review};
 use super::list::schema;
 use super::suggest;
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note, pretty};
 use crate::secret::mask::masked;
@@ -13,6 +12,7 @@ use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{Authored, Code, HistoryItem, HistoryVersion, ReviewBody};
 use guardian_client::{Call, EnvironmentClient, Method};
+use guardian_toolkit::failure::Result;
 use serde::{Deserialize, Serialize};
 
 /// `guardian history`.

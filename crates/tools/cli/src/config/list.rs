@@ -2,13 +2,13 @@
 
 use crate::built_in::BUILT_IN_VERSION;
 use crate::complete;
-use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, ago, note};
 use clap::Args;
 use guardian_client::api::{ConfigItem, ConfigMeta, SchemaRefBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::GivenTime;
 
 /// `guardian list`.
 #[derive(Args, Debug)]

@@ -2,13 +2,13 @@
 
 use super::base_changes::origin;
 use super::history_text::{author, kind, name_approvers, review};
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{ActivityItem, Authored};
 use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Result;
 
 /// `guardian log`.
 #[derive(Args, Debug)]

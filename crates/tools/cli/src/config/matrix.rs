@@ -1,10 +1,10 @@
 //! `guardian matrix`: the keys of a project by its environments.
 
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::api::{MatrixBody, MatrixRowBody};
 use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Result;
 use std::iter::once;
 
 /// `guardian matrix`.

@@ -59,11 +59,11 @@ pub use search::run as search;
 pub use set::run as set;
 
 use crate::built_in::BUILT_IN_VERSION;
-use crate::failure::Result;
 use crate::invocation::Confirmation;
-use crate::suggest::similar;
 use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody};
 use guardian_client::{CallPrecondition, EnvironmentClient};
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::suggest::similar;
 
 /// The message after a config was written.
 pub fn written(config: &ConfigBody) -> Confirmation {

@@ -1,12 +1,12 @@
 //! An earlier state of an environment, by revision or by time.
 
-use crate::failure::Result;
-use crate::given_time::GivenTime;
 use crate::output::parse_time;
 use crate::secret::sealed_content;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody, HistoryItem};
 use guardian_client::{Call, EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::given_time::GivenTime;
 use std::collections::BTreeSet;
 use std::fmt;
 

@@ -3,11 +3,11 @@
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::secret::SecretArgs;
 use clap::Args;
 use guardian_client::Method;
+use guardian_toolkit::failure::Result;
 
 /// `guardian patch`.
 #[derive(Args, Debug)]

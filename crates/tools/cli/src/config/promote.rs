@@ -3,7 +3,6 @@
 use crate::batches::BatchArgs;
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{counted, inert, note};
 use crate::prompt::confirm;
@@ -12,6 +11,7 @@ use crate::secret::place;
 use clap::{Args, ValueEnum};
 use guardian_client::Method;
 use guardian_client::api::{PromotionAnswer, PromotionBody, PromotionStrategyBody, SecretPlaceBody};
+use guardian_toolkit::failure::Result;
 
 /// `guardian promote`.
 #[derive(Args, Debug)]

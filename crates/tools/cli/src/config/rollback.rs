@@ -8,14 +8,14 @@ use super::moment::EarlierState;
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::secret::exposure;
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::api::{Code, ConfigBody, HistoryItem, RollbackBody};
 use guardian_client::{EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian rollback`.
 #[derive(Args, Debug)]

@@ -1,7 +1,5 @@
 //! `guardian search`: finds text in keys and documents.
 
-use crate::document::leaves;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, note};
 use crate::secret::mask::{is_ciphertext, masked};
@@ -9,6 +7,8 @@ use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{ConfigItem, Document, SearchItem};
 use guardian_client::{Method, PAGE_SIZE_MAX};
+use guardian_toolkit::document::leaves;
+use guardian_toolkit::failure::Result;
 use serde::Serialize;
 
 /// `guardian search`.

@@ -5,13 +5,13 @@ use super::set_part::PartChange;
 use super::{binding, set_stored, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
-use crate::document::{self, Syntax};
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::secret::{self, SecretArgs, check_pointer};
 use clap::Args;
 use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody};
 use guardian_client::{CallPrecondition, Method};
+use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian set`.
 #[derive(Args, Debug)]

@@ -4,13 +4,13 @@ use super::pointer::PartPointer;
 use super::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use super::written;
 use crate::change::ChangeArgs;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::note;
 use crate::secret::{SecretArgs, is_within, place};
 use exact_json::{NESTING_MAX, compact};
 use guardian_client::api::{Code, ConfigPut, Document};
 use guardian_client::{CallPrecondition, EnvironmentClient, Method};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The change of one value.
 #[derive(Debug)]

@@ -3,12 +3,12 @@
 use super::update::{ConfigUpdate, until_unopposed};
 use super::written;
 use crate::change::ChangeArgs;
-use crate::document;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::secret::{SecretArgs, place};
 use guardian_client::api::Document;
+use guardian_toolkit::document;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// Makes the change and prints the result.
 pub async fn run(

@@ -5,13 +5,13 @@
 
 use super::pointer::uncover;
 use crate::change::ReviewArgs;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use exact_json::{JsonNode, compose, merge, merge_patch, parse};
 use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerModeBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
 
 /// Maximum number of retries after concurrent changes, and the bounds of the pause before one.

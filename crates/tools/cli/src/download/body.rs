@@ -2,11 +2,11 @@
 
 use super::check::ContentCheck;
 use super::destination::Destination;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::{Output, Progress, note};
 use backup_files::Encryptor;
 use guardian_client::{Download, Error};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::path::Path;
 
 /// The body of a response, verified and optionally encrypted.

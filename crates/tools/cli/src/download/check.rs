@@ -2,9 +2,9 @@
 
 use super::backup_frames::BackupFrames;
 use super::export_lines::ExportLines;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use guardian_client::ApiResponse;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 const ADVICE: &str =
     "repeat the command; if it fails again, see the logs of the node and of any proxy in front of it";

@@ -1,8 +1,8 @@
 //! Where a download goes: a file that is replaced as a whole, or a stream. No message is written into the data.
 
-use crate::failure::{Failure, Result};
 use crate::output::{Output, note};
-use crate::replacement::Replacement;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::replacement::Replacement;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Write as _};
 use std::os::fd::{AsFd as _, BorrowedFd};

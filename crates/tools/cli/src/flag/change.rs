@@ -5,16 +5,17 @@ use super::object::TextObject;
 use super::summary::{FlagOutline, OFF_MEANS, TARGETING, TargetingForm};
 use crate::built_in::{self, BUILT_IN_VERSION, is_flag};
 use crate::change::{ChangeArgs, WithRollout};
+use crate::complete;
 use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use crate::config::{suggest, written};
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::secret::mask::is_ciphertext;
-use crate::{complete, exit};
 use clap::Args;
 use exact_json::{JsonNode, compose, merge_patch};
 use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody, ConfigPut};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian flag set`.
 #[derive(Args, Debug)]

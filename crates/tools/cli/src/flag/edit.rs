@@ -3,9 +3,9 @@
 use super::object::{TextObject, loose_value, quoted};
 use super::split::{VariantSplit, require_variant};
 use super::summary::{DEFAULT, DISABLED, ENABLED, STATE, TARGETING, TargetingForm, VARIANTS};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use clap::Args;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// What `guardian flag set` changes.
 #[derive(Args, Debug)]

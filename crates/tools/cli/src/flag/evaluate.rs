@@ -4,11 +4,11 @@ use super::object::{TextObject, loose_value, quoted};
 use super::summary::OFF_MEANS;
 use crate::complete;
 use crate::config::suggest;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Format, inert, note};
 use clap::Args;
 use guardian_client::api::Document;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian flag evaluate`.
 #[derive(Args, Debug)]

@@ -3,13 +3,13 @@
 use super::summary::FlagOutline;
 use crate::built_in::is_flag;
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::TryStreamExt as _;
 use guardian_client::api::{ConfigBody, ConfigItem};
 use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Result;
 
 /// The server takes 100 keys in a request, and a URL of 8 KiB.
 const KEYS_MAX: usize = 100;

@@ -8,9 +8,9 @@ mod object;
 mod split;
 mod summary;
 
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use clap::Subcommand;
+use guardian_toolkit::failure::Result;
 
 /// `guardian flag`.
 #[derive(Debug, Subcommand)]

@@ -1,9 +1,9 @@
 //! JSON objects that are changed member by member. The order of members and the text of values stay unchanged.
 
-use crate::document;
-use crate::failure::{Failure, Result};
 use exact_json::{JsonNode, NESTING_MAX, compact, parse};
 use guardian_client::api::Document;
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
 use serde_json::Value;
 
 /// The members of an object: their names, and their values as compact JSON.

@@ -1,7 +1,7 @@
 //! Percentages of users for the variants of a flag, as a `fractional` rule over the targeting key.
 
 use super::object::TextObject;
-use crate::failure::{Failure, Result};
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Deserialize;
 use serde_json::json;
 use std::fmt;

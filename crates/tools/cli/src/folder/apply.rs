@@ -10,8 +10,6 @@ use super::prune::PruneArgs;
 use super::secrets::FOLDER_ADVICE;
 use super::submission::PlanSubmission;
 use crate::change::{ReviewArgs, WithRollout};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Progress, counted, note};
 use crate::prompt::confirm;
@@ -19,6 +17,8 @@ use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
 use clap::Args;
 use guardian_client::api::{Code, PlanStepBody};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::path::PathBuf;
 
 /// `guardian apply`.

@@ -1,9 +1,9 @@
 //! Transactions of many changes.
 
 use super::change::PlannedChange;
-use crate::failure::{Failure, Result};
 use guardian_client::api::{Code, ImpactBody, TransactionBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// Maximum size of the documents in a transaction.
 const DOCUMENT_BYTES_MAX: usize = 8 * 1024 * 1024;

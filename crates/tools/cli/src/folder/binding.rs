@@ -2,8 +2,8 @@
 
 use super::manifest::Manifest;
 use crate::config::binding;
-use crate::failure::{Failure, Result};
 use guardian_client::api::BindingField;
+use guardian_toolkit::failure::{Failure, Result};
 
 impl Manifest {
     /// The binding of a config. Uses the pattern that equals the key, or else the longest matching `PREFIX*`.

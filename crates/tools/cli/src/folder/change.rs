@@ -2,7 +2,6 @@
 
 use super::files::DocumentFile;
 use super::server::{KeyTrace, SchemaPin, ServerConfig};
-use crate::document::at;
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect, Suspicion};
@@ -11,6 +10,7 @@ use guardian_client::api::{
     BindingField, Document, ExpectedVersion, LayerModeBody, TransactionOperationBody,
     TransactionOperationKind,
 };
+use guardian_toolkit::document::at;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::path::PathBuf;

@@ -6,13 +6,13 @@ use super::environments::EnvironmentDifference;
 use super::impact;
 use super::plan::Plan;
 use crate::batches::add_impact;
-use crate::failure::{Failure, Result};
 use crate::output::note;
 use crate::schema_warnings;
 use guardian_client::api::{
     Code, ImpactBody, NewSchema, PlanBody, PlanCheckBody, PlanStepBody, SchemaWarningsBody,
 };
 use guardian_client::{Error, Method, ProjectClient};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The server's limits for one check.
 const STEPS_MAX: usize = 1000;

@@ -3,11 +3,11 @@
 use super::manifest::{EnvironmentSettings, Manifest};
 use super::server::entity_tag;
 use super::submission::PlanSubmission;
-use crate::failure::{Failure, Result};
 use guardian_client::api::{
     BaseField, Code, EnvironmentBody, EnvironmentChange, NamedEnvironmentChange, NewEnvironment, PlanStepBody,
 };
 use guardian_client::{Call, Method, ProjectClient};
+use guardian_toolkit::failure::{Failure, Result};
 use std::iter::successors;
 
 /// An environment that does not exist on the server, or has another base there.

@@ -1,10 +1,10 @@
 //! The files of the folder. A key with slashes is a path: `a/b` is in `a/b.json`.
 
 use super::scan::{FolderScan, check_link, scan};
-use crate::document::{Syntax, file, read};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use guardian_client::api::{Document, LayerModeBody};
+use guardian_toolkit::document::{Syntax, file, read};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::path::{Path, PathBuf};
 
 /// The layer modes. The folder of the first one contains the folders of the others.

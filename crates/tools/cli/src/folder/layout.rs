@@ -3,9 +3,9 @@
 use super::files::{DocumentFile, MODES, find, mode_folder};
 use super::manifest::{FILE, Manifest};
 use super::scan::{FolderScan, SkippedEntry, entries, is_present, repeated};
-use crate::failure::Result;
 use crate::output::note;
 use guardian_client::api::LayerModeBody;
+use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

@@ -1,14 +1,14 @@
 //! `guardian.yaml`: the project, its environments and the bindings of its configs.
 
 use super::scan::{check_link, is_present};
-use crate::context::Target;
-use crate::document::{Syntax, read};
-use crate::failure::{Failure, Result};
 use crate::output::json_text;
-use crate::replacement::replace;
-use crate::writer::yaml;
 use guardian_client::ProjectClient;
 use guardian_client::api::BaseField;
+use guardian_toolkit::context::Target;
+use guardian_toolkit::document::{Syntax, read};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::replacement::replace;
+use guardian_toolkit::writer::yaml;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;

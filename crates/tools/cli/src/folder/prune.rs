@@ -5,10 +5,10 @@ use super::change::{Action, PlannedChange};
 use super::layout::{DocumentFolder, FolderLayout};
 use super::manifest::Manifest;
 use super::scan::entries;
-use crate::failure::{Failure, Result};
 use crate::output::counted;
 use clap::Args;
 use guardian_client::api::{BaseField, LayerModeBody};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::Path;
 

@@ -4,13 +4,13 @@ use super::layout::FolderLayout;
 use super::manifest::{EnvironmentSettings, Manifest, is_folder};
 use super::rewrite::{FileFormat, FolderRewrite};
 use super::server::{self, ServerConfigs};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use clap::Args;
 use guardian_client::api::{BaseField, Document, EnvironmentBody, LayerModeBody, SchemaVersionBody};
 use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 

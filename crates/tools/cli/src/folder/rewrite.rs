@@ -4,13 +4,13 @@
 use super::files::new_file;
 use super::layout::DocumentFolder;
 use super::scan::{canonical, is_present};
-use crate::document::{Syntax, file};
-use crate::failure::{Failure, Result};
 use crate::output::{compact, note, pretty};
-use crate::replacement::replace;
-use crate::writer::yaml;
 use clap::ValueEnum;
 use guardian_client::api::Document;
+use guardian_toolkit::document::{Syntax, file};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::replacement::replace;
+use guardian_toolkit::writer::yaml;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};

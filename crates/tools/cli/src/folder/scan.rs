@@ -1,7 +1,7 @@
 //! Walks a folder, and accounts for everything in it: an entry is a document, or is skipped for a reason. An entry that
 //! cannot be examined is an error.
 
-use crate::failure::{Failure, Result};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::fs;

@@ -5,10 +5,10 @@ use super::layout::DocumentFolder;
 use super::server::{self, SchemaPin};
 use super::submission::PlanSubmission;
 use crate::built_in;
-use crate::failure::{Failure, Result};
 use crate::output::{compact, unified};
 use guardian_client::api::{Document, NewSchema, SchemaChange, SchemaVersionBody};
 use guardian_client::{Call, Method, ProjectClient};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 

@@ -1,10 +1,10 @@
 //! The state of a project on the server: configs with their documents and bindings.
 
-use crate::failure::Result;
 use guardian_client::api::{
     BoundConfigBody, Code, ConfigItem, ConfigMeta, Document, EnvironmentBody, LayerModeBody, SchemaItem,
 };
 use guardian_client::{Method, PAGE_SIZE_MAX, ProjectClient};
+use guardian_toolkit::failure::Result;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A config on the server.

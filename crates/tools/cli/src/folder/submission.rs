@@ -1,9 +1,9 @@
 //! How the changes of a plan are sent: directly, as emergency changes, or as change requests.
 
 use crate::change::ReviewArgs;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use guardian_client::{ApiResponse, Call, Error, ProjectClient};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// Sends the changes of a plan, one after the other.
 #[derive(Debug)]

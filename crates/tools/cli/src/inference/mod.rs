@@ -3,9 +3,6 @@
 mod shape;
 
 use crate::complete;
-use crate::document;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{Format, counted, note, pretty};
 use crate::secret::sealed_content;
@@ -13,6 +10,9 @@ use clap::Args;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, ConfigItem, EnvironmentBody};
 use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
+use guardian_toolkit::document;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use shape::DocumentShape;
 
 /// `guardian schema infer`.

@@ -2,10 +2,10 @@
 //!
 //! A shape has only types and the names of members. It keeps no value, so no value can appear in the schema.
 
-use crate::failure::{Failure, Result};
 use crate::secret::mask::is_ciphertext;
 use exact_json::{JsonNode, NESTING_MAX, compact, parse};
 use guardian_client::api::Document;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 

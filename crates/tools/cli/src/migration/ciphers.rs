@@ -2,14 +2,14 @@
 
 use crate::config::PartPointer;
 use crate::config::update::{put_body, tree};
-use crate::document::at;
-use crate::failure::{Failure, Result};
 use crate::folder::DocumentFile;
 use crate::folder::server::ServerConfigs;
 use crate::output::{compact, note};
 use crate::secret::suspect::{self, Suspicion};
 use crate::secret::{is_within, place};
 use guardian_client::api::Document;
+use guardian_toolkit::document::at;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
 /// Puts the stored ciphertext of such secrets into the documents, and says so.

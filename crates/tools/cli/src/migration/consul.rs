@@ -3,7 +3,7 @@
 use super::findings::Findings;
 use super::key_value;
 use super::options::BinaryHandling;
-use crate::failure::Result;
+use guardian_toolkit::failure::Result;
 use serde::Deserialize;
 use std::path::Path;
 

@@ -3,9 +3,9 @@
 use super::findings::Findings;
 use super::options::MigrationOptions;
 use super::walk::{self, FoundFile};
-use crate::document::{self, Syntax};
-use crate::failure::{Failure, Result};
 use guardian_client::api::Document;
+use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;

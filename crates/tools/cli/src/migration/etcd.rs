@@ -3,11 +3,11 @@
 use super::findings::Findings;
 use super::key_value::{self, decode};
 use super::options::BinaryHandling;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::Progress;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::Path;

@@ -1,11 +1,11 @@
 //! What an import finds in its source: configs, and remarks on everything that it skips, changes or guesses.
 
 use super::options::BinaryHandling;
-use crate::failure::{Failure, Result};
 use crate::output::{counted, note};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use guardian_client::api::Document;
+use guardian_toolkit::failure::{Failure, Result};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::Display;

@@ -2,11 +2,11 @@
 
 use super::findings::Findings;
 use super::options::BinaryHandling;
-use crate::document;
-use crate::failure::{Failure, Result};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use guardian_client::api::Document;
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::de::DeserializeOwned;
 use std::path::Path;
 

@@ -15,13 +15,13 @@ mod spring;
 mod walk;
 
 use crate::change::ReviewArgs;
-use crate::failure::{Failure, Result};
 use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use crate::secret::{SuspectReport, suspect};
 use findings::ForeignConfig;
 use guardian_client::api::LayerModeBody;
+use guardian_toolkit::failure::{Failure, Result};
 use names::Names;
 use plan::Layers;
 use std::path::PathBuf;

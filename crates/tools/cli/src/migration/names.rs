@@ -1,7 +1,7 @@
 //! Converts names of other systems to config keys.
 
-use crate::failure::{Failure, Result};
 use crate::output::note;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
 /// Characters of a key besides letters, digits and the slash.

@@ -1,7 +1,7 @@
 //! The options of `guardian import --from` that depend on the source system.
 
-use crate::failure::{Failure, Result};
 use clap::{Args, ValueEnum};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The source system of an import.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]

@@ -1,13 +1,13 @@
 //! Compares the configs of another system with those of the project.
 
 use super::ciphers::keep_entered;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::folder::server::{self, ServerConfigs};
 use crate::folder::{DocumentFile, EnvironmentDifference, EnvironmentSettings, Plan, PlannedChange};
 use crate::output::note;
 use guardian_client::ProjectClient;
 use guardian_client::api::{BaseField, BindingField, Document, LayerModeBody};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
 /// The documents of an import.

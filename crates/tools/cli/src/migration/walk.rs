@@ -1,8 +1,8 @@
 //! Lists the files below a folder, and names every entry that it leaves out.
 
 use super::findings::Findings;
-use crate::document::Syntax;
-use crate::failure::{Failure, Result};
+use guardian_toolkit::document::Syntax;
+use guardian_toolkit::failure::{Failure, Result};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,5 @@
 //! `guardian account`: users manage their own accounts.
 
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use crate::prompt;
@@ -12,6 +10,8 @@ use guardian_client::api::{
     SignInCodeBody, UserBody,
 };
 use guardian_client::{Client, Credential, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian account`.
 #[derive(Debug, Subcommand)]

@@ -1,12 +1,12 @@
 //! `guardian alert`.
 
 use super::first;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::AlertBody;
+use guardian_toolkit::failure::Result;
 
 /// `guardian alert`.
 #[derive(Debug, Subcommand)]

@@ -1,13 +1,13 @@
 //! `guardian api`: any operation of the API.
 
-use crate::document;
 use crate::download::verify_response;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::json_text;
 use clap::Args;
 use guardian_client::api::{Code, Document};
 use guardian_client::{Error, Method};
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
 use std::path::Path;
 
 const BASE: &str = "/api/v1/";

@@ -3,13 +3,13 @@
 use super::whole;
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
-use crate::failure::Result;
-use crate::given_time::{GivenTime, seconds};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::given_time::{GivenTime, seconds};
 
 /// What an instance needs to take part in rollouts.
 const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];

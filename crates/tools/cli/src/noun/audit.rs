@@ -1,14 +1,14 @@
 //! `guardian audit`: lists and verifies audit records.
 
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
 use guardian_client::Method;
 use guardian_client::api::{AuditRecordBody, AuditVerificationBody};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::GivenTime;
 use std::path::PathBuf;
 
 /// `guardian audit`.

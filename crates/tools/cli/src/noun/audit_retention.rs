@@ -1,10 +1,10 @@
 //! `guardian cluster audit-retention`: shows or sets the retention of the replicated audit chain.
 
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::Method;
 use guardian_client::api::{AuditRetentionBody, AuditRetentionChange};
+use guardian_toolkit::failure::Result;
 use std::num::NonZeroU64;
 
 const PATH: &[&str] = &["cluster", "audit-retention"];

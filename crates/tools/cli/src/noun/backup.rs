@@ -2,14 +2,14 @@
 
 use super::transfer::ESTIMATE_TIMEOUT;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::Progress;
 use backup_files::{BackupFiles, BackupName, Encryptor, Keys, Upload};
 use clap::Args;
 use guardian_client::api::ProjectBody;
 use guardian_client::{Download, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 

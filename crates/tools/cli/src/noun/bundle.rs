@@ -1,12 +1,12 @@
 //! `guardian cluster bundle`: writes a support bundle, one file with the diagnostics of all nodes.
 
 use crate::download::Destination;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{counted, note};
 use guardian_client::api::ClusterBody;
 use guardian_client::{Call, Client, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use serde_json::{Map, Value, json};
 use std::path::Path;
 

@@ -1,11 +1,7 @@
 //! `guardian change`: change requests and their rollouts.
 
 use super::first;
-use crate::advice;
 use crate::change::ReviewArgs;
-use crate::document;
-use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status, stage_text};
 use crate::prompt::{confirm, is_terminal};
@@ -14,6 +10,10 @@ use crate::staging::{StagingArgs, WaitLimitArg};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use guardian_client::{Call, Error, Method};
+use guardian_toolkit::advice;
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::GivenTime;
 
 /// `guardian change`.
 #[derive(Debug, Subcommand)]

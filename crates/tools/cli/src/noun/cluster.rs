@@ -4,9 +4,6 @@ use super::audit_retention::{self, AuditRetentionArgs};
 use super::backup::{self, BackupArgs};
 use super::bundle;
 use super::secret_key::{self, SecretKeyCommand};
-use crate::document;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand, ValueEnum};
@@ -15,6 +12,9 @@ use guardian_client::api::{
     ActiveVersionBody, ClusterBody, LeaderBody, List, LogFilterBody, LogFilterChange, MemberBody,
     MemberChange, NewMemberBody, RaftRoleBody, ReadOnlyChange, TransferBody,
 };
+use guardian_toolkit::document;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::path::PathBuf;
 
 /// `guardian cluster`.

@@ -2,14 +2,14 @@
 
 use crate::change::DirectChangeArgs;
 use crate::complete;
-use crate::document::{self, Syntax};
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, inert, note};
 use crate::schema_warnings;
 use clap::{Args, Subcommand};
 use guardian_client::api::{Code, ContractBody, ContractPut, NoBody};
 use guardian_client::{Call, Method};
+use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian contract`.
 #[derive(Debug, Subcommand)]

@@ -2,7 +2,6 @@
 
 use super::whole;
 use crate::change::ChangeArgs;
-use crate::failure::Result;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
@@ -10,6 +9,7 @@ use guardian_client::api::{
     BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment, NoBody,
 };
 use guardian_client::{CallPrecondition, Method};
+use guardian_toolkit::failure::Result;
 
 /// `guardian env`.
 #[derive(Debug, Subcommand)]

@@ -1,12 +1,12 @@
 //! `guardian group`.
 
 use super::{NameArg, whole};
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{GroupBody, GroupMemberBody, GroupPut};
+use guardian_toolkit::failure::Result;
 
 /// `guardian group`.
 #[derive(Debug, Subcommand)]

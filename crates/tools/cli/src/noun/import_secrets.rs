@@ -1,10 +1,10 @@
 //! The values in an export file that look like passwords.
 
-use crate::failure::Result;
 use crate::output::json_text;
 use crate::secret::SuspectReport;
 use crate::secret::suspect::{self, Suspicion};
 use guardian_client::api::ExportLineBody;
+use guardian_toolkit::failure::Result;
 use std::collections::BTreeSet;
 
 /// What an import writes as secrets.

@@ -1,7 +1,6 @@
 //! `guardian instance`: the processes that read an environment and report.
 
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, note, span, tally};
 use crate::readers::list_instances;
@@ -10,6 +9,7 @@ use guardian_client::Method;
 use guardian_client::api::{
     CandidateStateBody, Code, InstanceBody, InstanceListBody, NoBody, SilentReaderBody,
 };
+use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
 
 /// `guardian instance`.

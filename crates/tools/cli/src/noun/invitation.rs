@@ -1,11 +1,11 @@
 //! `guardian invitation`.
 
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{CreatedInvitationBody, InvitationBody, InvitationRole, List, NewInvitationBody};
+use guardian_toolkit::failure::Result;
 
 /// `guardian invitation`.
 #[derive(Debug, Subcommand)]

@@ -1,10 +1,10 @@
 //! `guardian cluster jobs`: the background jobs of the members.
 
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use guardian_client::Method;
 use guardian_client::api::{JobBody, JobListBody};
+use guardian_toolkit::failure::Result;
 
 pub async fn list(invocation: &Invocation, all: bool) -> Result {
     let mut jobs: JobListBody = invocation.call(Method::GET, &["cluster", "jobs"])?.json().await?;

@@ -1,8 +1,5 @@
 //! `guardian login`, `logout`, `whoami` and `can`.
 
-use crate::context::{Context, ContextFile, Options};
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use crate::prompt;
@@ -12,6 +9,9 @@ use guardian_client::api::{
     ProviderBody, ProviderRedirectBody, SecondFactorBody, SignInBody, SignInResultBody, UserCallerBody,
 };
 use guardian_client::{Client, Credential, Method, SessionFile, Tokens};
+use guardian_toolkit::context::{Context, ContextFile, Options};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::fmt::Write as _;
 
 /// The context that a sign-in creates if there is none.

@@ -1,12 +1,12 @@
 //! `guardian member`: role grants in a project, in an organisation, or on the platform.
 
 use super::whole;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{MemberPut, RoleMemberBody};
 use guardian_client::{Call, Method};
+use guardian_toolkit::failure::Result;
 
 /// `guardian member`.
 #[derive(Debug, Subcommand)]

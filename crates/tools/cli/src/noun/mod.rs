@@ -10,6 +10,7 @@ pub mod backup;
 mod bundle;
 pub mod change_request;
 pub mod cluster;
+pub mod context;
 pub mod contract;
 pub mod enrolment;
 pub mod environment;
@@ -32,10 +33,10 @@ pub mod transfer;
 pub mod user;
 pub mod webhook;
 
-use crate::failure::Result;
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use guardian_client::{Call, PAGE_SIZE_MAX};
+use guardian_toolkit::failure::Result;
 use serde::de::DeserializeOwned;
 
 /// The name of something that a command reads, changes or deletes.

@@ -1,12 +1,12 @@
 //! `guardian org`.
 
 use super::{NameArg, whole};
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{List, OrganisationBody, OrganisationPut, OwnedProjectBody};
+use guardian_toolkit::failure::Result;
 
 /// `guardian org`.
 #[derive(Debug, Subcommand)]

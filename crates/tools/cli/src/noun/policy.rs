@@ -6,9 +6,6 @@
 use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::given_time::{GivenTime, seconds};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time, plan_facts, stages_text};
 use crate::staging::{PlanParts, StageList, plan_file};
@@ -17,6 +14,9 @@ use guardian_client::api::{
     Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody,
 };
 use guardian_client::{Call, CallPrecondition, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::{GivenTime, seconds};
 use time::OffsetDateTime;
 
 /// `guardian policy`.

@@ -2,7 +2,6 @@
 
 use super::{NameArg, purge, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
@@ -10,6 +9,7 @@ use guardian_client::Method;
 use guardian_client::api::{
     NewProject, NoBody, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
 };
+use guardian_toolkit::failure::{Failure, Result};
 use serde_json::{Value, json};
 
 /// `guardian project`.

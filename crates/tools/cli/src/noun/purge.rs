@@ -1,8 +1,6 @@
 //! `guardian project purge` and `guardian project purge-policy`.
 
 use crate::change::ChangeArgs;
-use crate::failure::{Failure, Result};
-use crate::given_time::GivenTime;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{counted, impact_lines, note};
 use crate::prompt;
@@ -11,6 +9,8 @@ use guardian_client::Method;
 use guardian_client::api::{
     DryRunAnswer, ImpactAnswer, PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody,
 };
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::GivenTime;
 
 /// What a purge costs.
 const LOSS: &str = "Their history is lost, and their environments cannot be rolled back to a time before their \

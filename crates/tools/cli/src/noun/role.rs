@@ -2,12 +2,12 @@
 
 use super::NameArg;
 use crate::complete;
-use crate::failure::Result;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{AccessRoleBody, AccessRolePut, Code, List};
+use guardian_toolkit::failure::Result;
 
 /// `guardian role`.
 #[derive(Debug, Subcommand)]

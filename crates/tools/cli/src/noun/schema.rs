@@ -6,8 +6,6 @@ use crate::built_in;
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::config::binding;
-use crate::document::{self, Syntax};
-use crate::failure::{Failure, Result, failing};
 use crate::inference::{self, InferArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, counted};
@@ -20,6 +18,8 @@ use guardian_client::api::{
     SchemaVersionBody,
 };
 use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::failure::{Failure, Result, failing};
 
 /// `guardian schema`.
 #[derive(Debug, Subcommand)]

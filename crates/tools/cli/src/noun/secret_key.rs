@@ -1,14 +1,15 @@
 //! `guardian cluster secret-key`: the root keys and seeds that protect secret values.
 
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, counted};
-use crate::{exit, prompt};
+use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
     Code, DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
 };
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
 
 /// Maximum number of requests of a rotation that may wrap no seed.

@@ -1,11 +1,11 @@
 //! `guardian session`: the sign-ins of a user.
 
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, counted};
 use clap::{Args, Subcommand};
 use guardian_client::api::{List, RevokedSessionsBody, SessionBody};
 use guardian_client::{Call, Method};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian session`.
 #[derive(Debug, Subcommand)]

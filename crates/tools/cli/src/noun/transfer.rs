@@ -2,9 +2,7 @@
 
 use super::import_secrets::ImportedSecrets;
 use crate::change::{ReviewArgs, WithRollout};
-use crate::document;
 use crate::download::{ContentCheck, DownloadBody, STANDARD_OUTPUT, save};
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::migration::{Migration, MigrationOptions, System};
 use crate::output::{Progress, impact_lines, note};
@@ -14,6 +12,8 @@ use clap::{Args, ValueEnum};
 use futures_util::stream;
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
 use guardian_client::{Error, Method, ProjectClient};
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::io::{self, IsTerminal as _};

@@ -1,17 +1,17 @@
 //! `guardian user`: the users of the platform.
 
 use super::whole;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use crate::prompt;
-use crate::suggest::similar;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
 };
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::suggest::similar;
 
 /// `guardian user`.
 #[derive(Debug, Subcommand)]

@@ -3,9 +3,6 @@
 use super::first;
 use crate::change::DirectChangeArgs;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::given_time::seconds;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, inert};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
@@ -14,6 +11,9 @@ use guardian_client::api::{
     WebhookFormatBody,
 };
 use guardian_client::{Call, Method};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::seconds;
 
 /// `guardian webhook`.
 #[derive(Debug, Subcommand)]

@@ -9,43 +9,24 @@ mod progress;
 mod review;
 mod rollout;
 mod table;
-mod untrusted;
-mod when;
 
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::writer::yaml;
-use clap::ValueEnum;
 use console::Term;
 use guardian_client::api::{Document, DryRunBody, EffectBody, ImpactAnswer, ImpactBody};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::writer::yaml;
 use serde::Serialize;
 use std::io::{self, Write as _};
 
 pub use amount::{counted, span, tally};
 pub use diff::{coloured, unified, unified_with};
+pub use guardian_toolkit::output::{Format, ago, inert, note, parse_time};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
 pub use progress::Progress;
 pub use review::{actor_name, comment_text, impact_lines, request_page, request_status};
 pub use rollout::{INSTANCES_SHOWN_MAX, RolloutView, label_terms, plan_facts, stage_text, stages_text};
 pub use table::ListTable;
-pub use untrusted::inert;
-pub use when::{ago, parse_time};
-
-/// The output format of a command.
-#[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
-pub enum Format {
-    /// Human-readable text.
-    Table,
-    /// JSON, as the API returns it.
-    Json,
-    /// YAML, with the same fields as the JSON output.
-    Yaml,
-    /// Names only, one per line.
-    Name,
-    /// Only the value, such as the exact bytes of a document or a secret. Lists have one JSON object per line.
-    Raw,
-}
 
 /// Standard output with the requested format.
 #[derive(Debug)]
@@ -187,13 +168,6 @@ fn effect(effect: &EffectBody) -> String {
     let text = effect.text.as_deref().unwrap_or_default();
     let kind = kind.replace('_', " ");
     format!("would {action} {kind} {name}{version}\n{}", coloured(text)).trim_end().to_owned()
-}
-
-/// Prints a remark for users on standard error.
-pub fn note(text: &str) {
-    // Write the text and its line break in one call, so that processes that share a log do not mix their lines. A
-    // closed standard error is ignored.
-    let _ = io::stderr().write_all(format!("{text}\n").as_bytes());
 }
 
 fn pretty_json<T: Serialize>(value: &T) -> Result<String> {

@@ -2,8 +2,7 @@
 
 use super::diff::coloured;
 use super::rollout::{RolloutView, plan_facts, reader_lines, stage_text, stages_text};
-use super::untrusted::inert;
-use super::when::ago;
+use super::{ago, inert};
 use guardian_client::api::{ChangeRequestBody, CommentBody, EffectBody, ImpactBody, PolicyDemandBody};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -2,8 +2,7 @@
 
 use super::amount::{counted, span, tally};
 use super::table::ListTable;
-use super::untrusted::inert;
-use super::when::parse_time;
+use super::{inert, parse_time};
 use guardian_client::api::{
     ChangeRequestBody, MetricCheckBody, MetricResultBody, ReadersBody, RolloutBody, RolloutPlanBody,
     StageBody,

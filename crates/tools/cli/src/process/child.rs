@@ -5,13 +5,14 @@
 //! a signal to the group of the supervisor reaches it only once.
 
 use super::options::CommandOptions;
-use super::signals::{ProcessSignals, ReceivedSignal, act_on, exit_status};
+use super::signals::{ProcessSignals, ReceivedSignal, act_on};
 use super::spawn::Launch;
 use super::terminal::ControllingTerminal;
 use super::tree::ProcessTree;
-use crate::exit;
-use crate::failure::{Failure, Result};
 use crate::output::note;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::process::signals::exit_status;
 use nix::unistd::{getpid, getsid};
 use rustix::process::{Signal, WaitStatus};
 use std::time::Duration;

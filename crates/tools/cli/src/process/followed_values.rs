@@ -1,14 +1,14 @@
 //! Follows the configs of `guardian run`, with a copy on disk for starting when no node can be reached.
 
 use super::run_args::RunArgs;
-use crate::failure::{Failure, Result};
-use crate::follow::secrets::{first_withheld, not_stored, withhold};
-use crate::follow::{
+use crate::invocation::Invocation;
+use crate::output::note;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::secrets::{first_withheld, not_stored, withhold};
+use guardian_toolkit::follow::{
     ClusterAcceptance, ClusterUpstream, ConfigsByKey, Follower, Participant, Pattern, Replica, ReplicaState,
     StateFolder, Upstream as _, log_outages, log_retention, selection,
 };
-use crate::invocation::Invocation;
-use crate::output::note;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;

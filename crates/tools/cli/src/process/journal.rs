@@ -1,10 +1,10 @@
 //! The journal of `guardian watch`: the versions that its command has handled. After a restart, the command misses no
 //! change. It repeats only a change that was interrupted.
 
-use crate::failure::{Failure, Result};
-use crate::follow::StateFolder;
 use guardian_client::Selection;
 use guardian_client::api::WatchMeta;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::StateFolder;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;

@@ -10,7 +10,7 @@ const STOP_TIMEOUT_SECONDS: u32 = 10;
 pub struct CommandOptions {
     /// Seconds until processes that do not exit after TERM are killed. Default: 10, but no limit for the command itself
     /// after a forwarded TERM
-    #[arg(long, value_name = "SECONDS", requires = "command", value_parser = crate::given_time::seconds::<u64>)]
+    #[arg(long, value_name = "SECONDS", requires = "command", value_parser = guardian_toolkit::given_time::seconds::<u64>)]
     stop_timeout: Option<u64>,
     /// Signal and stop only the command, not the processes that it starts
     #[arg(long, requires = "command")]

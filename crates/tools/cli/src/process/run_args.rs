@@ -1,15 +1,15 @@
 //! The arguments of `guardian run`, and the variables that they select.
 
 use super::options::CommandOptions;
-use super::signals::parse;
-use super::variables::Variables;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::follow::secrets::{DETAILS_WITHHELD, first_withheld, has_secrets, not_stored};
-use crate::follow::{ReplicaState, instance_options};
 use clap::Args;
 use guardian_client::InstanceOptions;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, first_withheld, has_secrets, not_stored};
+use guardian_toolkit::follow::{ReplicaState, instance_options};
+use guardian_toolkit::process::Variables;
+use guardian_toolkit::process::signals::parse;
 use rustix::process::Signal;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,9 +1,10 @@
 //! The signals that a supervisor receives. They are blocked and read with their origin, because a signal from the
 //! terminal has already reached the command and must not be forwarded.
 
-use super::descendants::is_ignored;
-use super::orphans;
-use crate::failure::{Failure, Result};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::process::descendants::is_ignored;
+use guardian_toolkit::process::orphans;
+use guardian_toolkit::process::signals::exit_status;
 use nix::errno::Errno;
 use nix::libc::SI_KERNEL;
 use nix::sys::signal::{SigSet, Signal as MaskedSignal, raise};
@@ -130,24 +131,4 @@ pub fn act_on(signal: Signal) {
     let only = SigSet::from(signal);
     // These calls fail only for an invalid signal.
     let _ = raise(signal).and_then(|()| only.thread_unblock()).and_then(|()| only.thread_block());
-}
-
-/// The exit status of a process that was killed by a signal.
-pub fn exit_status(signal: Signal) -> u8 {
-    128 + u8::try_from(signal.as_raw()).unwrap_or_default()
-}
-
-/// A signal by its name, such as `HUP` or `SIGHUP`.
-pub fn parse(name: &str) -> std::result::Result<Signal, String> {
-    let upper = name.to_uppercase();
-    match upper.strip_prefix("SIG").unwrap_or(&upper) {
-        "HUP" => Ok(Signal::HUP),
-        "INT" => Ok(Signal::INT),
-        "QUIT" => Ok(Signal::QUIT),
-        "TERM" => Ok(Signal::TERM),
-        "USR1" => Ok(Signal::USR1),
-        "USR2" => Ok(Signal::USR2),
-        "WINCH" => Ok(Signal::WINCH),
-        _ => Err("expected HUP, INT, QUIT, TERM, USR1, USR2 or WINCH".to_owned()),
-    }
 }

@@ -2,9 +2,9 @@
 //! signals of the supervisor.
 
 use super::options::CommandOptions;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::memory;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::memory;
 use nix::errno::Errno;
 use nix::spawn::{PosixSpawnAttr, PosixSpawnFileActions, PosixSpawnFlags, posix_spawnp};
 use nix::sys::signal::{SigSet, Signal};

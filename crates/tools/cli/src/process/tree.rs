@@ -1,12 +1,13 @@
 //! The process tree of a command: all descendants of the supervisor, except those that existed before the command. The
 //! supervisor is a subreaper, so a process stays in the tree when it leaves its group or loses its parent.
 
-use super::descendants::{Descendant, descendants};
-use super::orphans;
 use super::spawn::Launch;
-use crate::failure::Result;
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::process::descendants::{Descendant, descendants};
+use guardian_toolkit::process::orphans;
+use guardian_toolkit::process::signals::send;
 use nix::unistd::getpgid;
-use rustix::process::{Pid, Signal, WaitStatus, getpid, kill_process, kill_process_group};
+use rustix::process::{Pid, Signal, WaitStatus, getpid, kill_process_group};
 use std::collections::BTreeSet;
 
 /// A command and the processes that it has started.
@@ -131,31 +132,7 @@ impl ProcessTree {
     }
 }
 
-/// Kills a child that leads a process group: the group, and the descendants that have left it.
-pub fn kill_with_descendants(child: i32) {
-    let mut family = BTreeSet::from([child]);
-    for process in descendants(&BTreeSet::new()) {
-        if family.contains(&process.parent) {
-            family.insert(process.id);
-        }
-    }
-    if let Some(group) = Pid::from_raw(child) {
-        // All processes of the group may have exited already.
-        let _ = kill_process_group(group, Signal::KILL);
-    }
-    for id in family {
-        send(id, Signal::KILL);
-    }
-}
-
 /// The process group of a process, or of this process for 0.
 fn group_of(id: i32) -> Option<i32> {
     getpgid(Some(nix::unistd::Pid::from_raw(id))).ok().map(nix::unistd::Pid::as_raw)
-}
-
-fn send(id: i32, signal: Signal) {
-    if let Some(process) = Pid::from_raw(id) {
-        // The process may have exited. If it belongs to another user, the wait for it reports that.
-        let _ = kill_process(process, signal);
-    }
 }

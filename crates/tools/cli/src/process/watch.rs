@@ -4,18 +4,19 @@ use super::child::Child;
 use super::closed_output;
 use super::journal::Journal;
 use super::options::CommandOptions;
-use super::signals::{ProcessSignals, exit_status};
+use super::signals::ProcessSignals;
 use super::spawn::Launch;
 use super::watched_change::WatchedChange;
 use crate::complete;
-use crate::exit;
-use crate::failure::{Failure, Result};
-use crate::follow::{OutageLog, next_event, obstacle};
 use crate::invocation::Invocation;
 use crate::output::note;
 use clap::Args;
 use futures_util::{FutureExt as _, Stream, StreamExt as _, stream};
 use guardian_client::{EnvironmentClient, Error, Selection, Watch, WatchUpdate};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::{OutageLog, next_event, obstacle};
+use guardian_toolkit::process::signals::exit_status;
 use rustix::process::{Signal, getpid};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -277,15 +278,23 @@ async fn execute(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::follow::config;
+    use guardian_client::api::WatchPut;
     use std::sync::Arc;
+
+    /// The config `web` with the revision as its document.
+    fn config(revision: u64) -> WatchPut {
+        let put = serde_json::json!({"project": "p", "environment": "e", "key": "web", "version": 1,
+            "revision": revision, "schema": null, "message": "", "created_at": "", "updated_at": "",
+            "updated_by": "", "content": revision});
+        serde_json::from_str(&put.to_string()).expect("a config")
+    }
 
     #[tokio::test(start_paused = true)]
     async fn changes_soon_after_a_run_are_collected() {
         const SECOND: Duration = Duration::from_secs(1);
         let events = stream::unfold(1, async |revision| {
             sleep(SECOND).await;
-            Some((Ok(WatchUpdate::Put(Box::new(config("web", revision)))), revision + 1))
+            Some((Ok(WatchUpdate::Put(Box::new(config(revision)))), revision + 1))
         });
         let (mut events, began) = (events.boxed(), Instant::now());
         assert_eq!(batch(&mut events, began, false).await.len(), 1, "the first change is not delayed");
@@ -295,7 +304,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn once_collects_nothing_after_the_snapshot() {
-        let put = |revision| Ok(WatchUpdate::Put(Box::new(config("web", revision))));
+        let put = |revision| Ok(WatchUpdate::Put(Box::new(config(revision))));
         let synced = Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() });
         let mut events = stream::iter([put(1), synced, put(2)]);
         assert_eq!(batch(&mut events, Instant::now() + Duration::from_secs(1), true).await.len(), 2);
@@ -309,7 +318,7 @@ mod tests {
         earlier.note("web", Some((1, String::new()))).expect("it can be written");
         drop(earlier);
         let mut journal = Some(open().expect("a journal"));
-        let put = |revision| Ok(WatchUpdate::Put(Box::new(config("web", revision))));
+        let put = |revision| Ok(WatchUpdate::Put(Box::new(config(revision))));
         let batch = vec![put(1), Ok(WatchUpdate::Synced { revision: 1, origin: Arc::default() }), put(2)];
         let mut events = Vec::new();
         for event in newest(batch, &mut journal) {

@@ -1,10 +1,10 @@
 //! The changes that `guardian watch` prints or passes to its command.
 
 use super::journal::Journal;
-use crate::failure::Result;
 use crate::output::{Format, compact, json_text};
 use guardian_client::WatchUpdate;
 use guardian_client::api::Document;
+use guardian_toolkit::failure::Result;
 use serde::Serialize;
 
 /// A change, as passed to a command or printed.

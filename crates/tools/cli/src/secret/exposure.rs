@@ -1,11 +1,11 @@
 //! Warns when a value is sealed at a place where the history has plaintext. Sealing rewrites no history.
 
 use super::{is_within, mask, places, suspect};
-use crate::document::{self, leaves};
 use crate::output::note;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Document, HistoryVersion};
 use guardian_client::{EnvironmentClient, Method};
+use guardian_toolkit::document::{self, leaves};
 
 /// Maximum number of earlier versions that are read.
 const VERSIONS_MAX: usize = 20;

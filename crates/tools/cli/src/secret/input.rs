@@ -1,11 +1,11 @@
 //! Reads a secret value from a hidden prompt or from standard input, so that it is never an argument.
 
 use super::{is_within, place, places};
-use crate::document;
-use crate::failure::{Failure, Result};
 use crate::output::note;
 use guardian_client::EnvironmentClient;
 use guardian_client::api::{Code, Document};
+use guardian_toolkit::document;
+use guardian_toolkit::failure::{Failure, Result};
 use nix::sys::termios::{LocalFlags, SetArg, SpecialCharacterIndices, tcgetattr, tcsetattr};
 use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use user_files::Syntax;

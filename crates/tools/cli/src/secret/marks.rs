@@ -2,12 +2,12 @@
 
 use super::{exposure, withheld};
 use crate::change::ChangeArgs;
-use crate::document::{self, Syntax};
-use crate::failure::{Failure, Result};
 use crate::invocation::Invocation;
 use clap::Args;
 use guardian_client::api::Document;
 use guardian_client::{Call, EnvironmentClient};
+use guardian_toolkit::document::{self, Syntax};
+use guardian_toolkit::failure::{Failure, Result};
 
 /// The values that a write seals and unseals.
 #[derive(Args, Clone, Debug, Default)]

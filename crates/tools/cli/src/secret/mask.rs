@@ -1,8 +1,8 @@
 //! Replaces secrets in text for users.
 
-use crate::document::{Leaf, leaves};
 use exact_json::JsonNode;
 use guardian_client::api::{CIPHERTEXT_PREFIX, Document};
+use guardian_toolkit::document::{Leaf, leaves};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The values that a diff must not show, besides ciphertext and the values that it replaces or is replaced by.

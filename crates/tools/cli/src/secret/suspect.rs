@@ -2,8 +2,8 @@
 
 use super::is_within;
 use super::mask::is_ciphertext;
-use crate::document::{Leaf, PathStep, leaves};
 use guardian_client::api::Document;
+use guardian_toolkit::document::{Leaf, PathStep, leaves};
 
 /// The endings of a name, without case and separators, that make it the name of a secret.
 const ENDINGS: &[&str] = &[

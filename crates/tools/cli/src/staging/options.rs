@@ -1,9 +1,9 @@
 //! `--stages`, `--bake`, `--plan`, `--waive` and `--wait-timeout`.
 
 use super::stages::{PlanParts, StageList, plan_file};
-use crate::given_time::seconds;
 use clap::Args;
 use guardian_client::api::RolloutPlanBody;
+use guardian_toolkit::given_time::seconds;
 use std::time::Duration;
 
 const HEADING: &str = "Rollouts";

@@ -1,8 +1,8 @@
 //! The plan of a rollout, from a list of stages such as `zone=a+10%+manual,50%` and from a file.
 
-use crate::document;
-use crate::given_time::seconds;
 use guardian_client::api::{RolloutPlanBody, StageBody};
+use guardian_toolkit::document;
+use guardian_toolkit::given_time::seconds;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -2,10 +2,10 @@
 
 use super::section::SpringSection;
 use super::source;
-use crate::document::Syntax;
-use crate::failure::Result;
 use crate::migration::findings::Findings;
 use crate::migration::walk::FoundFile;
+use guardian_toolkit::document::Syntax;
+use guardian_toolkit::failure::Result;
 use std::path::PathBuf;
 
 /// The name of the files that apply to all applications of their folder.

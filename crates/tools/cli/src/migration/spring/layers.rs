@@ -6,9 +6,9 @@ use super::json::{self, SpringMember};
 use super::order::{ActiveSection, ApplicationFiles};
 use super::profiles::ProfileEnvironment;
 use super::tree::{PropertyTree, SourceKind};
-use crate::failure::Result;
 use crate::migration::findings::{Findings, ForeignConfig};
 use guardian_client::api::Document;
+use guardian_toolkit::failure::Result;
 use std::collections::BTreeSet;
 use std::ptr;
 

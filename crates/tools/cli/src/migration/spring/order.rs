@@ -3,7 +3,7 @@
 use super::condition::ProfileCondition;
 use super::file::SpringFile;
 use super::section::SpringSection;
-use crate::failure::{Failure, Result};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
 /// A section that applies.

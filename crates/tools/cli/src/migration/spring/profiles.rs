@@ -4,8 +4,8 @@
 use super::condition::ProfileCondition;
 use super::file::{SpringFile, shared_name};
 use super::section::SpringSection;
-use crate::failure::{Failure, Result};
 use crate::migration::findings::Findings;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeSet;
 
 /// The profile that Spring activates if no other is active.

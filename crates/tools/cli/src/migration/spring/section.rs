@@ -5,8 +5,8 @@ use super::name::{ElementForm, NameElement, spelling};
 use super::scalar::unquoted;
 use super::source::FlatProperty;
 use super::tree::PropertyTree;
-use crate::failure::{Failure, Result};
 use crate::migration::findings::Findings;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// A document of a YAML or properties file.
 #[derive(Debug, Default)]

@@ -2,8 +2,8 @@
 
 use super::name::{self, ElementForm, NameElement};
 use super::scalar::{SpringScalar, quoted};
-use crate::failure::{Failure, Result};
 use crate::migration::findings::Findings;
+use guardian_toolkit::failure::{Failure, Result};
 use std::fs;
 use std::path::Path;
 use user_files::Syntax;

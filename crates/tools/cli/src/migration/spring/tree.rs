@@ -5,8 +5,8 @@ use super::json::{self, SpringMember};
 use super::name::{self, ElementForm};
 use super::scalar::{quoted, unquoted};
 use super::source::FlatProperty;
-use crate::failure::{Failure, Result};
 use crate::migration::findings::Findings;
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::mem;
 

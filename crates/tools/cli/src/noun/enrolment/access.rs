@@ -1,10 +1,10 @@
 //! The options that join tokens and trust rules share.
 
 use crate::complete;
-use crate::given_time::GivenTime;
 use crate::output::{inert, label_terms};
 use clap::Args;
 use guardian_client::api::EntryAccessBody;
+use guardian_toolkit::given_time::GivenTime;
 
 /// The scope and the labels of the credentials.
 #[derive(Args, Debug)]

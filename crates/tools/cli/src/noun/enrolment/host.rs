@@ -2,7 +2,6 @@
 
 use super::access::{environments, labels};
 use crate::change::DirectChangeArgs;
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::noun::whole;
 use crate::output::{ListTable, ago};
@@ -11,6 +10,7 @@ use guardian_client::api::{
     EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
 };
 use guardian_client::{Credential, EnrolmentFolder, Method, ShortLivedCredential};
+use guardian_toolkit::failure::{Failure, Result};
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
 

@@ -3,14 +3,14 @@
 use super::access::{EntryAccessArgs, environments, labels, unless_empty};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
-use crate::failure::Result;
-use crate::given_time::GivenTime;
 use crate::invocation::{Confirmation, Invocation};
 use crate::noun::whole;
 use crate::output::{Format, ListTable, ago, counted, inert};
 use clap::{Args, Subcommand};
 use guardian_client::api::{CreatedJoinTokenBody, JoinTokenBody, NewJoinTokenBody, NoBody};
 use guardian_client::{JoinToken, Method};
+use guardian_toolkit::failure::Result;
+use guardian_toolkit::given_time::GivenTime;
 
 /// A CA file of more bytes is a bundle of public authorities, which a host has itself.
 const PINNED_BYTES_MAX: usize = 6 * 1024;

@@ -3,13 +3,13 @@
 use super::access::{EntryAccessArgs, environments, pair};
 use crate::change::DirectChangeArgs;
 use crate::complete;
-use crate::failure::{Failure, Result};
 use crate::invocation::{Confirmation, Invocation};
 use crate::noun::{NameArg, whole};
 use crate::output::{ListTable, inert, label_terms};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody};
+use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 

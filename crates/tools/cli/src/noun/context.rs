@@ -1,10 +1,9 @@
 //! `guardian context`: the named contexts.
 
-use super::options::ExplicitTarget;
-use super::{Context, ContextFile};
-use crate::failure::{Failure, Result};
 use crate::output::{ListTable, Output};
 use clap::{Args, Subcommand};
+use guardian_toolkit::context::{Context, ContextFile, ExplicitTarget, Options};
+use guardian_toolkit::failure::{Failure, Result};
 use serde::Serialize;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -68,7 +67,7 @@ struct ContextRow {
 }
 
 /// Runs the command.
-pub fn run(args: ContextArgs, options: &super::Options, out: &Output) -> Result {
+pub fn run(args: ContextArgs, options: &Options, out: &Output) -> Result {
     if matches!(args.command, ContextCommand::List) {
         return list(&ContextFile::read()?, out);
     }

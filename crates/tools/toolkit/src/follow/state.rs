@@ -196,5 +196,3 @@ impl ReplicaState {
 #[cfg(test)]
 #[path = "state_tests.rs"]
 mod tests;
-#[cfg(test)]
-pub use tests::config;

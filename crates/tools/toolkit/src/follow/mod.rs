@@ -16,7 +16,5 @@ pub use outage::{OutageLog, next_event, obstacle};
 pub use participant::{Participant, blamed_keys, instance_options};
 pub use pattern::{Pattern, selection};
 pub use replica::Replica;
-#[cfg(test)]
-pub use state::config;
 pub use state::{ConfigsByKey, EventBatch, ReplicaState};
 pub use state_folder::StateFolder;

@@ -1,6 +1,6 @@
 //! The options of every client command.
 
-use crate::complete;
+use super::complete;
 use crate::output::Format;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, FromArgMatches as _};
@@ -61,4 +61,9 @@ impl Options {
         };
         Ok(Self { explicit, ..options })
     }
+}
+
+/// Adds the options that every client command has.
+pub fn with_options(command: clap::Command) -> clap::Command {
+    command.args(Options::augment_args(clap::Command::new("guardian")).get_arguments())
 }

@@ -41,7 +41,7 @@ impl GivenTime {
     }
 
     /// Parses the time at which a change is to be made. A minute of the past is accepted, because clocks differ.
-    pub(crate) fn scheduled(text: &str) -> Result<Self, String> {
+    pub fn scheduled(text: &str) -> Result<Self, String> {
         let time = Self::future(text)?;
         if time.instant < OffsetDateTime::now_utc() - Duration::MINUTE {
             return Err(

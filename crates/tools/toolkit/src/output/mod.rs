@@ -1,0 +1,32 @@
+//! Remarks for users on standard error, and the formats of standard output.
+
+mod untrusted;
+mod when;
+
+use clap::ValueEnum;
+use std::io::{self, Write as _};
+
+pub use untrusted::inert;
+pub use when::{ago, parse_time};
+
+/// The output format of a command.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
+pub enum Format {
+    /// Human-readable text.
+    Table,
+    /// JSON, as the API returns it.
+    Json,
+    /// YAML, with the same fields as the JSON output.
+    Yaml,
+    /// Names only, one per line.
+    Name,
+    /// Only the value, such as the exact bytes of a document or a secret. Lists have one JSON object per line.
+    Raw,
+}
+
+/// Prints a remark for users on standard error.
+pub fn note(text: &str) {
+    // Write the text and its line break in one call, so that processes that share a log do not mix their lines. A
+    // closed standard error is ignored.
+    let _ = io::stderr().write_all(format!("{text}\n").as_bytes());
+}
