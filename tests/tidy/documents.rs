@@ -9,7 +9,7 @@ use testkit::workspace;
 /// that an example creates.
 const ELSEWHERE: &[&str] = &["application/json", "bin/guardian", "deploy/cluster"];
 /// The folders in which a path may begin.
-const ROOTS: &[&str] = &["", "crates/", "crates/libs/", "crates/tools/"];
+const ROOTS: &[&str] = &["", "crates/", "crates/libs/", "crates/server/", "crates/tools/"];
 /// Folders that are not part of the repository.
 const SKIPPED: &[&str] = &[".git", "target", "node_modules"];
 

@@ -1,16 +1,15 @@
 //! The command line.
 
-use crate::http_certificate::HttpCertificateArgs;
-use crate::init_options::InitOptions;
-use crate::pki_command::PkiCommand;
-use crate::rollout::RolloutArgs;
-use crate::root_key::{RootKeyArgs, RootKeyCommand};
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
-use domain::ClusterId;
+use guardian_admin::args::SettingsArgs;
+use guardian_admin::backup::{BackupCommand, RestoreArgs};
+use guardian_admin::dev::DevArgs;
+use guardian_admin::init::{AddMemberArgs, InitArgs};
+use guardian_admin::pki::PkiCommand;
+use guardian_admin::recover::RecoverArgs;
+use guardian_admin::rollout::RolloutArgs;
+use guardian_admin::root_key::RootKeyCommand;
 use guardian_cli::ClientCommand;
-use guardian_toolkit::given_time::GivenTime;
-use std::net::IpAddr;
-use std::path::PathBuf;
 use std::sync::LazyLock;
 
 /// The commit, if it was set at build time. `scripts/release` sets `GUARDIAN_COMMIT`.
@@ -156,47 +155,6 @@ pub fn program() -> clap::Command {
     ))
 }
 
-/// `guardian dev`.
-#[derive(Args, Debug)]
-pub struct DevArgs {
-    /// Number of nodes, 1 to 7. Default: 3 in a new folder, unchanged in an existing one.
-    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=7))]
-    pub nodes: Option<u16>,
-    /// Data folder. An existing one is resumed with all its data.
-    #[arg(long, value_name = "DIR", default_value = "./guardian-dev")]
-    pub data_dir: PathBuf,
-    /// HTTP port of the first node. The other nodes use the next ports. Each peer port is the HTTP port plus 1000.
-    /// Default: 8080 in a new folder, unchanged in an existing one.
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1024..=64_000))]
-    pub port: Option<u16>,
-    /// Serves HTTPS, with a certificate for this machine. The CA certificate is `tls/ca.pem` in the data folder. TLS
-    /// can be turned on only when the folder is created.
-    #[arg(long)]
-    pub tls: bool,
-    /// Adds the project `shop` of a small company, with services, schemas, users and a history. Runs 36 simulated
-    /// instances, for trying rollouts.
-    #[arg(long)]
-    pub demo: bool,
-    /// A Prometheus server that the checks of all rollouts may query, such as `main=http://127.0.0.1:9090`. May be
-    /// repeated.
-    #[arg(long, value_name = "NAME=URL", value_parser = crate::settings::PrometheusEntry::of_flag)]
-    pub prometheus: Vec<crate::settings::PrometheusEntry>,
-    /// Stops when this parent process exits.
-    #[arg(long, hide = true, value_name = "PID")]
-    pub die_with_parent: Option<i32>,
-}
-
-/// The sources of settings.
-#[derive(Args, Debug)]
-pub struct SettingsArgs {
-    /// Settings file (TOML).
-    #[arg(long, value_name = "FILE")]
-    pub config: PathBuf,
-    /// Overrides a setting of the file and the environment, such as `--set log.filter=debug`. May be repeated.
-    #[arg(long = "set", value_name = "SECTION.KEY=VALUE", value_parser = assignment)]
-    pub overrides: Vec<(String, String)>,
-}
-
 /// `guardian server`.
 #[derive(Args, Debug)]
 pub struct ServerArgs {
@@ -209,159 +167,6 @@ pub struct ServerArgs {
     /// Stops when this parent process exits.
     #[arg(long, hide = true, value_name = "PID")]
     pub die_with_parent: Option<i32>,
-}
-
-/// `guardian recover`.
-#[derive(Args, Debug)]
-pub struct RecoverArgs {
-    /// The sources of settings.
-    #[command(flatten)]
-    pub settings: SettingsArgs,
-    /// Makes this node the only member. Changes that only other members have are lost. Asks you to type the cluster id
-    /// as confirmation.
-    #[arg(long = "unsafe")]
-    pub takes_over: bool,
-}
-
-/// `guardian init`.
-#[derive(Args, Debug)]
-pub struct InitArgs {
-    /// Cluster id: 1 to 63 characters a-z, 0-9 and -, such as `prod`. Default: random.
-    #[arg(long, value_name = "ID", value_parser = cluster_id)]
-    pub cluster_id: Option<ClusterId>,
-    /// Folder to create. If it exists, it must be empty.
-    #[arg(long, value_name = "DIR")]
-    pub out: PathBuf,
-    /// A member, such as `node1=10.0.0.1:9080=http://10.0.0.1:8080`. Repeat the option for each member, at most 7.
-    #[arg(long = "member", required = true, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
-    pub members: Vec<NewMemberArg>,
-    /// Address on which members listen for clients. Default: all addresses with TLS, 127.0.0.1 without. Without TLS,
-    /// change it only in a private network behind a TLS proxy.
-    #[arg(long, value_name = "IP")]
-    pub http_listen: Option<IpAddr>,
-    /// TLS, the identity database and backups.
-    #[command(flatten)]
-    pub options: InitOptions,
-}
-
-/// `guardian add-member`.
-#[derive(Args, Debug)]
-pub struct AddMemberArgs {
-    /// Folder that `guardian init` created, with `ca/ca.key` and the folder of at least one member.
-    #[arg(long, value_name = "DIR")]
-    pub cluster: PathBuf,
-    /// The new member, such as `node4=10.0.0.4:9080=http://10.0.0.4:8080`. Its folder is created in the cluster's
-    /// folder.
-    #[arg(long, value_name = "NAME=PEER_ADDR=API_URL", value_parser = member)]
-    pub member: NewMemberArg,
-    /// Address on which the member listens for clients. Default: all addresses with TLS, 127.0.0.1 without. Without TLS,
-    /// change it only in a private network behind a TLS proxy.
-    #[arg(long, value_name = "IP")]
-    pub http_listen: Option<IpAddr>,
-    /// A certificate of your own.
-    #[command(flatten)]
-    pub certificate: HttpCertificateArgs,
-}
-
-/// `guardian backup`.
-#[derive(Debug, Subcommand)]
-pub enum BackupCommand {
-    /// Verify a backup completely, without a cluster.
-    ///
-    /// Checks that nothing is damaged or missing, and that every document satisfies its schema. For a folder, checks
-    /// the state that `guardian restore` would restore from it. Names the root keys that its secret values need.
-    #[command(after_help = "Example: guardian backup verify prod.backup")]
-    Verify {
-        /// File that `guardian cluster backup` wrote, or the value of `backup.dir`: a folder or `s3://BUCKET/PREFIX`.
-        #[arg(value_name = "PATH")]
-        from: String,
-        /// Which state to use, if there are several backups.
-        #[command(flatten)]
-        wanted: WantedState,
-        #[command(flatten)]
-        keys: Box<RootKeyArgs>,
-    },
-    /// Print a new key for encrypted backups.
-    ///
-    /// Save the output in a file, and keep a copy outside the cluster. Without the key, encrypted backups cannot be
-    /// restored.
-    #[command(after_help = "Example: guardian backup new-key > backup.key")]
-    NewKey,
-}
-
-/// Which state to restore from several backups. By default, the newest one.
-#[derive(Args, Debug, Default)]
-pub struct WantedState {
-    /// Restores the state at this revision. Needs a backup folder or bucket, not a single file.
-    #[arg(long, value_name = "REVISION", conflicts_with = "to_time")]
-    pub to_revision: Option<u64>,
-    /// Restores the state at this time, such as 2027-01-31T12:00:00Z or '2 hours ago'. Needs a backup folder or
-    /// bucket, not a single file.
-    #[arg(long, value_name = "TIME", value_parser = GivenTime::past)]
-    pub to_time: Option<GivenTime>,
-    /// The id of the old cluster, if there are backups of several clusters.
-    #[arg(long, value_name = "ID", value_parser = cluster_id)]
-    pub cluster: Option<ClusterId>,
-    /// The incarnation of the old cluster, if there are backups of several. A bootstrap and a recovery each begin one.
-    /// The command lists them if it needs this option.
-    #[arg(long, value_name = "ID")]
-    pub incarnation: Option<String>,
-    /// File with the secret key of encrypted backups. Default for a restore: `backup.key_file` of the settings.
-    #[arg(long, value_name = "FILE")]
-    pub key: Option<PathBuf>,
-}
-
-/// `guardian restore`.
-#[derive(Args, Debug)]
-pub struct RestoreArgs {
-    /// File that `guardian cluster backup` wrote, or the value of `backup.dir`: a folder or `s3://BUCKET/PREFIX`.
-    #[arg(long, value_name = "PATH")]
-    pub from: String,
-    /// Which state to use, if there are several backups.
-    #[command(flatten)]
-    pub wanted: WantedState,
-    /// The settings of the first member of the new cluster.
-    #[command(flatten)]
-    pub settings: SettingsArgs,
-    /// Deletes configs whose documents break their schemas instead of refusing the backup. Their history stays.
-    #[arg(long)]
-    pub delete_invalid: bool,
-    /// Restores although a root key of the backup is missing. Its secret values stay sealed, and their documents are
-    /// neither checked nor deleted.
-    #[arg(long)]
-    pub without_root_key: bool,
-    /// Restores only on the member with this name. Also does nothing if the data folder already has data, or if the
-    /// other members already form a cluster. Use this option if the command runs before each start of a node.
-    #[arg(long, value_name = "NAME")]
-    pub only_on: Option<String>,
-}
-
-/// A member on the command line, without an id.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct NewMemberArg {
-    /// The name; also the name of its folder.
-    pub name: String,
-    /// `host:port` for peers.
-    pub peer_addr: String,
-    /// The URL for clients.
-    pub api_url: String,
-}
-
-pub(crate) fn assignment(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or("expected SECTION.KEY=VALUE")?;
-    Ok((key.to_owned(), value.to_owned()))
-}
-
-fn cluster_id(text: &str) -> Result<ClusterId, String> {
-    ClusterId::parse(text).map_err(|error| error.to_string())
-}
-
-fn member(text: &str) -> Result<NewMemberArg, String> {
-    let mut parts = text.splitn(3, '=').map(str::to_owned);
-    match (parts.next(), parts.next(), parts.next()) {
-        (Some(name), Some(peer_addr), Some(api_url)) => Ok(NewMemberArg { name, peer_addr, api_url }),
-        _ => Err("expected NAME=PEER_ADDR=API_URL".to_owned()),
-    }
 }
 
 #[cfg(test)]
@@ -383,12 +188,5 @@ mod tests {
     #[test]
     fn the_command_line_is_valid() {
         Cli::command().debug_assert();
-    }
-
-    #[test]
-    fn member_arguments_need_three_parts() {
-        let parsed = member("a=10.0.0.1:9080=http://h:8080/?x=1").expect("three parts");
-        assert_eq!(parsed.api_url, "http://h:8080/?x=1");
-        assert!(member("a=10.0.0.1:9080").is_err());
     }
 }

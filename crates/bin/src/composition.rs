@@ -2,13 +2,9 @@
 //! knows every concrete type.
 
 use crate::cli::COMMIT;
-use crate::forwarded_for::ForwardedForWarning;
+use crate::http_rules::{connection_rules, edge_rules};
 use crate::http_server::tls_source;
 use crate::identity::IdentityRuntime;
-use crate::metrics_page::{MetricSources, MetricsPage};
-use crate::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
-use crate::probes::NodeProbes;
-use crate::settings::{RootKeySettings, ServerSettings, Settings};
 use adapter_egress::GuardedEgress;
 use adapter_http::server::{self, AccessLog, HttpServer};
 use adapter_http::{HttpPorts, NodeLog, WatchRules};
@@ -25,7 +21,11 @@ use application::fleet::Fleet;
 use application::jobs::Job;
 use application::ports::{KeyReport, RootKeys as _};
 use application::{Application, Env, Housekeeping, Ports, WebhookPorts};
-use domain::{ApiKeyId, Digest, KeyLabel, NewApiKey, Permission};
+use guardian_monitoring::metrics_page::{MetricSources, MetricsPage};
+use guardian_monitoring::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
+use guardian_monitoring::probes::NodeProbes;
+use guardian_settings::forwarded_for::ForwardedForWarning;
+use guardian_settings::{RootKeySettings, ServerSettings, Settings, admin_key};
 use share::ShareList;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
@@ -115,7 +115,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         configs: app.configs.clone(),
         fleet: Fleet::clone(&app.fleet),
         secrets: app.secrets.clone(),
-        identity: identity.clone(),
+        identity: identity.clone().map(|identity| identity as _),
         tls: tls.clone(),
         backups,
         shares: shares.clone(),
@@ -129,7 +129,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         ids: Arc::new(RandomIds),
         request_timeout: Duration::from_millis(values.http.request_timeout_ms),
         watch: watch_rules(&values, &stopping),
-        edge: values.edge_rules(NodeLog(Some(Arc::new(ProcessLog))), shares),
+        edge: edge_rules(&values, NodeLog(Some(Arc::new(ProcessLog))), shares),
     };
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
     let router = adapter_http::router(app, ports);
@@ -138,7 +138,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     node.catch_up().await;
     let listener = socket.listen(server::BACKLOG).with_context(unbound)?;
     let http =
-        HttpServer::start(listener, router, tls.clone().map(tls_source), values.connection_rules(), log)?;
+        HttpServer::start(listener, router, tls.clone().map(tls_source), connection_rules(&values), log)?;
     let port = http.addr().port();
     let redirects = settings.redirect_listen.map(|from| redirects(&values, from, port)).transpose()?;
     let certificates = tls.map(|tls| tokio::spawn(tls.follow_files()));
@@ -272,32 +272,17 @@ fn redirects(values: &Settings, address: SocketAddr, port: u16) -> anyhow::Resul
     let listener = server::listen(address)
         .with_context(|| format!("{address} (http.redirect_listen) cannot be bound"))?;
     let log = AccessLog::new(values.log.access_every, values.node.name.clone());
-    Ok(HttpServer::start(listener, server::redirects(port), None, values.connection_rules(), log)?)
-}
-
-/// The first administrator key: platform scope, every permission, no expiry; identical on every member.
-pub(crate) fn admin_key(hash: Digest) -> anyhow::Result<NewApiKey> {
-    Ok(NewApiKey {
-        id: ApiKeyId::parse("admin")?,
-        name: KeyLabel::parse("first administrator")?,
-        hash,
-        // The prefix is the start of the secret, but the settings contain only the secret's hash.
-        prefix: String::new(),
-        permissions: Permission::ALL.iter().copied().collect(),
-        environments: None,
-        key_prefixes: None,
-        expires_at: None,
-    })
+    Ok(HttpServer::start(listener, server::redirects(port), None, connection_rules(values), log)?)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::cluster_exists;
-    use crate::cluster_files::{self, ClusterPlan, MemberPlan, SETTINGS_FILE};
-    use crate::settings::{IdentitySection, load_with};
     use adapter_raft::store::backup::BackupReader;
     use adapter_raft::type_config::PeerInfo;
+    use guardian_admin::backup::cluster_exists;
+    use guardian_admin::cluster_files::{self, ClusterPlan, MemberPlan, SETTINGS_FILE};
+    use guardian_settings::{IdentitySection, load_with};
     use std::collections::BTreeMap;
     use std::path::PathBuf;
     use tokio::net::TcpListener;

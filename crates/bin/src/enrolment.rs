@@ -1,6 +1,5 @@
 //! Connects enrolment to the secrets of the cluster, to TLS for clients, and to the guarded way out to issuers.
 
-use crate::settings::ServerSettings;
 use adapter_egress::GuardedEgress;
 use adapter_oidc::{ANSWER_BYTES_MAX, IssuerFetcher, WorkloadIssuers};
 use adapter_pki::{ClientTls, InstanceCa};
@@ -10,6 +9,7 @@ use anyhow::Context as _;
 use application::enrolment::{CertificateIssuer, EnrolmentPorts, Pass};
 use application::ports::Clock as _;
 use async_trait::async_trait;
+use guardian_settings::ServerSettings;
 use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,8 +1,5 @@
 //! The identity services: construction from settings, and what their background job needs of the node.
 
-use crate::audit_anchor;
-use crate::database_watch::DatabaseWatch;
-use crate::settings::IdentitySettings;
 use adapter_oidc::OidcProviders;
 use adapter_security::{
     BcryptHasher, CommonPasswords, Jwt, JwtRules, OpaqueTokenMint, SealedTexts, SealedTotp, WebauthnParty,
@@ -15,8 +12,12 @@ use application::Ports;
 use application::identity::{Identity, IdentityHost, IdentityPorts};
 use application::jobs::{Job, JobError};
 use application::ports::AttemptLog;
-use application::ports::identity::{IdentityObserver, Observation};
 use domain::AuditAnchor;
+use guardian_admin::audit_anchor;
+use guardian_monitoring::database_watch::DatabaseWatch;
+use guardian_monitoring::metrics_page::IdentityGaugeSource;
+use guardian_monitoring::observers::IdentityCounters;
+use guardian_settings::IdentitySettings;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -37,34 +38,6 @@ pub(crate) struct IdentityRuntime {
     hasher: BcryptHasher,
     access: Jwt,
     watch: DatabaseWatch,
-}
-
-/// Counts identity observations in metrics.
-struct MetricsObserver(Arc<Metrics>);
-
-impl IdentityObserver for MetricsObserver {
-    fn observe(&self, observation: Observation) {
-        match observation {
-            Observation::SignedIn => self.0.sign_in("success"),
-            Observation::SignInFailed => self.0.sign_in("failure"),
-            Observation::Throttled => self.0.sign_in("throttled"),
-            Observation::RefreshReused => self.0.identity_event("refresh_reused"),
-            Observation::Suspicious => self.0.identity_event("suspicious"),
-            Observation::AuditDropped(records) => self.0.audit_dropped(records),
-            Observation::AuditGap { after, through } => {
-                self.0.audit_gap();
-                tracing::error!(
-                    from_revision = after.next().0,
-                    to_revision = through.0,
-                    "the audit has a gap: the identity database lacks revisions that the audit chain has pruned"
-                );
-            }
-            Observation::EpochsPending(users) => self.0.epochs_pending(users),
-            Observation::Locks(locks) => {
-                self.0.user_locks(locks.locked, locks.older_at.map_or(0, |at| at.0 / 1000));
-            }
-        }
-    }
 }
 
 impl IdentityRuntime {
@@ -116,28 +89,10 @@ impl IdentityRuntime {
             sealer: Arc::new(SealedTexts::new(secrets.cluster.clone())),
             totp: Arc::new(SealedTotp::new(secrets.cluster, SERVICE)),
             providers: Arc::new(OidcProviders::new(settings.providers).context("identity.providers")?),
-            observer: Arc::new(MetricsObserver(metrics)),
+            observer: Arc::new(IdentityCounters(metrics)),
         };
         let services = Identity::new(core, ports, settings.rules);
         Ok(Self { services, database, hasher, access, watch })
-    }
-
-    /// Sets the gauges for users and for the database. `revision` is the revision of this node's state.
-    pub(crate) fn report(&self, metrics: &Metrics, revision: u64) {
-        let (connections, hashing) = (self.database.connections(), self.hasher.load());
-        metrics.identity(IdentityGauges {
-            available: self.watch.reachable.load(Ordering::Relaxed),
-            hashes_running: hashing.running as u64,
-            hashes_waiting: hashing.waiting as u64,
-            audit_lag: revision.saturating_sub(self.services.projector.reached().0),
-        });
-        metrics.database(DatabaseGauges {
-            open: connections.open.into(),
-            idle: connections.idle as u64,
-            max: connections.max.into(),
-        });
-        let (hits, misses) = self.access.lookups();
-        metrics.cache("access_tokens", hits, misses);
     }
 
     /// Whether the last ping of the database succeeded; updated in the background.
@@ -164,6 +119,25 @@ impl IdentityRuntime {
             tracing::warn!("audit records of refused requests lost: not written before the stop");
         }
         self.database.close().await;
+    }
+}
+
+impl IdentityGaugeSource for IdentityRuntime {
+    fn report(&self, metrics: &Metrics, revision: u64) {
+        let (connections, hashing) = (self.database.connections(), self.hasher.load());
+        metrics.identity(IdentityGauges {
+            available: self.watch.reachable.load(Ordering::Relaxed),
+            hashes_running: hashing.running as u64,
+            hashes_waiting: hashing.waiting as u64,
+            audit_lag: revision.saturating_sub(self.services.projector.reached().0),
+        });
+        metrics.database(DatabaseGauges {
+            open: connections.open.into(),
+            idle: connections.idle as u64,
+            max: connections.max.into(),
+        });
+        let (hits, misses) = self.access.lookups();
+        metrics.cache("access_tokens", hits, misses);
     }
 }
 

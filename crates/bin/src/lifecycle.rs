@@ -2,50 +2,12 @@
 
 use crate::composition::RunningServer;
 use crate::exit_codes::{EXIT_FATAL, EXIT_INTERRUPTED};
-use crate::settings::SettingsError;
 use adapter_raft::log_store::OnFatal;
 use adapter_telemetry::set_log_filter;
-use std::fmt;
-use std::io;
+use guardian_admin::signals::StopSignals;
+use guardian_settings::SettingsError;
 use std::sync::{Arc, Once};
-use tokio::signal::unix::{Signal, SignalKind, signal};
-
-/// SIGTERM and SIGINT, which stop the node, and optionally SIGHUP.
-pub struct StopSignals {
-    terminate: Signal,
-    interrupt: Signal,
-    hang_up: Option<Signal>,
-}
-
-impl fmt::Debug for StopSignals {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("StopSignals")
-    }
-}
-
-impl StopSignals {
-    /// Installs handlers for SIGTERM and SIGINT; they no longer end the process by default.
-    pub fn listen() -> io::Result<Self> {
-        Ok(Self {
-            terminate: signal(SignalKind::terminate())?,
-            interrupt: signal(SignalKind::interrupt())?,
-            hang_up: None,
-        })
-    }
-
-    /// Like [`Self::listen`], but also installs a handler for SIGHUP, which reloads the log filter.
-    pub fn listen_with_hang_up() -> io::Result<Self> {
-        Ok(Self { hang_up: Some(signal(SignalKind::hangup())?), ..Self::listen()? })
-    }
-
-    /// Waits for SIGTERM or SIGINT.
-    pub async fn next(&mut self) {
-        tokio::select! {
-            _ = self.terminate.recv() => {}
-            _ = self.interrupt.recv() => {}
-        }
-    }
-}
+use tokio::signal::unix::Signal;
 
 /// Serves until SIGTERM or SIGINT, then stops cleanly; a second signal ends the process immediately.
 ///
@@ -53,20 +15,13 @@ impl StopSignals {
 pub async fn run_until_signal(
     server: RunningServer,
     signals: &mut StopSignals,
+    mut hang_up: Signal,
     log_filter: &(dyn Fn() -> Result<String, SettingsError> + Sync),
 ) -> anyhow::Result<()> {
     loop {
-        let StopSignals { terminate, interrupt, hang_up } = signals;
-        let hung_up = async {
-            match hang_up {
-                Some(hang_up) => hang_up.recv().await,
-                None => std::future::pending().await,
-            }
-        };
         tokio::select! {
-            _ = terminate.recv() => break,
-            _ = interrupt.recv() => break,
-            _ = hung_up => set_filter(log_filter),
+            () = signals.next() => break,
+            _ = hang_up.recv() => set_filter(log_filter),
         }
     }
     tracing::info!("stopping: received a signal");

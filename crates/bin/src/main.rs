@@ -1,12 +1,11 @@
 //! The `guardian` program: parses the command line, runs one command, returns its exit code.
 
 use clap::FromArgMatches as _;
-use guardian::cli::{BackupCommand, Cli, ProgramCommand, program, version};
-use guardian::settings::SettingsError;
-use guardian::{
-    EXIT_SETTINGS, backup, database, dev, init, pki_command, recover, rollout, root_key, server, settings,
-    terminal,
-};
+use guardian::cli::{Cli, ProgramCommand, program, version};
+use guardian::{EXIT_SETTINGS, server};
+use guardian_admin::backup::{self, BackupCommand};
+use guardian_admin::{check_config, database, dev, init, pki, recover, rollout, root_key, terminal};
+use guardian_settings::SettingsError;
 use std::process::ExitCode;
 
 /// mimalloc halves the cost of allocation. With the system allocator, allocation took a seventh of a write's time.
@@ -19,10 +18,10 @@ fn main() -> ExitCode {
     let done = match Cli::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit()).command {
         ProgramCommand::Dev(args) => dev::run(&args),
         ProgramCommand::Server(args) => server::run(&args),
-        ProgramCommand::CheckConfig(args) => settings::check_config(&args),
+        ProgramCommand::CheckConfig(args) => check_config::run(&args),
         ProgramCommand::Init(args) => init::run(&args),
         ProgramCommand::AddMember(args) => init::add_member(&args),
-        ProgramCommand::Pki(command) => pki_command::run(&command),
+        ProgramCommand::Pki(command) => pki::run(&command),
         ProgramCommand::RootKey(command) => root_key::run(&command),
         ProgramCommand::Backup(BackupCommand::Verify { from, wanted, keys }) => {
             backup::verify(&from, &wanted, &keys)
@@ -34,7 +33,7 @@ fn main() -> ExitCode {
         ProgramCommand::Rollout(args) => rollout::run(&args),
         ProgramCommand::Agent(command) => return command.run(),
         ProgramCommand::Client(command) => match command.offline_audit() {
-            Some(args) => database::verify_audit(args),
+            Some(args) => database::verify_audit(args.config.as_deref(), &args.overrides),
             None => return command.run(),
         },
         ProgramCommand::Openapi => {

@@ -1,16 +1,21 @@
 //! `guardian server`: loads the settings and runs one node until it shuts down.
 
 use crate::cli::ServerArgs;
-use crate::lifecycle::{StopSignals, exit_on_fatal, run_until_signal};
-use crate::{composition, parent_process, settings, terminal};
+use crate::composition;
+use crate::lifecycle::{exit_on_fatal, run_until_signal};
 use adapter_telemetry::{flush_log, init_tracing};
 use anyhow::Context as _;
+use guardian_admin::args::SettingsArgs;
+use guardian_admin::signals::{StopSignals, terminate_with_parent};
+use guardian_admin::terminal;
+use guardian_settings::load;
 use rustix::process::{Resource, Rlimit};
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Runs until a stop signal arrives. With invalid settings, fails before it opens the data folder or a port.
 pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
-    let (file, overrides) = (args.settings.config.clone(), args.settings.overrides.clone());
-    let mut settings = settings::load(&file, &overrides).with_context(|| file.display().to_string())?;
+    let SettingsArgs { config: file, overrides } = &args.settings;
+    let mut settings = load(file, overrides).with_context(|| file.display().to_string())?;
     if let Some(identity) = settings.identity.as_mut().filter(|_| args.no_migrate) {
         identity.migrate = false;
     }
@@ -18,7 +23,7 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
         terminal::print_error(format_args!("{}: warning: {warning}", file.display()));
     }
     if let Some(pid) = args.die_with_parent {
-        parent_process::terminate_with(pid)?;
+        terminate_with_parent(pid)?;
     }
     // The data folder holds every document: files in it must be readable by the owner only.
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
@@ -35,14 +40,15 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
         init_tracing(settings.log_format, &settings.values.log.filter, &settings.values.node.name)?
     };
     let served: anyhow::Result<()> = runtime.block_on(async {
-        let mut signals = StopSignals::listen_with_hang_up().context("cannot install signal handlers")?;
+        let hang_up = signal(SignalKind::hangup()).context("cannot install signal handlers")?;
+        let mut signals = StopSignals::listen().context("cannot install signal handlers")?;
         let starting = composition::start(settings, exit_on_fatal());
         let server = tokio::select! {
             server = starting => server?,
             () = signals.next() => return Ok(()),
         };
-        let reload = move || settings::load(&file, &overrides).map(|settings| settings.values.log.filter);
-        run_until_signal(server, &mut signals, &reload).await
+        let reload = move || load(file, overrides).map(|settings| settings.values.log.filter);
+        run_until_signal(server, &mut signals, hang_up, &reload).await
     });
     traces.finish();
     served

@@ -5,7 +5,7 @@ use crate::scratch;
 use adapter_pki::ClusterCa;
 use domain::{ClusterId, Timestamp};
 use fuzz::Target;
-use guardian::settings::{SettingsError, load_with};
+use guardian_settings::{SettingsError, load_with};
 use std::collections::BTreeMap;
 use std::fs;
 

@@ -50,6 +50,11 @@ fn sha256(secret: &str) -> Digest {
     Digest(Sha256::digest(secret.as_bytes()).into())
 }
 
+/// Letters and digits that nobody can guess: the random part of a generated API key.
+pub fn random_text() -> String {
+    ApiKeyMint.mint().secret.rsplit('_').next().unwrap_or_default().to_owned()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -15,7 +15,7 @@ mod totp;
 mod webauthn;
 
 pub use access::{Jwt, JwtRules, TOKEN_BYTES_MAX};
-pub use api_key::ApiKeyMint;
+pub use api_key::{ApiKeyMint, random_text};
 pub use keyring::{NodeKeyring, RootKeyFiles, RootKeySources};
 pub use opaque::OpaqueTokenMint;
 pub use pass::{ClusterPassMint, ServerRoot};

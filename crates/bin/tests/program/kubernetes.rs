@@ -3,7 +3,7 @@
 
 use adapter_pki::ClusterCa;
 use domain::{ClusterId, Timestamp};
-use guardian::settings::{ServerSettings, load_with};
+use guardian_settings::{ServerSettings, load_with};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;

@@ -27,4 +27,3 @@ mod staging;
 
 pub use command::{ClientCommand, GROUPS, command_names};
 pub use complete::complete;
-pub use noun::audit::VerifyArgs;

@@ -1,0 +1,73 @@
+//! Settings that are valid but probably unintended.
+
+use super::{Fault, ServerSettings};
+use crate::forwarded_for;
+use adapter_security::SecretRule;
+use adapter_telemetry::log_filter_irregularity;
+use secrecy::ExposeSecret as _;
+
+impl ServerSettings {
+    /// The warnings that `check-config` and a starting node print.
+    pub fn warnings(&self) -> Vec<Fault> {
+        let mut warnings = Vec::new();
+        let mut warn = |key: &str, message: String| warnings.push(Fault { key: key.to_owned(), message });
+        if !self.values.http.listen.ip().is_loopback()
+            && self.values.http.trusted_proxies == 0
+            && self.client_tls.is_none()
+        {
+            let message = format!(
+                "{} accepts connections from other machines without TLS, so API keys and documents can be read on \
+                 the network. Set http.tls, or listen on 127.0.0.1 behind a TLS proxy and set http.trusted_proxies",
+                self.values.http.listen
+            );
+            warn("http.listen", message);
+            let message = "is 0: behind a proxy all clients count as one address, so failed sign-ins of one client \
+                           throttle all clients";
+            warn("http.trusted_proxies", message.to_owned());
+        }
+        let own = self.members.iter().find(|member| member.id == self.node_id);
+        match (own.map(|own| own.api_url.starts_with("https:")), self.client_tls.is_some()) {
+            (Some(true), false) if self.values.http.trusted_proxies == 0 => {
+                let message = "is not set, but the URL of this member begins with https://. Set it, for example with \
+                               guardian init --tls, or set http.trusted_proxies if a proxy serves this URL";
+                warn("http.tls.cert_file", message.to_owned());
+            }
+            (Some(false), true) => {
+                warn(
+                    "http.tls.cert_file",
+                    "is set, but the URL of this member begins with http://".to_owned(),
+                );
+            }
+            _ => {}
+        }
+        if self.values.http.trusted_proxies == 0 && forwarded_for::was_ignored(&self.data_dir) {
+            warn("http.trusted_proxies", forwarded_for::IGNORED.to_owned());
+        }
+        if let Some(weak) = self.identity.as_ref().and_then(|identity| identity.database.warning()) {
+            warn("identity.database", weak.to_owned());
+        }
+        let providers = self.identity.iter().flat_map(|identity| &identity.providers.providers);
+        for (at, provider) in providers.enumerate() {
+            let secret = provider.client_secret.as_ref();
+            if let Some(rule) =
+                secret.and_then(|text| SecretRule::of_encoding(text.expose_secret().as_bytes()))
+            {
+                warn(&format!("identity.providers[{at}].client_secret_file"), rule.to_string());
+            }
+        }
+        warnings.extend(self.values.secrets.warnings(&self.root_keys));
+        warnings.extend(self.log_filter_warning());
+        warnings
+    }
+
+    /// The warning about `log.filter`, if this filter has no level and so hides the warning in the log.
+    pub fn hidden_warning(&self) -> Option<Fault> {
+        let has_level = self.values.log.filter.split(',').any(|part| part.parse::<tracing::Level>().is_ok());
+        self.log_filter_warning().filter(|_| !has_level)
+    }
+
+    fn log_filter_warning(&self) -> Option<Fault> {
+        let fault = log_filter_irregularity(&self.values.log.filter)?;
+        Some(Fault { key: "log.filter".to_owned(), message: format!("has a deprecated form: {fault}") })
+    }
+}
